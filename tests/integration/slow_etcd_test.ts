@@ -67,7 +67,7 @@ Deno.test("hakube does not give up on an etcd that is slow or hangs", async (t) 
     const found = findings.filter(({ rule }) => rule.startsWith("etcd"))
       .map(({ node, message }) => `${node}: ${message}`).join("\n");
     assert.equal(etcd?.state, "slow", found);
-    assert.match(found, /^undefined: etcd is slow: it has quorum/);
+    assert.match(found, /^undefined: etcd is slow: [23] of 3 members did not answer a read/);
     for (const { name } of masters.all) {
       assert.match(
         found,

@@ -37,7 +37,7 @@ export const drillScenarios: readonly Scenario[] = [
       const verify = await expectFailedCheck(admin, addMetric, "verify with one master down", [
         "verify",
       ]);
-      assert.match(verify.stdout, /the member on m2 does not answer/);
+      assert.match(verify.stdout, /the etcd member on m2 does not answer/);
       await lab("kill", "m1");
       const two = await expectFailedCheck(admin, addMetric, "status with two masters down", [
         "status",
