@@ -1,6 +1,6 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
-import { errorAt, errorAtKey, type Finding, maxProblems } from "../finding.ts";
+import { errorAt, errorAtKey, type Finding, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
 import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote, unprintable } from "../quote.ts";
@@ -25,6 +25,7 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
     }),
     ...checkIgnored(draft),
     ...checkSkipped(draft),
+    ...checkKubeletCertificates(draft),
   ];
 }
 
@@ -198,6 +199,20 @@ function checkSkipped(draft: DefinitionDraft): Finding[] {
     const message = `hakube needs the phase ${quote(phase)}`;
     return [errorAt(path, "reserved-setting", message, `only ${kubeProxyPhase} can be skipped`)];
   });
+}
+
+/**
+ * Kubernetes does not approve these requests itself. This is only a warning, because a cluster can have its own approver
+ * (https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/#kubelet-serving-certs).
+ */
+function checkKubeletCertificates(draft: DefinitionDraft): Finding[] {
+  if (draft.kubeadm?.kubeletConfiguration?.["serverTLSBootstrap"] !== true) return [];
+  return [warningAt(
+    ["kubeadm", "kubeletConfiguration", "serverTLSBootstrap"],
+    "kubelet-certificates",
+    "with serverTLSBootstrap, kubectl logs and exec fail until you approve each kubelet's certificate",
+    `remove it: ${signedKubelets}`,
+  )];
 }
 
 /** The kubeadm documents that a definition can extend. */

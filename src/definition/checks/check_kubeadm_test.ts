@@ -142,3 +142,12 @@ Deno.test("checkKubeadm() rejects ignoring all preflight checks", () => {
   deepEqual(rules("Swap", "All"), ["ignore-all /kubeadm/ignorePreflightErrors/1"]);
   deepEqual(rules("Swap", "NumCPU"), []);
 });
+
+Deno.test("checkKubeadm() warns if kubelets would not use the certificates from hakube", () => {
+  const rules = (serverTLSBootstrap: boolean) =>
+    brokenRules({ kubeadm: { kubeletConfiguration: { serverTLSBootstrap } } });
+  deepEqual(rules(true), [
+    "warning:kubelet-certificates /kubeadm/kubeletConfiguration/serverTLSBootstrap",
+  ]);
+  deepEqual(rules(false), []);
+});
