@@ -22,6 +22,7 @@ type Report = readonly {
 /**
  * Reads Ginkgo's JSON report.
  * @param names the tests that should have run; undefined: all conformance tests
+ * @throws Error if the report has no conformance test, for example because the test program could not start
  */
 export function readReport(text: string, names?: readonly string[]): ConformanceResult {
   const report: Report = JSON.parse(text);
@@ -32,6 +33,7 @@ export function readReport(text: string, names?: readonly string[]): Conformance
     ]),
   );
   const expected = names ?? [...tests.keys()].filter((name) => name.includes("[Conformance]"));
+  if (expected.length === 0) throw new Error("no conformance test has run: see the output above");
   const passed = expected.filter((name) => tests.get(name)?.State === "passed");
   return {
     passed,

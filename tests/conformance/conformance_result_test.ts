@@ -28,6 +28,10 @@ Deno.test("readReport() counts each test that did not pass as failed", () => {
   });
 });
 
+Deno.test("readReport() refuses a report without tests", () => {
+  assert.throws(() => readReport('[{"SpecReports":null}]'), /no conformance test has run/);
+});
+
 Deno.test("addResult() adds the newest result at the top", async () => {
   const page = await Deno.readTextFile(new URL("../../docs/conformance.md", import.meta.url));
   const result = { passed: ["a", "b"], repeated: ["b"], failed: ["c"] };

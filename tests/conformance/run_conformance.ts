@@ -24,9 +24,12 @@ if (!await run(labProgram, "build", "--conformance")) {
 const { kubernetesVersion } = JSON.parse(await lab("versions"));
 await using admin = await installCluster();
 const start = performance.now();
-await runTests(admin.directory);
+const succeeded = await runTests(admin.directory);
 const seconds = (performance.now() - start) / 1000;
 const result = readReport(await Deno.readTextFile(`${admin.directory}/report.json`), names);
+if (!succeeded && result.failed.length === 0) {
+  throw new Error("the test program failed before or after the tests: see the output above");
+}
 await print([
   ...result.repeated.map((name) => `passed only when it was repeated: ${name}`),
   ...result.failed.map((name) => `FAILED: ${name}`),

@@ -42,6 +42,7 @@ let failed = await succeeds(() => cluster.install()) ? 0 : 1;
 const start = performance.now();
 const chance = new Chance(Number(values.seed));
 while (failed === 0 && secondsSince(start) < Number(values.minutes) * 60) {
+  const before = passed + failed;
   // Every step runs once before one is repeated.
   for (const step of chance.choose(steps, steps.length)) {
     if (failed > 0 || secondsSince(start) >= Number(values.minutes) * 60) break;
@@ -50,6 +51,11 @@ while (failed === 0 && secondsSince(start) < Number(values.minutes) * 60) {
     if (values.write) await write(result, passed === 0);
     if (result.ok) passed++;
     else failed++;
+  }
+  if (passed + failed === before) {
+    await print("none of these steps is possible now");
+    if (passed === 0) failed++;
+    break;
   }
 }
 // The same format as `deno test`.
