@@ -5,7 +5,15 @@ import { ApiSite } from "./api_site.ts";
 /** Runs a command. If it is curl, the third line of its output is lost. */
 const loseLine = 'if [ "$1" = curl ]; then "$@" | sed --unbuffered 3d; else exec "$@"; fi';
 
-Deno.test("the client of the lab's tests notices a missing watch event, and no restart", async () => {
+/** Sets the client's number back three times. Waits each time until the client has written again. */
+const rollBack = (address: string) => `
+kubectl() { command kubectl --kubeconfig=/etc/kubernetes/super-admin.conf --server=https://${address}:6443 "$@"; }
+for _ in 1 2 3; do
+  kubectl patch configmap steady --patch='{"data":{"number":"0"}}' || exit
+  while [ "$(kubectl get configmap steady --output='jsonpath={.data.number}')" = 0 ]; do sleep 0.1; done
+done`;
+
+Deno.test("the client of the lab's tests notices lost writes and watch events, and tolerates a restart", async () => {
   await using api = await ApiSite.start();
   const { address, enter } = api.site.member;
   const kubeconfig = `${api.site.directory}/kubeconfig`;
@@ -29,4 +37,10 @@ Deno.test("the client of the lab's tests notices a missing watch event, and no r
 
   const incomplete = await measure(["bash", "-c", loseLine, "-"], () => Promise.resolve());
   assert.equal(incomplete.missed.length, 1, incomplete.missed.join("\n"));
+
+  const rolledBack = await measure([], async () => {
+    const { code, stderr } = await api.shell(rollBack(address));
+    assert.equal(code, 0, stderr);
+  });
+  assert.equal(rolledBack.lost.length, 3, rolledBack.lost.join("\n"));
 });

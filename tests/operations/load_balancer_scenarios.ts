@@ -12,8 +12,16 @@ import {
   stopLoadBalancer,
 } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { assertHealthy, installCluster, killAtStep, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import {
+  assertHealthy,
+  installCluster,
+  killAtStep,
+  measureSeconds,
+  untilHealthyStatus,
+} from "./running_cluster.ts";
+import { type AddMetric, longestGap, type Scenario } from "./scenario.ts";
+import { ServiceClient } from "./service_client.ts";
+import { sleep } from "./soak_cluster.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** Tests the load balancer that hakube installs on each node. */
@@ -22,8 +30,9 @@ export const loadBalancerScenarios: readonly Scenario[] = [
     id: "local-load-balancer",
     title: "A load balancer on each node",
     what:
-      "A cluster is installed without an address for the API. A master loses power, and a worker " +
-      "measures how long it cannot reach the API",
+      "A cluster is installed without an address for the API. Each master loses power in turn. A worker " +
+      "and a pod must be able to connect to the API again within 10 seconds, and the worker's kubelet must keep " +
+      "reporting. The results are for the master whose loss took the longest",
     run: localLoadBalancer,
   },
   {
@@ -83,17 +92,24 @@ async function localLoadBalancer(addMetric: AddMetric): Promise<void> {
   await using admin = (await installWithoutAddress()).admin;
   await expectSuccess(admin.hakube("verify", "cluster.json"));
 
-  const service = await expectSuccess(
-    admin.kubectl("get", "service", "kubernetes", "--output=jsonpath={.spec.clusterIP}"),
-  );
-  const kubelets = measureGap("127.0.0.1:7443");
-  const pods = measureGap(`${service.trim()}:443`);
-  await new Promise((resolve) => setTimeout(resolve, 5000));
-  await lab("kill", "m0");
-  addMetric("API not reachable for a kubelet", await kubelets);
-  addMetric("API not reachable for a pod", await pods);
-  await lab("start", "m0");
-  await assertHealthy(admin, masters, 5);
+  await ServiceClient.start(admin);
+  const longest = { worker: 0, pod: 0, kubelet: 0 };
+  for (const master of masters) {
+    const [worker, pod] = await Promise.all([
+      probeApi(localAddress, "1"),
+      probeApi("10.96.0.1:443", await clientPodProcess()),
+      sleep(5).then(() => lab("kill", master)),
+    ]);
+    longest.worker = Math.max(longest.worker, worker.outage);
+    longest.pod = Math.max(longest.pod, pod.outage);
+    longest.kubelet = Math.max(longest.kubelet, worker.heartbeatDelay);
+    await lab("start", master);
+    await untilHealthyStatus(admin, 300);
+  }
+  addMetric("no connection from a worker to the API", longest.worker);
+  addMetric("no connection from a pod to the API", longest.pod);
+  addMetric("delay of the kubelet's heartbeat", longest.kubelet);
+  assert.ok(Math.max(...Object.values(longest)) <= 10, JSON.stringify(longest));
   await expectSuccess(admin.hakube("drill", "cluster.json", "--yes"));
 }
 
@@ -152,21 +168,46 @@ async function assertKnownMasters(machine: string, addresses: readonly string[])
   await expectSuccess(onMachine(machine, "systemctl", "is-active", "hakube-api-proxy"));
 }
 
-/** Sends requests for 45 seconds. Each one may take a second. Prints the time of every answer. */
-const program = `end=$((SECONDS + 45))
-while [ $SECONDS -lt $end ]; do
-  if curl --silent --fail --max-time 1 --cacert /etc/kubernetes/pki/ca.crt "https://$1/readyz" >/dev/null; then
-    echo $EPOCHREALTIME
-  fi
-  sleep 0.1
-done`;
+/** The ID of a process in the pod of {@link ServiceClient}, on w0. */
+async function clientPodProcess(): Promise<string> {
+  const search = ["pgrep", "--oldest", "--full", "^bash -c while sleep"];
+  return (await expectSuccess(onMachine("w0", ...search))).trim();
+}
 
-/** Connects from a worker to the API. @returns the longest time between two answers, in seconds */
-async function measureGap(server: string): Promise<number> {
-  const answers = await expectSuccess(onMachine("w0", "bash", "-c", program, "probe", server));
-  const times = answers.trim().split("\n").map(Number);
-  assert.ok(times.length > 20, `${server}: ${times.length} answers`);
-  return Math.max(...times.slice(1).map((time, index) => time - (times[index] ?? time)));
+/**
+ * Reads the heartbeat (Lease) of w0 for 35 seconds. Each request may take a second. Prints the time of the start, the
+ * end and every answer. The line of an answer also has the time of the last heartbeat.
+ */
+const probe = `echo $EPOCHREALTIME
+while [ $SECONDS -lt 35 ]; do
+  lease=$(curl --silent --fail --max-time 1 --cacert /etc/kubernetes/pki/ca.crt \\
+    --cert /var/lib/kubelet/pki/kubelet-client-current.pem \\
+    "https://$1/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/w0")
+  if [[ $lease =~ '"renewTime": "'([^Z]+Z) ]]; then echo $EPOCHREALTIME \${BASH_REMATCH[1]}; fi
+  sleep 0.1
+done
+echo $EPOCHREALTIME`;
+
+/** The kubelet renews its Lease this often (https://kubernetes.io/docs/reference/node/node-status/#heartbeats). */
+const heartbeatSeconds = 10;
+
+/**
+ * Connects to the API again and again, from the network namespace of a process on w0.
+ * @returns the longest time without an answer, and the longest delay of a heartbeat, in seconds
+ */
+async function probeApi(
+  server: string,
+  processId: string,
+): Promise<{ outage: number; heartbeatDelay: number }> {
+  const command = ["nsenter", "--net", `--target=${processId}`, "bash", "-c", probe, "-", server];
+  const output = await expectSuccess(onMachine("w0", ...command));
+  const lines = output.trim().split("\n").map((line) => line.split(" "));
+  const times = lines.map(([time]) => Number(time));
+  const heartbeats = lines.flatMap(([, time]) => time ? Date.parse(time) / 1000 : []);
+  return {
+    outage: longestGap(times),
+    heartbeatDelay: longestGap([...heartbeats, ...times.slice(-1)]) - heartbeatSeconds,
+  };
 }
 
 const apply = ["apply", "cluster.json", "--yes"];

@@ -19,3 +19,8 @@ export interface Failures {
 
 /** Adds a metric, for example `API outage after stopping m0`, 3.1. */
 export type AddMetric = (name: string, metric: Metric) => void;
+
+/** The largest difference between two neighbors in a sorted list of times. 0 if there are fewer than two. */
+export function longestGap(times: readonly number[]): number {
+  return times.reduce((gap, time, index) => Math.max(gap, time - (times[index - 1] ?? time)), 0);
+}

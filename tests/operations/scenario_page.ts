@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { median } from "../bench/median.ts";
 import { labScenarios } from "./lab_scenarios.ts";
 import type { Metric, Scenario } from "./scenario.ts";
 import type { RecordedRun } from "./scenario_record.ts";
@@ -29,6 +30,8 @@ export function scenarioPage(record: readonly RecordedRun[], soak: SoakRecord): 
     "- Failed requests are added up. Failed runs do not count, unless all runs failed.",
     "- The clusters run in containers on one Debian 12 host. Times on your machines will differ. Some runs",
     "  failed because this host was also busy with other work.",
+    "- Before 2026-12-25, the client compared each write only with the next read, so it could miss a later loss. This",
+    "  includes the first 3.1 hours of the soak test. Now a write succeeds only if the previous one is still there.",
     "",
     "To repeat a test, run `deno task test:operations NAME`. Most take two to ten minutes.",
     "",
@@ -64,10 +67,14 @@ function soakSection({ runs, date, seconds, steps }: SoakRecord): string[] {
     "client writes, reads and watches. After each step, `hakube verify` must pass, and the client must have seen all",
     "its writes. To repeat this test, run `deno task test:soak --minutes=60`.",
     "",
+    "A run upgrades its cluster at most once, because hakube refuses to go back to an older version.",
+    "",
     runs === 0 ? "Not run." : `${hours} hours in ${runs} runs. Last run: ${date}.`,
     "",
     ...runs === 0 ? [] : [
       `- operations and faults: ${sum("count")}, of which ${sum("failed")} failed`,
+      // The client writes and reads in turn.
+      `- writes: about ${Math.round(sum("requests") / 2)}, and as many reads`,
       `- failed API requests: ${sum("failedRequests")} of ${sum("requests")}`,
       `- lost writes: ${sum("lostWrites")}`,
       `- missed watch events: ${sum("missedEvents")}`,
@@ -108,12 +115,10 @@ function outcomeOf(runs: readonly RecordedRun[]): string {
 /** Formats the values of one metric from one or several runs. */
 export function formatMetric(values: readonly Metric[]): string {
   const times = values.filter((value) => typeof value === "number").sort((a, b) => a - b);
-  const [min, median] = [times[0], times[Math.floor(times.length / 2)]];
-  const max = times.at(-1);
-  if (min !== undefined && median !== undefined && max !== undefined) {
-    return times.length === 1
-      ? `${digits(median)} s`
-      : `${digits(median)} s (${digits(min)}–${digits(max)})`;
+  const [min, max] = [times[0], times.at(-1)];
+  if (min !== undefined && max !== undefined) {
+    const range = times.length === 1 ? "" : ` (${digits(min)}–${digits(max)})`;
+    return `${digits(median(times))} s${range}`;
   }
   const failures = values.filter((value) => typeof value === "object");
   if (failures.length > 0) {

@@ -22,6 +22,7 @@ Deno.test("scenarioPage() shows medians of times, sums of failures, and the late
     page,
   );
   assert.ok(page.includes("- back: 20 s (9.0–30)\n- requests: 3 of 59\n- what: in 20\n"), page);
+  assert.match(scenarioPage([run(10), run(30)], noSoak), /- back: 20 s \(10–30\)/);
 });
 
 Deno.test("scenarioPage() shows failed runs, and ignores their metrics", () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { labManifest } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import type { AddMetric } from "./scenario.ts";
+import { type AddMetric, longestGap } from "./scenario.ts";
 
 /** What a client in the cluster measured when it used a service. */
 export interface ServiceRecord {
@@ -44,12 +44,11 @@ export class ServiceClient {
     const lines = log.trim().split("\n").map((line) => line.split(" "))
       .map(([result, time]) => ({ ok: result === "ok", time: Number(time) }))
       .filter(({ time }) => time >= start);
-    const answered = [start, ...lines.filter(({ ok }) => ok).map(({ time }) => time)];
-    const gaps = answered.slice(1).map((time, index) => time - (answered[index] ?? time));
+    const answered = [...lines.filter(({ ok }) => ok), ...lines.slice(-1)];
     return {
       requests: lines.length,
       failed: lines.filter(({ ok }) => !ok).length,
-      longestGap: Math.max(0, ...gaps),
+      longestGap: longestGap([start, ...answered.map(({ time }) => time)]),
     };
   }
 

@@ -2,7 +2,7 @@
 #
 # steady_client.sh SERVER DIRECTORY
 #
-# Writes a number to the API server and reads it back until the file DIRECTORY/stop exists. Each request uses a new
+# Increments a number in the cluster and reads it back until the file DIRECTORY/stop exists. Each request uses a new
 # connection. Prints one line per request: milliseconds since 1970, `write` or `read`, then `ok`, `failed` or `lost`,
 # and the reason. For a write that is `ok`, the last word is the revision.
 set -uo pipefail
@@ -18,34 +18,44 @@ report() { # REQUEST RESULT [REASON]
   printf '%s %s %s %s\n' "${started%???}" "$1" "$2" "$(tr '\n' ' ' <<<"${3:-}" | cut --characters=1-200)"
 }
 
-document() { # NUMBER
-  printf '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"steady"},"data":{"number":"%d"}}' "$1"
+# increment NUMBER: fails if the stored number is another one. Otherwise a write could hide the loss of earlier ones.
+increment() {
+  request --request PATCH --header 'Content-Type: application/json-patch+json' --data @- "$address/steady" <<EOF
+[{"op": "test", "path": "/data/number", "value": "$1"}, {"op": "replace", "path": "/data/number", "value": "$(($1 + 1))"}]
+EOF
+}
+
+# Sets `response`, and `stored` to the number in it.
+read_number() {
+  response=$(request "$address/steady") && [[ $response =~ \"number\":\ ?\"([0-9]+)\" ]] && stored=${BASH_REMATCH[1]}
 }
 
 # Create the object first. These requests are not counted.
-until request "$address/steady" >/dev/null; do
+until read_number; do
   if [ -e "$directory/stop" ]; then exit 1; fi
-  request --request POST --header 'Content-Type: application/json' --data "$(document 0)" "$address" >/dev/null
+  request --header 'Content-Type: application/json' --data '{"metadata":{"name":"steady"},"data":{"number":"0"}}' \
+    "$address" >/dev/null
   sleep 0.2
 done
-written=0
-for ((number = 1; ; number++)); do
-  if [ -e "$directory/stop" ]; then break; fi
+confirmed=$stored
+until [ -e "$directory/stop" ]; do
   started=${EPOCHREALTIME/./}
-  if response=$(request --request PUT --header 'Content-Type: application/json' --data "$(document $number)" "$address/steady"); then
-    written=$number
+  if response=$(increment "$confirmed"); then
+    confirmed=$((confirmed + 1))
     [[ $response =~ \"resourceVersion\":\ ?\"([0-9]+)\" ]]
     report write ok "${BASH_REMATCH[1]}"
   else
     report write failed "$response"
   fi
   started=${EPOCHREALTIME/./}
-  if ! response=$(request "$address/steady"); then
-    report read failed "$response"
-  elif [[ $response =~ \"number\":\ ?\"([0-9]+)\" ]] && [ "${BASH_REMATCH[1]}" -ge $written ]; then
-    report read ok
+  if read_number; then
+    # A write without an answer may have succeeded, so the number can also be higher.
+    if [ "$stored" -ge "$confirmed" ]; then report read ok; else report read lost "wrote $confirmed, read $stored"; fi
+    confirmed=$stored
+  elif [[ $response == *'"NotFound"'* ]]; then
+    report read lost 'the object no longer exists'
   else
-    report read lost "$written was written, and this was read: $response"
+    report read failed "$response"
   fi
   sleep 0.1
 done

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { loadBalancer, networkNamespace } from "../e2e/lab.ts";
-import type { AddMetric } from "./scenario.ts";
+import { type AddMetric, longestGap } from "./scenario.ts";
 import { SteadyWatch } from "./steady_watch.ts";
 
 const program = fileURLToPath(new URL("steady_client.sh", import.meta.url));
@@ -128,13 +128,14 @@ function revisionOf(line = ""): number {
 
 /** @param lines one per request */
 function clientReport(lines: readonly string[]): Omit<ClientReport, "missed" | "watchRestarts"> {
-  const times = lines.filter((line) => line.split(" ")[2] === "ok").map((line) => parseInt(line));
-  const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time));
+  // The first and last requests count too, because the API may have been down from the start or until the end.
+  const answered = lines.filter((line) => line.split(" ")[2] === "ok");
+  const times = [...lines.slice(0, 1), ...answered, ...lines.slice(-1)];
   return {
     requests: lines.length,
     failed: lines.filter((line) => line.split(" ")[2] === "failed"),
     lost: lines.filter((line) => line.split(" ")[2] === "lost"),
-    longestGap: gaps.reduce((longest, gap) => Math.max(longest, gap), 0) / 1000,
+    longestGap: longestGap(times.map((line) => parseInt(line))) / 1000,
   };
 }
 
