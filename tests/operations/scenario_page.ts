@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { median } from "../bench/median.ts";
+import { outputOf } from "../run_program.ts";
 import { labScenarios } from "./lab_scenarios.ts";
 import type { Metric, Scenario } from "./scenario.ts";
 import type { RecordedRun } from "./scenario_record.ts";
@@ -13,6 +14,7 @@ export async function writeScenarioPage(): Promise<void> {
   const page = fileURLToPath(new URL("../../docs/operations.md", import.meta.url));
   const text = scenarioPage(await read("scenario_record.json"), await read("soak_record.json"));
   await Deno.writeTextFile(page, text);
+  await outputOf([Deno.execPath(), "fmt", "--quiet", page]);
 }
 
 /**
