@@ -32,7 +32,7 @@ export const loadBalancerScenarios: readonly Scenario[] = [
     what:
       "A cluster is installed without an address for the API. Each master loses power in turn. A worker " +
       "and a pod must be able to connect to the API again within 10 seconds, and the worker's kubelet must keep " +
-      "reporting. The results are for the master whose loss took the longest",
+      "reporting. Each result is the worst of the three power cuts",
     run: localLoadBalancer,
   },
   {
@@ -93,11 +93,12 @@ async function localLoadBalancer(addMetric: AddMetric): Promise<void> {
   await expectSuccess(admin.hakube("verify", "cluster.json"));
 
   await ServiceClient.start(admin);
+  const [hostProcess, podProcess] = ["1", await clientPodProcess()];
   const longest = { worker: 0, pod: 0, kubelet: 0 };
   for (const master of masters) {
     const [worker, pod] = await Promise.all([
-      probeApi(localAddress, "1"),
-      probeApi("10.96.0.1:443", await clientPodProcess()),
+      probeApi(localAddress, hostProcess),
+      probeApi("10.96.0.1:443", podProcess),
       sleep(5).then(() => lab("kill", master)),
     ]);
     longest.worker = Math.max(longest.worker, worker.outage);
@@ -110,6 +111,7 @@ async function localLoadBalancer(addMetric: AddMetric): Promise<void> {
   addMetric("no connection from a pod to the API", longest.pod);
   addMetric("delay of the kubelet's heartbeat", longest.kubelet);
   assert.ok(Math.max(...Object.values(longest)) <= 10, JSON.stringify(longest));
+  await assertHealthy(admin, masters, 5);
   await expectSuccess(admin.hakube("drill", "cluster.json", "--yes"));
 }
 

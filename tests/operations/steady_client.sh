@@ -18,7 +18,7 @@ report() { # REQUEST RESULT [REASON]
   printf '%s %s %s %s\n' "${started%???}" "$1" "$2" "$(tr '\n' ' ' <<<"${3:-}" | cut --characters=1-200)"
 }
 
-# increment NUMBER: fails if the stored number is another one. Otherwise a write could hide the loss of earlier ones.
+# increment NUMBER: succeeds only if NUMBER is still stored, so that a new write cannot hide a lost one.
 increment() {
   request --request PATCH --header 'Content-Type: application/json-patch+json' --data @- "$address/steady" <<EOF
 [{"op": "test", "path": "/data/number", "value": "$1"}, {"op": "replace", "path": "/data/number", "value": "$(($1 + 1))"}]

@@ -202,7 +202,8 @@ function checkSkipped(draft: DefinitionDraft): Finding[] {
 }
 
 /**
- * Kubernetes does not approve these requests itself. This is only a warning, because a cluster can have its own approver
+ * With `serverTLSBootstrap`, kubelets request certificates that Kubernetes does not approve by itself. This is only a
+ * warning, because a cluster can have its own approver
  * (https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/#kubelet-serving-certs).
  */
 function checkKubeletCertificates(draft: DefinitionDraft): Finding[] {
