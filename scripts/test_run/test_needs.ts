@@ -14,6 +14,7 @@ export interface Need {
 export const needs = {
   age: program("age", "age"),
   chromium: program("chromium", "chromium"),
+  conntrack: program("conntrack", "conntrack"),
   curl: program("curl", "curl"),
   fish: program("fish", "fish"),
   "apt-get": program("apt-get", "apt"),
@@ -32,6 +33,7 @@ export const needs = {
   openssl: program("openssl", "openssl"),
   script: program("script", "bsdutils"),
   shellcheck: program("shellcheck", "shellcheck"),
+  socat: program("socat", "socat"),
   ssh: program("ssh-keygen", "openssh-client"),
   sshd: program("sshd", "openssh-server"),
   sudo: program("sudo", "sudo"),
@@ -89,6 +91,15 @@ const apiServer = [
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/administrator_test.ts": [...node],
   "tests/integration/age_test.ts": ["age", "script"],
+  "tests/integration/api_failover_test.ts": [
+    ...node,
+    "ip",
+    "openssl",
+    "haproxy",
+    "nft",
+    "conntrack",
+    "socat",
+  ],
   "tests/integration/api_proxy_test.ts": [...node, "ip", "openssl", "haproxy"],
   "tests/integration/apply_settings_test.ts": [...node, "kubeadm"],
   "tests/integration/apt_key_test.ts": [...node, "apt-get", "curl", "gpg"],

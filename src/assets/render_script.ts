@@ -2,6 +2,7 @@ import { Eta } from "eta";
 import { expandAddress, urlHost } from "../definition/address.ts";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
+import { apiServiceIP } from "../plan/api_proxy.ts";
 import { cloudConfigSecret } from "../plan/cloud/aws_cloud_controller_manager.ts";
 import { apiServerNames, certificateNames, externalEtcd } from "../plan/cluster_configuration.ts";
 import { autoscalingPermissions, autoscalingSigner, autoscalingUser } from "../plan/autoscaling.ts";
@@ -108,6 +109,7 @@ function renderer(
     lines: endWithLineFeed,
     delimiter: hereDocumentDelimiter,
     endpoint: formatEndpoint(plan.definition.masterLoadBalancerAddress),
+    serviceIP: apiServiceIP(plan.definition),
     urlHost,
     nodePaths,
     renewalDays,

@@ -22,6 +22,7 @@ export const bundledHooks = {
 const names = [
   "master",
   "worker",
+  "api_failover",
   "scheduled_snapshot",
   "autoscaling",
   "user_data",

@@ -1,3 +1,4 @@
+import { addressAfter } from "../definition/address.ts";
 import type {
   ClusterDefinition,
   NodeDefinition,
@@ -16,6 +17,10 @@ export function apiProxyConfiguration(
     return `  server ${master.nodeName} ${apiServerAddress(master)}${role}`;
   });
   return `# Written by hakube.
+global
+  # hakube-api-failover reads the results of the checks here. This level allows no changes.
+  stats socket ${nodePaths.apiProxySocket} mode 600 level user
+
 defaults
   mode tcp
   timeout connect 2s
@@ -52,13 +57,15 @@ export function apiProxyUnit(packageManager: PackageManager): string {
   return `[Unit]
 Description=Load balancer for the Kubernetes API on this node
 After=network-online.target
-Wants=network-online.target
+Wants=network-online.target hakube-api-failover.service
 # Never give up: without the API, this node is lost.
 StartLimitIntervalSec=0
 
 [Service]
 Type=notify
 User=haproxy
+RuntimeDirectory=hakube-api-proxy
+RuntimeDirectoryMode=0700
 ExecStart=/usr/sbin/haproxy -Ws -f ${nodePaths.apiProxy}
 Restart=always
 RestartSec=1
@@ -72,4 +79,28 @@ ProtectSystem=full
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+/** The systemd service of `templates/api_failover.sh.eta`. It starts and stops with haproxy. */
+export const apiFailoverUnit = `[Unit]
+Description=Failover of the Kubernetes API for the pods on this node
+After=hakube-api-proxy.service
+PartOf=hakube-api-proxy.service
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/bash ${nodePaths.apiFailoverScript}
+ExecStopPost=/bin/bash ${nodePaths.apiFailoverScript} remove_redirect
+SyslogIdentifier=hakube-api-failover
+Restart=always
+RestartSec=1
+OOMScoreAdjust=-997
+`;
+
+/**
+ * The address at which pods reach the API. The Service `kubernetes` gets the first address of the first range
+ * (https://kubernetes.io/docs/tasks/network/extend-service-ip-ranges/).
+ */
+export function apiServiceIP({ serviceCIDR }: ClusterDefinition): string {
+  return addressAfter(serviceCIDR.replace(/\/.*/, ""), 1);
 }

@@ -4,7 +4,7 @@ import {
   type NodeDefinition,
   type PackageManager,
 } from "../definition/cluster_definition.ts";
-import { apiProxyConfiguration, apiProxyUnit } from "./api_proxy.ts";
+import { apiFailoverUnit, apiProxyConfiguration, apiProxyUnit } from "./api_proxy.ts";
 import { autoscalingFiles, newWorker } from "./autoscaling.ts";
 import { cloudFiles } from "./cloud/cloud_files.ts";
 import { containerdConfig, containerdProxy, registryHosts } from "./containerd_config.ts";
@@ -103,6 +103,7 @@ function nodeFiles(
   const apiProxy = definition.loadBalancer.type !== "local" ? [] : [
     file("load-balancer", nodePaths.apiProxy, apiProxyConfiguration(definition, node)),
     file("load-balancer", nodePaths.apiProxyUnit, apiProxyUnit(node.packageManager)),
+    file("load-balancer", nodePaths.apiFailoverUnit, apiFailoverUnit),
   ];
   if (node.role === "worker") {
     return [

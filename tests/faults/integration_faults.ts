@@ -95,6 +95,7 @@ export const untestedFaults: readonly { readonly what: string; readonly why: str
   },
   {
     what: "Data that was not yet written to disk when the power failed",
-    why: "The tests simulate a power cut by killing all processes, so the page cache survives",
+    why:
+      "The tests simulate a power cut by killing all processes, so the page cache survives. The host's kernel also closes their connections",
   },
 ];

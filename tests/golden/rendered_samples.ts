@@ -45,6 +45,11 @@ export async function sampleScripts(plan: ClusterPlan): Promise<Map<string, stri
   );
 }
 
+/** Extracts the script of `hakube-api-failover` from a boot script, if it has one. */
+export function failoverScript(bootScript: string): string | undefined {
+  return bootScript.match(/api-failover\.sh 0755 .*\n([^]*?)^END_OF_SCRIPT/m)?.[1];
+}
+
 /** The operations that also run on workers. */
 const workerOperations = [
   "api_address",

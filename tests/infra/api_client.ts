@@ -1,5 +1,5 @@
 /**
- * A client that uses an API server through a load balancer: `api_client.ts ADDRESS`. It answers each line on its standard
+ * A client that uses an API server through a load balancer: `api_client.ts ADDRESS [PORT]`. It answers each line on its standard
  * input with one line. `new` sends a request over a new connection, and prints the server's answer. `again` uses the last
  * connection. `wait` waits until the server closes the last connection. The client exits when its standard input closes.
  */
@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { connect, type TLSSocket } from "node:tls";
 
-const [host = ""] = Deno.args;
+const [host = "", port = "6443"] = Deno.args;
 let socket: TLSSocket | undefined;
 let closed: Promise<unknown> = Promise.resolve();
 
@@ -20,7 +20,7 @@ Deno.exit();
 
 async function open(): Promise<void> {
   // The certificate does not matter, only which server answers.
-  const connection = connect({ host, port: 6443, rejectUnauthorized: false });
+  const connection = connect({ host, port: Number(port), rejectUnauthorized: false });
   socket = connection;
   // The load balancer may close the connection without a TLS message.
   connection.on("error", () => {});

@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { nodePaths } from "../../src/plan/node_paths.ts";
 import { makeNodeNetwork, type NodeNetwork } from "../integration/node_network.ts";
 import { outputOf } from "../run_program.ts";
 import { type LineProgram, startLineProgram } from "./line_program.ts";
@@ -7,6 +8,8 @@ import { type LineProgram, startLineProgram } from "./line_program.ts";
 export interface LoadBalancedServers extends AsyncDisposable {
   readonly network: NodeNetwork;
   readonly haproxy: LineProgram;
+  /** Replaces the path that nodes use. */
+  readonly statsSocket: string;
   /** See `api_client.ts`. */
   readonly client: LineProgram;
   /** See `api_server.ts`. Their names are `master0`, `master1` and so on. */
@@ -26,7 +29,11 @@ export async function startLoadBalancer(
   const directory = await Deno.makeTempDir();
   made.defer(() => Deno.remove(directory, { recursive: true }));
   const file = (name: string): string => `${directory}/${name}`;
-  await Deno.writeTextFile(file("haproxy.cfg"), configuration);
+  const statsSocket = file("stats.sock");
+  await Deno.writeTextFile(
+    file("haproxy.cfg"),
+    configuration.replace(nodePaths.apiProxySocket, statsSocket),
+  );
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
   const paths = ["-keyout", file("server.key"), "-out", file("server.crt")];
   await outputOf([
@@ -63,10 +70,18 @@ export async function startLoadBalancer(
     ...denoProgram("api_client.ts", balancer),
   ]));
   const parts = made.move();
-  return { network, haproxy, client, servers, [Symbol.asyncDispose]: () => parts.disposeAsync() };
+  return {
+    network,
+    haproxy,
+    statsSocket,
+    client,
+    servers,
+    [Symbol.asyncDispose]: () => parts.disposeAsync(),
+  };
 }
 
-function denoProgram(name: string, ...args: string[]): string[] {
+/** The command line that runs a program from this folder. */
+export function denoProgram(name: string, ...args: string[]): string[] {
   const path = fileURLToPath(new URL(name, import.meta.url));
   const permissions = ["--allow-net", "--allow-read", "--allow-env"];
   return [Deno.execPath(), "run", "--quiet", "--no-check", ...permissions, path, ...args];

@@ -13,6 +13,7 @@ import type { ClusterPlan, NodePlan } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import {
+  failoverScript,
   operationScripts,
   planSample,
   sampleNames,
@@ -41,6 +42,9 @@ async function lintScripts(plan: ClusterPlan): Promise<void> {
   const directory = await Deno.makeTempDir();
   try {
     const scripts = [...await sampleScripts(plan)];
+    const failover = failoverScript(scripts[0]?.[1] ?? "");
+    assert.equal(failover !== undefined, plan.definition.loadBalancer.type === "local");
+    if (failover !== undefined) scripts.push(["api-failover", failover]);
     for (const node of firstOfEachRole(plan)) {
       for (const [operation, text] of await operationScripts(plan, node)) {
         scripts.push([`${node.node.nodeName}.${operation}`, text]);

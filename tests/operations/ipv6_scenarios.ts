@@ -11,6 +11,7 @@ import {
   onMachine,
   stopLoadBalancer,
 } from "../e2e/lab.ts";
+import { assertDrillPasses } from "./failover.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
@@ -20,14 +21,14 @@ export const ipv6Scenarios: readonly Scenario[] = [
     id: "ipv6-only",
     title: "Only IPv6",
     what: "The machines have no IPv4 address. A cluster is installed, and `verify` connects all " +
-      "pods with each other and with a service",
+      "pods with each other and with a service. `drill` must pass with a limit of 10 seconds",
     run: (addMetric) => testCluster("IPv6", addMetric),
   },
   {
     id: "dual-stack",
     title: "IPv4 and IPv6 (dual-stack)",
     what: "Nodes, pods and services have an IPv4 and an IPv6 address. `verify` connects all pods " +
-      "with each other and with a service, at both addresses",
+      "with each other and with a service, at both addresses. `drill` must pass with a limit of 10 seconds",
     run: (addMetric) => testCluster("dual-stack", addMetric),
   },
 ];
@@ -58,6 +59,7 @@ async function testCluster(families: Families, addMetric: AddMetric): Promise<vo
   const again = await install();
   assert.equal(again.code, 0, again.stderr);
   assert.doesNotMatch(again.stderr, / changed \d/);
+  await assertDrillPasses(admin, addMetric);
 }
 
 /** The IPv6 address of a machine or of the mirror: `fd00:88::10` for `10.88.0.10`. */

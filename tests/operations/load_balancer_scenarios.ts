@@ -13,15 +13,20 @@ import {
 } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import {
+  assertDrillPasses,
+  assertFastFailover,
+  type FailoverTimes,
+  measurePowerCut,
+} from "./failover.ts";
+import {
   assertHealthy,
   installCluster,
   killAtStep,
   measureSeconds,
   untilHealthyStatus,
 } from "./running_cluster.ts";
-import { type AddMetric, longestGap, type Scenario } from "./scenario.ts";
+import type { AddMetric, Scenario } from "./scenario.ts";
 import { ServiceClient } from "./service_client.ts";
-import { sleep } from "./soak_cluster.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** Tests the load balancer that hakube installs on each node. */
@@ -31,8 +36,8 @@ export const loadBalancerScenarios: readonly Scenario[] = [
     title: "A load balancer on each node",
     what:
       "A cluster is installed without an address for the API. Each master loses power in turn. A worker " +
-      "and a pod must be able to connect to the API again within 10 seconds, and the worker's kubelet must keep " +
-      "reporting. Each result is the worst of the three power cuts",
+      "and a pod must reach the API again within 10 seconds, even if they were connected to this master. The " +
+      "worker's kubelet must keep reporting. `drill` must pass with the same limit. Each result is the worst of the three masters",
     run: localLoadBalancer,
   },
   {
@@ -59,6 +64,14 @@ export const loadBalancerScenarios: readonly Scenario[] = [
       "A running cluster with a load balancer on each node moves to a virtual IP. hakube then refuses to change this " +
       "virtual IP directly to another one. A client reads and writes",
     run: moveFromLocal,
+  },
+  {
+    id: "move-from-external",
+    title: "Move from your own load balancer to one on each node, and back",
+    what:
+      "A running cluster moves from an external load balancer to one on each node. Then it moves back, and " +
+      "nothing of the local load balancers is left. A client reads and writes",
+    run: moveFromExternalAndBack,
   },
   {
     id: "grow-from-one-master",
@@ -93,26 +106,15 @@ async function localLoadBalancer(addMetric: AddMetric): Promise<void> {
   await expectSuccess(admin.hakube("verify", "cluster.json"));
 
   await ServiceClient.start(admin);
-  const [hostProcess, podProcess] = ["1", await clientPodProcess()];
-  const longest = { worker: 0, pod: 0, kubelet: 0 };
+  const cuts: FailoverTimes[] = [];
   for (const master of masters) {
-    const [worker, pod] = await Promise.all([
-      probeApi(localAddress, hostProcess),
-      probeApi("10.96.0.1:443", podProcess),
-      sleep(5).then(() => lab("kill", master)),
-    ]);
-    longest.worker = Math.max(longest.worker, worker.outage);
-    longest.pod = Math.max(longest.pod, pod.outage);
-    longest.kubelet = Math.max(longest.kubelet, worker.heartbeatDelay);
+    cuts.push(await measurePowerCut(master));
     await lab("start", master);
     await untilHealthyStatus(admin, 300);
   }
-  addMetric("no connection from a worker to the API", longest.worker);
-  addMetric("no connection from a pod to the API", longest.pod);
-  addMetric("delay of the kubelet's heartbeat", longest.kubelet);
-  assert.ok(Math.max(...Object.values(longest)) <= 10, JSON.stringify(longest));
+  assertFastFailover(addMetric, cuts);
   await assertHealthy(admin, masters, 5);
-  await expectSuccess(admin.hakube("drill", "cluster.json", "--yes"));
+  await assertDrillPasses(admin, addMetric);
 }
 
 async function listOfMasters(addMetric: AddMetric): Promise<void> {
@@ -170,48 +172,6 @@ async function assertKnownMasters(machine: string, addresses: readonly string[])
   await expectSuccess(onMachine(machine, "systemctl", "is-active", "hakube-api-proxy"));
 }
 
-/** The ID of a process in the pod of {@link ServiceClient}, on w0. */
-async function clientPodProcess(): Promise<string> {
-  const search = ["pgrep", "--oldest", "--full", "^bash -c while sleep"];
-  return (await expectSuccess(onMachine("w0", ...search))).trim();
-}
-
-/**
- * Reads the heartbeat (Lease) of w0 for 35 seconds. Each request may take a second. Prints the time of the start, the
- * end and every answer. The line of an answer also has the time of the last heartbeat.
- */
-const probe = `echo $EPOCHREALTIME
-while [ $SECONDS -lt 35 ]; do
-  lease=$(curl --silent --fail --max-time 1 --cacert /etc/kubernetes/pki/ca.crt \\
-    --cert /var/lib/kubelet/pki/kubelet-client-current.pem \\
-    "https://$1/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/w0")
-  if [[ $lease =~ '"renewTime": "'([^Z]+Z) ]]; then echo $EPOCHREALTIME \${BASH_REMATCH[1]}; fi
-  sleep 0.1
-done
-echo $EPOCHREALTIME`;
-
-/** The kubelet renews its Lease this often (https://kubernetes.io/docs/reference/node/node-status/#heartbeats). */
-const heartbeatSeconds = 10;
-
-/**
- * Connects to the API again and again, from the network namespace of a process on w0.
- * @returns the longest time without an answer, and the longest delay of a heartbeat, in seconds
- */
-async function probeApi(
-  server: string,
-  processId: string,
-): Promise<{ outage: number; heartbeatDelay: number }> {
-  const command = ["nsenter", "--net", `--target=${processId}`, "bash", "-c", probe, "-", server];
-  const output = await expectSuccess(onMachine("w0", ...command));
-  const lines = output.trim().split("\n").map((line) => line.split(" "));
-  const times = lines.map(([time]) => Number(time));
-  const heartbeats = lines.flatMap(([, time]) => time ? Date.parse(time) / 1000 : []);
-  return {
-    outage: longestGap(times),
-    heartbeatDelay: longestGap([...heartbeats, ...times.slice(-1)]) - heartbeatSeconds,
-  };
-}
-
 const apply = ["apply", "cluster.json", "--yes"];
 const localAddress = "127.0.0.1:7443";
 
@@ -255,12 +215,36 @@ async function moveFromLocal(addMetric: AddMetric): Promise<void> {
   await stopClient(client, addMetric);
   const address = `${first.masterLoadBalancerAddress}:6443`;
   await assertMoved(admin, address, Object.keys(machines));
-  for (const name of Object.keys(machines)) await assertStopped(name, "hakube-api-proxy");
+  await assertNoLocalLoadBalancer();
 
   await changeDefinition(admin, second);
   const refused = await admin.hakube(...apply);
   assert.equal(refused.code, 6, refused.stderr);
   assert.match(refused.stderr, /the virtual IP cannot change from \S+ to \S+ directly/);
+}
+
+async function moveFromExternalAndBack(addMetric: AddMetric): Promise<void> {
+  await using admin = await installCluster();
+  const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
+  const move = () => expectSuccess(admin.hakube(...apply));
+  await changeDefinition(admin, local);
+  addMetric("all nodes moved", await measureSeconds(move));
+  await assertMoved(admin, localAddress, Object.keys(machines));
+  await changeDefinition(admin, {});
+  addMetric("all nodes moved back", await measureSeconds(move));
+  await stopClient(client, addMetric);
+  await assertMoved(admin, `${loadBalancer}:6443`, Object.keys(machines));
+  await assertNoLocalLoadBalancer();
+}
+
+async function assertNoLocalLoadBalancer(): Promise<void> {
+  for (const name of Object.keys(machines)) {
+    await assertStopped(name, "hakube-api-proxy");
+    await assertStopped(name, "hakube-api-failover");
+    const list = "nft list tables && ls /etc/hakube /etc/systemd/system";
+    const left = await expectSuccess(onMachine(name, "bash", "-c", list));
+    assert.doesNotMatch(left, /api-(?:proxy|failover)/);
+  }
 }
 
 async function stopClient(client: SteadyClient, addMetric: AddMetric): Promise<void> {

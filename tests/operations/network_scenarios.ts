@@ -3,6 +3,7 @@ import { cilium } from "../../src/plan/network/cilium.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, lab, labDefinition, machines, masters } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
+import { assertFastFailover, measurePowerCut } from "./failover.ts";
 import { assertHealthy, measureSeconds, now, onEach } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 import { ServiceClient } from "./service_client.ts";
@@ -14,7 +15,8 @@ export const networkScenarios: readonly Scenario[] = [
     title: "Cilium as the pod network",
     what:
       "A cluster is installed with Cilium. `verify` connects all pods with each other and with a " +
-      "service. A network policy blocks a client, and allows it again. Then all nodes are reset",
+      "service. A network policy blocks a client, and allows it again. A master loses power, and a pod must " +
+      "reach the API again within 10 seconds. Then all nodes are reset",
     needs: "tests/lab/lab build --cilium",
     run: testCilium,
   },
@@ -37,16 +39,17 @@ const mountBpf = `mount -o remount,rw /sys
   mount -t bpf bpf /sys/fs/bpf
   mount -o remount,ro /sys`;
 
-/** Fails if anything of Cilium is left, except its images. */
+/** Fails if anything of Cilium or the load balancer is left, except images. */
 const assertNothingLeft = `
   left=$(ip -oneline link; nft list ruleset; mount; find /etc /opt /run /sys/fs/bpf ! -type d -name '*cilium*')
-  ! grep --ignore-case 'cilium\\|lxc' <<<"$left" >&2`;
+  ! grep --ignore-case 'cilium\\|lxc\\|hakube-api' <<<"$left" >&2`;
 
 async function testCilium(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines();
   await onEach(Object.keys(machines), mountBpf);
   await admin.define({
     ...await labDefinition(admin.key),
+    masterLoadBalancerAddress: undefined,
     hooks: { networkProvider: "cilium" },
     mirrors: await mirrorsWithCilium(),
   });
@@ -74,6 +77,10 @@ async function testCilium(addMetric: AddMetric): Promise<void> {
     "the policy to allow the client",
     async () => await isAnswered() ? undefined : "it gets no responses",
   );
+
+  assertFastFailover(addMetric, [await measurePowerCut("m1")]);
+  await lab("start", "m1");
+  await onEach(["m1"], mountBpf);
 
   const reset = ["reset", "cluster.json", "--all", "--confirm", "lab", "--yes"];
   addMetric("all nodes reset", await measureSeconds(() => expectSuccess(admin.hakube(...reset))));

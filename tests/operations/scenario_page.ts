@@ -34,6 +34,8 @@ export function scenarioPage(record: readonly RecordedRun[], soak: SoakRecord): 
     "  failed because this host was also busy with other work.",
     "- Before 2026-12-25, the client compared each write only with the next read, so it could miss a later loss. This",
     "  includes the first 3.1 hours of the soak test. Now a write succeeds only if the previous one is still there.",
+    "- In most tests, a power cut kills all processes, and the host's kernel closes their connections. Clients notice a real",
+    "  power cut later. `local-load-balancer` and `cilium` unplug the cable first, so the connections hang.",
     "",
     "To repeat a test, run `deno task test:operations NAME`. Most take two to ten minutes.",
     "",

@@ -35,7 +35,8 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
   "load-balancer": {
     does:
       "Installs what leads this node to an API server that is ready. This is haproxy on every " +
-      "node, or keepalived on the masters, which moves a virtual IP between them.",
+      "node, or keepalived on the masters, which moves a virtual IP between them. With haproxy, a " +
+      "second service moves the node's pods away from a master that does not answer.",
     decides: "haproxy asks all masters. With keepalived, the masters decide together (VRRP).",
   },
   etcd: {

@@ -133,7 +133,7 @@ export class Drill {
     this.reports.push(createMasterReport({
       master: node.nodeName,
       observer,
-      marks: { stopping, restored: restored ?? probe.now() },
+      marks: { ...marks, stopping, restored: restored ?? probe.now() },
       writes: probe.writes,
       readable,
     }));

@@ -12,6 +12,17 @@ const timeline = z.object({
   })).describe("All writes."),
 });
 
+const reconnect = z.object({
+  client: z.enum(["kubelet", "pod"]).describe(
+    "`kubelet` connects through the node's load balancer, `pod` through the Service `kubernetes`. " +
+      "Both run in the host network of the stopped master.",
+  ),
+  seconds: z.number().describe(
+    "How long the client had no connection while the master was down.",
+  ),
+  recovered: z.boolean().describe("Whether it reached another master during this time."),
+});
+
 const master = z.object({
   master: z.string().describe("The master that was stopped."),
   observer: z.string().describe("The master that wrote to the API during that time."),
@@ -20,6 +31,9 @@ const master = z.object({
   unstableSeconds: z.number()
     .describe("Time from the first failed write until all writes succeeded again."),
   rejoinOutageSeconds: z.number().describe("The same when the master came back."),
+  reconnects: z.array(reconnect).describe(
+    "Test clients that had an open connection to this master. Empty unless each node has its own load balancer.",
+  ),
   writes: z.int().describe("Number of writes."),
   failed: z.int().describe("Number of failed writes."),
   lost: z.array(z.int())
@@ -48,6 +62,8 @@ export interface DrillMarks {
   readonly stopping: number;
   /** Just after it was started again. */
   readonly restored: number;
+  /** `connected`: a test client has reached this master. `reconnected`: it has reached another one. */
+  readonly [event: `${string}-${"connected" | "reconnected"}`]: number;
 }
 
 /** The observer's measurements while a master was stopped. */
@@ -75,6 +91,7 @@ export function createMasterReport(
     outageSeconds: roundSeconds(longestOutage(sorted)),
     unstableSeconds: roundSeconds(unstableTime(during, marks.restored)),
     rejoinOutageSeconds: roundSeconds(unstableTime(after, after.at(-1)?.at ?? marks.restored)),
+    reconnects: reconnectTimes(marks),
     writes: sorted.length,
     failed: sorted.filter((write) => !isConfirmed(write)).length,
     lost: sorted.filter((write) => isConfirmed(write) && !found.has(write.id)).map(({ id }) => id),
@@ -90,6 +107,14 @@ export function createMasterReport(
   };
 }
 
+function reconnectTimes(marks: DrillMarks): MasterDrillReport["reconnects"] {
+  const clients = reconnect.shape.client.options.filter((client) => `${client}-connected` in marks);
+  return clients.map((client) => {
+    const end = Math.min(marks[`${client}-reconnected`] ?? Infinity, marks.restored);
+    return { client, seconds: roundSeconds(end - marks.stopping), recovered: end < marks.restored };
+  });
+}
+
 /** Combines the masters' reports, and decides whether the drill passed. */
 export function createDrillReport(
   report: Omit<DrillReport, "passed" | "problems">,
@@ -101,10 +126,23 @@ export function createDrillReport(
   return { ...report, passed: problems.length === 0, problems };
 }
 
-function findProblems(
-  { master, unstableSeconds, rejoinOutageSeconds, writes, failed, lost }: MasterDrillReport,
-  maxSeconds: number,
-): string[] {
+/** The longest time that each test client needed to reach another master. */
+export function slowestReconnects(
+  masters: DrillReport["masters"],
+): MasterDrillReport["reconnects"] {
+  const byClient = Map.groupBy(
+    masters.flatMap(({ reconnects }) => reconnects),
+    (one) => one.client,
+  );
+  return [...byClient].map(([client, times]) => ({
+    client,
+    seconds: Math.max(...times.map(({ seconds }) => seconds)),
+    recovered: times.every(({ recovered }) => recovered),
+  }));
+}
+
+function findProblems(report: MasterDrillReport, maxSeconds: number): string[] {
+  const { master, unstableSeconds, rejoinOutageSeconds, reconnects, writes, failed, lost } = report;
   const problems: string[] = [];
   const limit = `the limit is ${maxSeconds} s`;
   if (writes === failed) return [`all writes failed while ${master} was stopped`];
@@ -115,6 +153,14 @@ function findProblems(
   if (rejoinOutageSeconds > maxSeconds) {
     const seconds = rejoinOutageSeconds.toFixed(1);
     problems.push(`writes failed for ${seconds} s after ${master} came back; ${limit}`);
+  }
+  for (const { client, seconds, recovered } of reconnects) {
+    const time = `${seconds.toFixed(1)} s`;
+    if (!recovered) {
+      problems.push(`${client} connections did not recover while ${master} was stopped`);
+    } else if (seconds > maxSeconds) {
+      problems.push(`${client} connections hung for ${time} after ${master} stopped; ${limit}`);
+    }
   }
   if (lost.length > 0) {
     const writes = lost.length === 1

@@ -98,3 +98,23 @@ Deno.test("createDrillReport() fails if masters were skipped", () => {
   assert.equal(report.passed, false);
   assert.equal(report.problems.length, 2);
 });
+
+Deno.test("createDrillReport() fails if an open connection hangs, although all writes succeed", () => {
+  const master = createMasterReport({
+    master: "m1",
+    observer: "m1",
+    marks: {
+      "kubelet-connected": 100,
+      "pod-connected": 101,
+      stopping: 102,
+      "kubelet-reconnected": 107,
+      restored: 110,
+    },
+    writes: createWrites(".."),
+    readable: [1, 2],
+  });
+  assert.deepEqual(createDrillReport({ ...cluster, masters: [master] }).problems, [
+    "kubelet connections hung for 5.0 s after m1 stopped; the limit is 4 s",
+    "pod connections did not recover while m1 was stopped",
+  ]);
+});

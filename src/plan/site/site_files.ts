@@ -19,6 +19,7 @@ function patternsFor(packageManager: PackageManager): string[] {
     `${nodePaths.registryHosts}/*/hosts.toml`,
     nodePaths.apiProxy,
     nodePaths.apiProxyUnit,
+    nodePaths.apiFailoverUnit,
   ];
 }
 

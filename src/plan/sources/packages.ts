@@ -23,7 +23,11 @@ export function containerdPackages({ containerdVersion }: ClusterDefinition): Ve
   return [{ name: "containerd.io", version: `${containerdVersion}-*` }];
 }
 
-const loadBalancerPackages = { external: [], keepalived: ["keepalived"], local: ["haproxy"] };
+const loadBalancerPackages = {
+  external: [],
+  keepalived: ["keepalived"],
+  local: ["haproxy", "nftables"],
+};
 
 /**
  * Packages from the distribution: programs for the scripts, what containerd and kubeadm's preflight checks need, and a

@@ -266,7 +266,7 @@ remove_load_balancer() {
   fi
   if [ -e $api_proxy_unit ]; then
     systemctl disable --quiet --now hakube-api-proxy
-    rm $api_proxy_unit
+    rm -f /etc/systemd/system/hakube-api-failover.service $api_proxy_unit
     systemctl daemon-reload
   fi
 }

@@ -140,9 +140,11 @@ leftovers() {
     /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
     /etc/containerd/certs.d/*/hosts.toml \
     /etc/hakube/api-proxy.cfg \
-    /etc/systemd/system/hakube-api-proxy.service; do
+    /etc/systemd/system/hakube-api-proxy.service \
+    /etc/systemd/system/hakube-api-failover.service; do
     case $file in
       /etc/hakube/api-proxy.cfg) ;;
+      /etc/systemd/system/hakube-api-failover.service) ;;
       /etc/systemd/system/hakube-api-proxy.service) ;;
       */hosts.toml) if grep --quiet --line-regexp '# Written by hakube.' "$file" 2>/dev/null; then echo "$file"; fi ;;
       *) if [ -f "$file" ]; then echo "$file"; fi ;;
@@ -157,7 +159,10 @@ remove_leftovers() {
   local files
   files=$(leftovers)
   if [ -z "$files" ]; then return 0; fi
-  if grep --quiet /hakube-api-proxy <<<"$files"; then systemctl disable --quiet --now hakube-api-proxy; fi
+  if grep --quiet /hakube-api-proxy <<<"$files"; then
+    systemctl disable --quiet --now hakube-api-proxy
+    rm -f /etc/hakube/api-failover.sh
+  fi
   xargs --delimiter='\n' rm <<<"$files"
   # keepalived would keep the virtual IP that is already in its memory.
   if grep --quiet /keepalived/ <<<"$files"; then systemctl disable --quiet --now keepalived; fi
@@ -557,11 +562,16 @@ install_secrets() {
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# load-balancer: haproxy on this node forwards to API servers that are ready
+# load-balancer: haproxy on this node forwards to API servers that are ready. If a master fails,
+# hakube-api-failover moves the pods of this node to the others.
 
 load_balancer_files() {
   "$1" /etc/hakube/api-proxy.cfg 0644 <<'END_OF_FILE'
 # Written by hakube.
+global
+  # hakube-api-failover reads the results of the checks here. This level allows no changes.
+  stats socket /run/hakube-api-proxy/stats.sock mode 600 level user
+
 defaults
   mode tcp
   timeout connect 2s
@@ -595,13 +605,15 @@ END_OF_FILE
 [Unit]
 Description=Load balancer for the Kubernetes API on this node
 After=network-online.target
-Wants=network-online.target
+Wants=network-online.target hakube-api-failover.service
 # Never give up: without the API, this node is lost.
 StartLimitIntervalSec=0
 
 [Service]
 Type=notify
 User=haproxy
+RuntimeDirectory=hakube-api-proxy
+RuntimeDirectoryMode=0700
 ExecStart=/usr/sbin/haproxy -Ws -f /etc/hakube/api-proxy.cfg
 Restart=always
 RestartSec=1
@@ -615,6 +627,162 @@ ProtectSystem=full
 [Install]
 WantedBy=multi-user.target
 END_OF_FILE
+  "$1" /etc/systemd/system/hakube-api-failover.service 0644 <<'END_OF_FILE'
+[Unit]
+Description=Failover of the Kubernetes API for the pods on this node
+After=hakube-api-proxy.service
+PartOf=hakube-api-proxy.service
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/bash /etc/hakube/api-failover.sh
+ExecStopPost=/bin/bash /etc/hakube/api-failover.sh remove_redirect
+SyslogIdentifier=hakube-api-failover
+Restart=always
+RestartSec=1
+OOMScoreAdjust=-997
+END_OF_FILE
+  "$1" /etc/hakube/api-failover.sh 0755 <<'END_OF_SCRIPT'
+#!/usr/bin/env bash
+# Written by hakube.
+#
+# Moves the pods of this node away from a master that does not answer. Pods reach the API through the Service
+# `kubernetes`, not through haproxy. Without this script, their connections to a master that has lost power
+# would hang for 45 seconds or more. While all masters answer, the script changes nothing.
+set -euo pipefail
+shopt -s nullglob
+
+readonly service_ip=10.96.0.1 table='ip hakube-api-failover'
+declare -rA masters=(
+  ['master0']=10.20.0.10
+  ['master1']=10.20.0.11
+  ['master2']=10.20.0.12
+)
+readonly remote_masters=2
+declare -A rounds_left
+
+main() {
+  local state previous=''
+  while read_health_checks; do
+    find_lost_masters
+    state="ready: ${ready[*]:-none}; unreachable: ${unreachable[*]:-none}; lost: ${lost[*]:-none}"
+    if [ "$state" = "$previous" ]; then continue; fi
+    echo "$state"
+    fail_over
+    previous=$state
+  done < <(health_checks)
+  echo 'haproxy does not answer' >&2
+  exit 1
+}
+
+# Sorts the addresses of the masters by the results of haproxy's checks:
+#   ready        haproxy uses this master
+#   unreachable  the last check could not connect (L4TOUT, L4CON)
+#   silent       unreachable, but not refused. An API server that refuses may still be finishing requests.
+read_health_checks() {
+  local columns name address
+  ready=() unreachable=() silent=()
+  while IFS=, read -ra columns; do
+    name=${columns[1]}
+    if [ "$name" = BACKEND ]; then return 0; fi # the last line of each answer
+    address=${masters[$name]:-}
+    if [ -z "$address" ]; then continue; fi
+    case ${columns[17]},${columns[36]},${columns[56]} in # status, check_status, last_chk
+      *refused*) unreachable+=("$address") ;;
+      *L4*) unreachable+=("$address") silent+=("$address") ;;
+      UP*) ready+=("$address") ;;
+    esac
+  done
+  return 1
+}
+
+# Asks haproxy twice a second, over one connection. Each answer has one line of CSV per master.
+health_checks() {
+  { echo prompt && while echo 'show stat'; do sleep 0.5; done; } |
+    socat - UNIX-CONNECT:/run/hakube-api-proxy/stats.sock |
+    grep --line-buffered '^kubernetes-api,'
+}
+
+# A master is lost if it stays silent for more than 5 rounds of the main loop. By then, haproxy has checked it again.
+find_lost_masters() {
+  local address
+  lost=()
+  for address in "${masters[@]}"; do
+    if [[ " ${silent[*]} " != *" $address "* ]]; then
+      rounds_left[$address]=5
+    elif [ ${#silent[@]} -ge $remote_masters ]; then
+      # This node is probably the one without a network. When it is back, all checks need time to pass again.
+      rounds_left[$address]=10
+    elif [ "${rounds_left[$address]:=5}" -gt 0 ]; then
+      rounds_left[$address]=$((${rounds_left[$address]} - 1))
+    else
+      lost+=("$address")
+    fi
+  done
+}
+
+fail_over() {
+  local address
+  if [ ${#unreachable[@]} = 0 ] || [ ${#ready[@]} = 0 ]; then
+    remove_redirect
+    return
+  fi
+  # Redirect first, so that pods do not reconnect to the same master.
+  redirect_new_connections
+  for address in "${lost[@]}"; do close_connections "$address"; done
+}
+
+# These rules run before those of kube-proxy (priority -100). Packets still go to port 6443 of a master, so
+# firewalls and network policies need no change.
+redirect_new_connections() {
+  local index targets='' redirect
+  for index in "${!ready[@]}"; do targets+="$index : ${ready[index]}, "; done
+  redirect="dnat to numgen inc mod ${#ready[@]} map { $targets } : 6443"
+  nft --file - <<END
+add table $table
+delete table $table
+table $table {
+  chain pods {
+    type nat hook prerouting priority -110
+    ip daddr $service_ip tcp dport 443 $redirect
+  }
+  chain host_network {
+    type nat hook output priority -110
+    ip daddr $service_ip tcp dport 443 $redirect
+  }
+  chain source_address {
+    type nat hook postrouting priority 110
+    ct original ip daddr $service_ip fib saddr type local masquerade
+  }
+}
+END
+}
+
+# Connections that were redirected stay open. `add` prevents an error if the table does not exist.
+remove_redirect() { nft "add table $table; delete table $table"; }
+
+# close_connections MASTER: closes the sockets, because a client that only waits for events would notice nothing
+close_connections() {
+  local sources namespace
+  echo "closing the connections of pods to $1"
+  # In batches, because ss ignores a filter with thousands of addresses.
+  while mapfile -t -n 500 sources && [ ${#sources[@]} -gt 0 ]; do
+    for namespace in /proc/self/ns/net /run/netns/*; do
+      # This fails if the pod has just stopped.
+      nsenter --net="$namespace" ss --kill --tcp --numeric dst "[$service_ip]:443" and \
+        '(' src "${sources[0]}" "${sources[@]/#/or src }" ')' >/dev/null || true
+    done
+  done < <(forget_connections "$1" | sed -E '/TIME_WAIT/d; s/^[^=]*src=(\S+) dst=\S+ sport=([0-9]+) .*/[\1]:\2/')
+}
+
+# forget_connections MASTER: deletes and prints the kernel's entries for connections through the Service to
+# this master. conntrack fails if there are none.
+forget_connections() {
+  conntrack --delete --proto tcp --orig-dst $service_ip --reply-src "$1" || true
+}
+
+"${1:-main}"
+END_OF_SCRIPT
 }
 
 # SELinux lets haproxy use only a few ports, unless this setting is on.
@@ -625,10 +793,14 @@ load_balancer_runs() {
   haproxy_may_connect || die 'SELinux does not let haproxy connect to the API servers'
   systemctl is-enabled hakube-api-proxy
   systemctl is-active hakube-api-proxy
-  has_loaded hakube-api-proxy /etc/hakube/api-proxy.cfg /etc/systemd/system/hakube-api-proxy.service
+  has_loaded hakube-api-proxy /etc/hakube/api-proxy.cfg /etc/systemd/system/hakube-api-proxy.service /etc/systemd/system/hakube-api-failover.service
+  command -v nft || die 'nftables is not installed; hakube install adds it'
+  systemctl is-active hakube-api-failover
+  has_loaded hakube-api-failover /etc/hakube/api-failover.sh
 }
 
 start_load_balancer() {
+  install_from_distribution nftables
   if systemctl cat haproxy >/dev/null 2>&1; then
     # This service belongs to the user, so it stays as it is.
     install_from_distribution haproxy

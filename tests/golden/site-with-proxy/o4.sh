@@ -116,7 +116,8 @@ leftovers() {
     /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
     /etc/containerd/certs.d/*/hosts.toml \
     /etc/hakube/api-proxy.cfg \
-    /etc/systemd/system/hakube-api-proxy.service; do
+    /etc/systemd/system/hakube-api-proxy.service \
+    /etc/systemd/system/hakube-api-failover.service; do
     case $file in
       /etc/apt/apt.conf.d/80hakube) ;;
       /etc/apt/auth.conf.d/hakube-kubernetes.conf) ;;
@@ -138,7 +139,10 @@ remove_leftovers() {
   local files
   files=$(leftovers)
   if [ -z "$files" ]; then return 0; fi
-  if grep --quiet /hakube-api-proxy <<<"$files"; then systemctl disable --quiet --now hakube-api-proxy; fi
+  if grep --quiet /hakube-api-proxy <<<"$files"; then
+    systemctl disable --quiet --now hakube-api-proxy
+    rm -f /etc/hakube/api-failover.sh
+  fi
   xargs --delimiter='\n' rm <<<"$files"
   # keepalived would keep the virtual IP that is already in its memory.
   if grep --quiet /keepalived/ <<<"$files"; then systemctl disable --quiet --now keepalived; fi

@@ -13,10 +13,15 @@ export function addDrillCommand(program: Program, context: CommandContext): void
     .description(
       "Test high availability: stop one master after another, and measure the downtime of the API.\n\n" +
         "Each master starts again by itself within three minutes, even if hakube is interrupted. The " +
-        "exit code is 7 if writes fail for longer than --max-seconds, or if a write is lost.",
+        "exit code is 7 if writes fail or connections hang for longer than --max-seconds, or if a write is lost.",
     )
     .argument("<definition>", "cluster definition, or - for standard input")
-    .option("--max-seconds <number>", "how long writes may fail, at most 60", parseSeconds, 15)
+    .option(
+      "--max-seconds <number>",
+      "how long the API may be unavailable, at most 60",
+      parseSeconds,
+      15,
+    )
     .option("--html <file>", "also write the report as an HTML page with a timeline")
     .addHelpText(
       "after",

@@ -1,9 +1,10 @@
 import type { PageTemplate } from "../../../assets/page_template.ts";
 import { formatCount } from "../../../definition/quote.ts";
-import type {
-  DrillReport,
-  MasterDrillReport,
-  Timeline,
+import {
+  type DrillReport,
+  type MasterDrillReport,
+  slowestReconnects,
+  type Timeline,
 } from "../../../operate/drill/drill_report.ts";
 import { hakubeVersion } from "../../../version.ts";
 
@@ -47,6 +48,11 @@ function keyFigures({ masters, maxSeconds }: DrillReport): object[] {
   return [
     { name: "longest API outage", value: secondsText(max((report) => report.outageSeconds)) },
     { name: "longest unstable time", value: secondsText(unstable), isBad: unstable > maxSeconds },
+    ...slowestReconnects(masters).map(({ client, seconds }) => ({
+      name: `${client} connections hung for`,
+      value: secondsText(seconds),
+      isBad: seconds > maxSeconds,
+    })),
     {
       name: "failed writes",
       value: `${sum(({ failed }) => failed)} of ${sum(({ writes }) => writes)}`,

@@ -3,7 +3,11 @@ import { readAvailabilityProbe, readStateScript } from "../../../assets/template
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
 import { assertDrillPossible, downSeconds, Drill } from "../../../operate/drill/drill.ts";
-import { createDrillReport, type DrillReport } from "../../../operate/drill/drill_report.ts";
+import {
+  createDrillReport,
+  type DrillReport,
+  slowestReconnects,
+} from "../../../operate/drill/drill_report.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
@@ -129,7 +133,14 @@ export function drillText(
     "FAILED WRITES",
     "LOST",
   ];
-  const lines = problems.map((text) => `problem: ${text}`);
+  const lines = [
+    ...slowestReconnects(masters).map(({ client, seconds }) =>
+      `${client} connections hung for up to ${
+        seconds.toFixed(1)
+      } s (test client on the stopped master)`
+    ),
+    ...problems.map((text) => `problem: ${text}`),
+  ];
   const verdict = passed
     ? `passed; after the loss of any master the API recovers within ${maxSeconds} s`
     : "failed";
@@ -158,7 +169,7 @@ function drillPlanText({ masters, maxSeconds, downSeconds }: DrillPlan): SafeTex
   const minutes = Math.ceil(masters.length * (maxSeconds + 60) / 60);
   return safeLines([
     `hakube will stop etcd and the API server on ${masters.join(", ")}, one master after another.`,
-    `Each stays down for ${downSeconds} s, while another master writes to the API through the load balancer.`,
+    `Each stays down for ${downSeconds} s, while a test client writes to the API through the load balancer.`,
     "A stopped master starts again by itself within three minutes, even if hakube is interrupted.",
     `This takes about ${minutes} minutes.`,
   ]);
