@@ -2,11 +2,27 @@
 export type Architecture = "amd64" | "arm64";
 
 /**
- * SHA-256 of `etcd-vVERSION-linux-ARCHITECTURE.tar.gz` as published on github.com/etcd-io/etcd, taken from
- * kubernetes-sigs/kubespray@46dbdd3. The list starts with 3.5.24 because kubeadm rejects older versions
- * (`MinExternalEtcdVersion`).
+ * SHA-256 of `etcd-vVERSION-linux-ARCHITECTURE.tar.gz` as published on github.com/etcd-io/etcd. The list starts with
+ * 3.5.24 because kubeadm rejects older versions (`MinExternalEtcdVersion`).
+ *
+ * Sources:
+ * - 3.5, and 3.6 up to 3.6.14: kubernetes-sigs/kubespray@46dbdd3
+ * - newer versions: install scripts on GitHub that pin them, not the release's own `SHA256SUMS`. At least two projects
+ *   agree on each value. `deno task sources` compares all rows with the real archives.
  */
 export const etcdSha256: Readonly<Record<string, Readonly<Record<Architecture, string>>>> = {
+  "3.7.3": {
+    amd64: "5dfa9cc3b3ce3b4b491fbcc2057d3daa166bcc6676f743fcd20f8e5760cb9775",
+    arm64: "ce4c08f5f43d99f0d1993552ce2906829c0366077a97e5e52529337f151a29fb",
+  },
+  "3.7.1": {
+    amd64: "e8cd3fa8064c98137c5dbd78b76f969417ace84efb83c481041d7a52ffdd8fb9",
+    arm64: "d7e25e08f694b6ed7792fc7b7a891fe2c3f3d3dccfe2f3bfdb1547b0eb75b6da",
+  },
+  "3.7.0": {
+    amd64: "b05cb07f5686dab8f9cdab89986b44f0dd24aaf5c627176aff325e21fa56f9f0",
+    arm64: "e61a0954fe6a3003ee20f45e773e12e15c58323ea485deb8a55d065170cdafe8",
+  },
   "3.6.14": {
     amd64: "ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5",
     arm64: "fa1b80565ee6fc2df1ae6f57a508b221f3ecc7d591c317c581cd8281b0842b3e",

@@ -77,7 +77,7 @@ Deno.test("etcdDownload() prefers the checksums of the definition", () => {
 Deno.test("etcdDownload() omits architectures without a checksum", () => {
   const definition = {
     ...withMirrors({ etcdReleases: mirror("http://x", { sha256: { amd64: "b".repeat(64) } }) }),
-    etcdVersion: "3.7.3",
+    etcdVersion: "3.7.99",
   };
   assert.deepEqual(etcdDownload(definition).sha256, { amd64: "b".repeat(64) });
 });

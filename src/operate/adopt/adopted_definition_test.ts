@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { definitionFacts } from "../../../tests/fakes/definition_facts.ts";
+import { checkDefinition } from "../../definition/check_definition.ts";
+import { parseDefinition } from "../../definition/parse_definition.ts";
+import { releaseCatalog } from "../../plan/release_catalog.ts";
 import {
   addOwnSettings,
   clusterObstacles,
@@ -101,6 +105,18 @@ Deno.test("describeCluster() adds the cluster to what the definition says about 
     ],
     workers: [{ nodeName: "c", privateIP: "10.0.0.20" }],
   });
+});
+
+Deno.test("describeCluster() writes a valid definition for a standard cluster of kubeadm 1.37", () => {
+  const { versions, adoption, ...rest } = kubeadmCluster();
+  const described = describeCluster({}, {
+    ...rest,
+    versions: { ...versions, apiServer: "1.37.3\n" },
+    adoption: { ...adoption, masters: "node/a\n", etcdVersion: '{"etcdserver":"3.7.0"}' },
+  });
+  const parsed = parseDefinition(JSON.stringify(described), "cluster.json");
+  const { definition } = checkDefinition(parsed, definitionFacts({ releases: releaseCatalog }));
+  assert.match(definition.etcdVersion, /^3\.7\./);
 });
 
 Deno.test("describeCluster() does not confuse invented names with those of other nodes", () => {
