@@ -1,7 +1,7 @@
 # The permissions of the cloud-controller-manager, which reads instances and manages load balancers for
-# Services. The list is from cloud-provider-aws (docs/prerequisites.md), without volumes (the CSI driver
-# has its own role) and routes (--configure-cloud-routes=false). Everything that changes something is
-# limited to resources with this cluster's tag, as in kops (pkg/model/iam/iam_builder.go).
+# Services. The list is from the calls in cloud-provider-aws 1.36 (pkg/providers/v1), without routes
+# (--configure-cloud-routes=false), Fargate and the tagging controller. Everything that changes something
+# is limited to resources with this cluster's tag, as in kops (pkg/model/iam/iam_builder.go).
 
 locals {
   arn        = "arn:${data.aws_partition.current.partition}"
@@ -25,6 +25,7 @@ locals {
         "elasticloadbalancing:DescribeLoadBalancerAttributes",
         "elasticloadbalancing:DescribeLoadBalancerPolicies",
         "elasticloadbalancing:DescribeLoadBalancers",
+        "elasticloadbalancing:DescribeTargetGroupAttributes",
         "elasticloadbalancing:DescribeTargetGroups",
         "elasticloadbalancing:DescribeTargetHealth",
       ]
@@ -82,10 +83,12 @@ locals {
         "elasticloadbalancing:ModifyListener",
         "elasticloadbalancing:ModifyLoadBalancerAttributes",
         "elasticloadbalancing:ModifyTargetGroup",
+        "elasticloadbalancing:ModifyTargetGroupAttributes",
         "elasticloadbalancing:RegisterInstancesWithLoadBalancer",
         "elasticloadbalancing:RegisterTargets",
         "elasticloadbalancing:SetLoadBalancerPoliciesForBackendServer",
         "elasticloadbalancing:SetLoadBalancerPoliciesOfListener",
+        "elasticloadbalancing:SetSecurityGroups",
       ]
       Resource  = "*"
       Condition = local.has_tag
