@@ -131,9 +131,9 @@ function binding(kind: string, metadata: JsonObject, roleRef: JsonObject): JsonO
  * - 1.31 and 1.32: other installers use them
  * - 1.33 to 1.35: users have pulled them
  * - 1.36.1: promoted by k8s.io#9796
+ * - 1.37.0: KubeOne pins its digest
  *
- * No image for 1.37 is known. The cloud-controller-manager may be one minor release older than the API server
- * (Kubernetes, "Version Skew Policy").
+ * The cloud-controller-manager may be one minor release older than the API server (Kubernetes, "Version Skew Policy").
  */
 export const awsReleases: Readonly<Record<string, string>> = {
   "1.31": "1.31.8",
@@ -142,7 +142,7 @@ export const awsReleases: Readonly<Record<string, string>> = {
   "1.34": "1.34.0",
   "1.35": "1.35.2",
   "1.36": "1.36.1",
-  "1.37": "1.36.1",
+  "1.37": "1.37.0",
 };
 
 /** The Secret in kube-system that holds `cloudProviderConfig`, and the key in it. */
