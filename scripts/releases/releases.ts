@@ -19,6 +19,12 @@ import {
 } from "./pins.ts";
 import { moduleFile, moduleVersions, RegistryError } from "./registry.ts";
 
+/** The tags of containerd's source do not say which packages exist, so this program suggests no version. */
+const containerdAdvice =
+  `containerd was not checked. Docker packages only one line of containerd, and stops when the next line appears.
+A new default must first be listed in src/plan/published_packages.ts. This command shows the packaged versions:
+  curl -fsSL ${defaultUrls.containerdPackages}/debian/dists/trixie/stable/binary-amd64/Packages | grep containerd.io_`;
+
 /** Prints a patch with all new versions to standard output, and the rest to standard error. @returns the exit code */
 async function printReleases(): Promise<number> {
   const files = await repositoryFiles();
@@ -33,8 +39,9 @@ async function printReleases(): Promise<number> {
   if (values.length > 0) printLine("To change these values, run: deno task releases | git apply");
   const steps = (await Promise.all([newMinorRelease(), ...manualVersions.map(manualStep)])).flat();
   for (const step of steps) printLine(`\n${step}`);
+  printLine(`\n${containerdAdvice}\n`);
   if (values.length + steps.length > 0) return 1;
-  printLine("All versions are current.");
+  printLine("All other versions are current.");
   return 0;
 }
 
@@ -74,15 +81,6 @@ const manualVersions: readonly ManualVersion[] = [
       `(echo '  "${newest}": {'; curl -fsSL ${defaultUrls.etcdReleases}/v${newest}/SHA256SUMS |` +
       ` sed -nE 's/^([0-9a-f]+) .*-linux-(a..64)\\.tar\\.gz$/    \\2: "\\1",/p'; echo '  },')`,
   })),
-  {
-    module: "github.com/containerd/containerd/v2",
-    name: "containerd",
-    version: releases[0]?.containerd ?? "",
-    shows: "whether Docker has a package. If so, change src/plan/release_catalog.ts",
-    command: (newest) =>
-      `curl -fsSL ${defaultUrls.containerdPackages}/debian/dists/trixie/stable/binary-amd64/Packages` +
-      ` | grep containerd.io_${newest}`,
-  },
   {
     module: "github.com/cilium/cilium",
     anyMinor: true,
