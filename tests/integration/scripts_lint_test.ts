@@ -21,19 +21,26 @@ import {
   samplesDirectory,
 } from "../golden/rendered_samples.ts";
 import { launcherText } from "./launcher_process.ts";
+import { scriptShape } from "./script_shape.ts";
 import { runShellProgram } from "./shell_program.ts";
 
 /** As many processes as the smallest test machine has processors. */
 const concurrency = 2;
+
+/** The shapes of the scripts that shellcheck has accepted. It needs a second for 1,000 lines, and most scripts repeat. */
+const accepted = new Set<string>();
 
 /** Checks files with bash and shellcheck. */
 async function lint(paths: readonly string[]): Promise<void> {
   await mapLimit(paths, concurrency, async (path) => {
     const parsed = await runShellProgram("bash", ["-n", path]);
     assert.deepEqual(parsed, { code: 0, stdout: "", stderr: "" }, path);
+    const shape = scriptShape(await Deno.readTextFile(path));
+    if (accepted.has(shape)) return;
     const checked = await runShellProgram("shellcheck", ["--shell=bash", "--color=never", path]);
     assert.equal(checked.stdout + checked.stderr, "", path);
     assert.equal(checked.code, 0, path);
+    accepted.add(shape);
   });
 }
 
@@ -194,6 +201,18 @@ Deno.test("bash and shellcheck accept the scripts of the benchmark", async () =>
   const programs = names.filter((name) => name.endsWith(".sh"));
   assert.ok(programs.length > 0);
   await lint(programs.map((name) => `${directory}/${name}`));
+});
+
+Deno.test("bash and shellcheck accept the script that installs packages for tests", async () => {
+  await lint([fileURLToPath(new URL("../../scripts/install_packages.sh", import.meta.url))]);
+});
+
+Deno.test("scriptShape() ignores names and addresses, but no code", () => {
+  const script = (name: string, rest: string) =>
+    scriptShape(`#!/bin/bash\n# On ${name}.\nreadonly node_name=${name}\nping ${rest}\n`);
+  assert.equal(script("a1", "a1 10.0.0.1"), script("b.example", "b.example 10.9.0.2"));
+  assert.notEqual(script("a1", '"$1"'), script("a1", "$1"));
+  assert.notEqual(script("a1", "x"), script("$(a1)", "x"));
 });
 
 Deno.test("lint() fails for a faulty script", async () => {
