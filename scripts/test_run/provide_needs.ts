@@ -1,4 +1,5 @@
 import { printLine } from "../print_line.ts";
+import { repositoryRoot } from "../repository_files.ts";
 import { debianPackages } from "./select_tests.ts";
 import { type Need, type NeedName, needs } from "./test_needs.ts";
 
@@ -18,7 +19,7 @@ export async function findMissing(names: readonly NeedName[]): Promise<Set<NeedN
 export async function installMissing(missing: readonly NeedName[], lab: string): Promise<void> {
   const packages = debianPackages(missing);
   if (packages.length > 0 && await canInstall()) {
-    printLine(`installing ${packages.join(" ")}`);
+    printLine(`installing ${packages.join(" ")}; their services stay off`);
     await aptInstall(packages);
   }
   if (missing.some((name) => isLabProgram(needs[name])) && await canBuild(lab)) {
@@ -47,10 +48,7 @@ async function canBuild(lab: string): Promise<boolean> {
 }
 
 async function aptInstall(packages: readonly string[]): Promise<void> {
-  const quiet = ["-qq", "-o", "Dpkg::Use-Pty=0"];
-  const install = ["install", "--yes", "--no-install-recommends", ...packages];
-  await succeeds(["apt-get", ...quiet, "update"], "inherit") &&
-    await succeeds(["apt-get", ...quiet, ...install], "inherit");
+  await succeeds([`${repositoryRoot}scripts/install_packages.sh`, ...packages], "inherit");
 }
 
 /** Runs a command. @returns whether it exists and succeeds */
@@ -58,11 +56,9 @@ async function succeeds(
   [program, ...args]: readonly [string, ...string[]],
   output: "null" | "inherit",
 ): Promise<boolean> {
-  const env = { DEBIAN_FRONTEND: "noninteractive" };
   try {
     const command = new Deno.Command(program, {
       args,
-      env,
       stdin: "null",
       stdout: output,
       stderr: output,

@@ -51,6 +51,12 @@ export const needs = {
     probe: ["sh", "-c", 'test "$(id -u)" = 0 && unshare --mount --pid --net --fork true'],
     remedy: "run the tests as root, on a machine that allows namespaces",
   },
+  overlayfs: {
+    probe: ["sh", "-c", "grep -qw overlay /proc/filesystems"],
+    remedy: "modprobe overlay",
+  },
+  "deb-systemd-helper": program("deb-systemd-helper", "init-system-helpers"),
+  systemctl: program("systemctl", "systemd"),
   IPv6: {
     probe: ["sh", "-c", "grep -q '^0*1 ' /proc/net/if_inet6"],
     remedy: "enable IPv6 on the loopback interface",
@@ -157,6 +163,13 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/inspection_page_test.ts": ["chromium"],
   "tests/integration/install_faults_test.ts": [...node, ...sshServer],
   "tests/integration/install_many_test.ts": [...node, ...sshServer],
+  "tests/integration/install_packages_test.ts": [
+    ...node,
+    "apt-get",
+    "deb-systemd-helper",
+    "overlayfs",
+    "systemctl",
+  ],
   "tests/integration/install_script_test.ts": ["curl", "wget", "unshare"],
   "tests/integration/install_sshd_test.ts": [...node, ...sshServer],
   "tests/integration/interactive_install_test.ts": [...node, ...sshServer, "script"],

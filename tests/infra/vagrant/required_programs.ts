@@ -1,3 +1,5 @@
+import { repositoryRoot } from "../../../scripts/repository_files.ts";
+
 /** The Debian and Ubuntu packages of all programs in these tests. */
 const packages = {
   dnsmasq: "dnsmasq-base",
@@ -35,8 +37,7 @@ export async function requirePrograms(...programs: readonly RequiredProgram[]): 
 }
 
 /**
- * Installs packages of Debian or Ubuntu. Can run in several tests at the same time: `apt-get update` fails while another
- * one runs, so each waits for the one before.
+ * Installs packages of Debian or Ubuntu, without their services. Can run in several tests at the same time.
  * @throws Error if that is not possible, with the reason and the necessary command
  */
 export async function installPackages(names: readonly string[]): Promise<void> {
@@ -44,14 +45,15 @@ export async function installPackages(names: readonly string[]): Promise<void> {
   const failure = (reason: string) =>
     new Error(`this test needs more programs; run: ${install.join(" ")}\n${reason}`);
   if (Deno.uid() !== 0) throw failure("only root can install them");
-  const script = 'apt-get -qq update && "$@"';
-  const { success, stderr } = await new Deno.Command("flock", {
-    args: ["/run/lock/hakube-test-packages", "sh", "-c", script, "sh", ...install],
-    env: { DEBIAN_FRONTEND: "noninteractive" },
-    stdin: "null",
-    stdout: "null",
-    stderr: "piped",
-  }).output();
+  const { success, stderr } = await new Deno.Command(
+    `${repositoryRoot}scripts/install_packages.sh`,
+    {
+      args: [...names],
+      stdin: "null",
+      stdout: "null",
+      stderr: "piped",
+    },
+  ).output();
   if (!success) throw failure(new TextDecoder().decode(stderr));
 }
 
