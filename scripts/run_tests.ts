@@ -1,51 +1,69 @@
+import { mapLimit } from "../src/concurrency.ts";
 import { repositoryFiles, repositoryRoot } from "./repository_files.ts";
 import { printLine } from "./print_line.ts";
 import { findMissing, installMissing } from "./test_run/provide_needs.ts";
-import { type TestResult, testResult, totalLines } from "./test_run/test_result.ts";
+import { runFile } from "./test_run/run_file.ts";
 import { collectNeeds, selectTests, skippedLines } from "./test_run/select_tests.ts";
+import { failureLines, progressLine, summarize, type TestResult } from "./test_run/test_result.ts";
+import { formatTimes, slowestFirst } from "./test_run/test_times.ts";
 
 /** Tests that need a cluster, machines or much time. They have separate tasks. */
-const separateTasks = /^tests\/(demo|e2e|infra|machines|vm)\//;
-/** Slow tests start first. Otherwise a slow test could still run while the other CPU cores are idle. */
-const slow = /^tests\/integration\//;
+const separateTasks = /^tests\/(demo|e2e|infra|machines|package|vm)\//;
 
 /**
  * Runs all other tests. It installs missing programs if possible, and skips tests that still lack something.
- * @param complete treat skipped tests as a failure
+ * @param prefixes run only files whose paths start with one of these; empty for all
+ * @param complete treat skipped and ignored tests as failed
  * @returns the exit code
  */
-async function runTests(complete: boolean): Promise<number> {
-  const paths = (await repositoryFiles()).map(({ path }) => path);
-  const files = paths.filter((path) => path.endsWith("_test.ts") && !separateTasks.test(path));
-  const names = collectNeeds(files);
-  const missing = await findMissing(names);
+async function runTests(prefixes: readonly string[], complete: boolean): Promise<number> {
+  const files = (await repositoryFiles()).map(({ path }) => path)
+    .filter((path) => path.endsWith("_test.ts") && !separateTasks.test(path))
+    .filter((path) => prefixes.length === 0 || prefixes.some((one) => path.startsWith(one)));
+  if (files.length === 0) {
+    printLine(`error: the path of no test file starts with ${prefixes.join(" or ")}`);
+    return 2;
+  }
+  const missing = await findMissing(collectNeeds(files));
   const lab = Deno.env.get("HAKUBE_LAB") ?? `${repositoryRoot}tests/lab`;
   await installMissing([...missing], lab);
   const { run, skipped } = selectTests(files, await findMissing([...missing]));
-  const result = await denoTest([
-    ...run.filter((file) => slow.test(file)),
-    ...run.filter((file) => !slow.test(file)),
-  ]);
-  for (const line of [...skippedLines(skipped), ...totalLines(result)]) printLine(line);
-  return !result.ok || (complete && skipped.length > 0) ? 1 : 0;
+  const timesFile = Deno.env.get("HAKUBE_TEST_TIMES");
+  const times = timesFile ? await Deno.readTextFile(timesFile).catch(() => "") : "";
+  const results = await runFiles(slowestFirst(run, times));
+  const { ok, lines } = summarize(results, skipped.length, complete);
+  for (const line of [...skippedLines(skipped), ...lines]) printLine(line);
+  if (timesFile) await Deno.writeTextFile(timesFile, formatTimes(results));
+  return ok ? 0 : 1;
 }
 
-/** Runs tests in parallel, and reads the results from Deno's report. */
-async function denoTest(files: readonly string[]): Promise<TestResult> {
-  const report = await Deno.makeTempFile({ prefix: "hakube-tests-", suffix: ".xml" });
+/** Runs files in parallel. It prints failures at once, and the progress from time to time. */
+async function runFiles(files: readonly string[]): Promise<TestResult[]> {
+  // Many tests mostly wait for servers and time limits, so one file per core would leave cores idle.
+  const jobs = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency + 2;
+  printLine(`running ${files.length} test files, ${jobs} at a time`);
+  const results: TestResult[] = [];
+  const running = new Set<string>();
+  const start = performance.now();
+  const timer = setInterval(() => {
+    const progress = progressLine(results, files.length, (performance.now() - start) / 1000);
+    printLine(`${progress}; oldest running: ${[...running][0]}`);
+  }, 15_000);
   try {
-    const command = new Deno.Command(Deno.execPath(), {
-      args: ["test", "--quiet", "--parallel", "-P=tests", `--junit-path=${report}`, ...files],
-      cwd: repositoryRoot,
-      stdin: "null",
+    await mapLimit(files, jobs, async (file) => {
+      running.add(file);
+      const { output, ...result } = await runFile(file);
+      running.delete(file);
+      results.push(result);
+      if (result.failed > 0) printLine([`\nFAILED ${file}`, ...failureLines(output)].join("\n"));
     });
-    const { success } = await command.spawn().status;
-    return testResult(success, await Deno.readTextFile(report));
   } finally {
-    await Deno.remove(report);
+    clearInterval(timer);
   }
+  return results;
 }
 
 if (import.meta.main) {
-  Deno.exit(await runTests(Deno.args.includes("--complete") || Deno.env.get("CI") === "true"));
+  const complete = Deno.args.includes("--complete") || Deno.env.get("CI") === "true";
+  Deno.exit(await runTests(Deno.args.filter((word) => !word.startsWith("-")), complete));
 }

@@ -1,39 +1,69 @@
-/** The result of `deno test`. */
+/** The result of `deno test` for one file. Steps count as tests. */
 export interface TestResult {
-  /** Also false if no test ran, for example because of a type error. */
-  readonly ok: boolean;
-  /** Number of tests and steps. */
+  readonly file: string;
   readonly passed: number;
+  /** At least 1 if the process failed, for example because the file does not load. */
   readonly failed: number;
-  /** Files that contain a failed test. */
-  readonly failedFiles: readonly string[];
+  readonly ignored: number;
+  readonly seconds: number;
 }
 
-/** Reads the test results. @param report Deno's JUnit report; empty if no test ran */
-export function testResult(ok: boolean, report: string): TestResult {
-  const suites = [...report.matchAll(/<testsuite name="([^"]*)"([^>]*)>/g)].map((
-    [, name = "", counts = ""],
-  ) => {
-    const count = (of: string) => Number(new RegExp(` ${of}="(\\d+)"`).exec(counts)?.[1] ?? 0);
-    const failed = count("failures") + count("errors");
-    return { name, failed, passed: count("tests") - count("disabled") - failed };
-  });
-  const sum = (numbers: number[]) => numbers.reduce((total, number) => total + number, 0);
+/** Counts the tests of a process. @param report Deno's JUnit report; empty if no test ran */
+export function countTests(
+  success: boolean,
+  report: string,
+): Pick<TestResult, "passed" | "failed" | "ignored"> {
+  const suites = report.match(/<testsuite [^>]*>/g) ?? [];
+  const count = (name: string): number =>
+    sum(suites.map((suite) => Number(new RegExp(` ${name}="(\\d+)"`).exec(suite)?.[1] ?? 0)));
+  const failed = count("failures") + count("errors");
+  const ignored = count("disabled");
   return {
-    ok,
-    passed: sum(suites.map(({ passed }) => passed)),
-    failed: sum(suites.map(({ failed }) => failed)),
-    failedFiles: suites.filter(({ failed }) => failed > 0).map(({ name }) =>
-      name.replace(/^\.\//, "")
-    ),
+    passed: count("tests") - ignored - failed,
+    failed: Math.max(failed, success ? 0 : 1),
+    ignored,
   };
 }
 
-/** Formats the results. The last line is the total. */
-export function totalLines({ ok, passed, failed, failedFiles }: TestResult): string[] {
-  return [
-    ...failedFiles.map((file) => `failed: ${file}`),
-    ...(!ok && failed === 0 ? ["failed: deno test failed without a failed test; see above"] : []),
-    `total: ${ok ? "ok" : "FAILED"} | ${passed} passed | ${failed} failed (steps count as tests)`,
-  ];
+/** The output of a failed file, without passed tests, and without a total that CI would count twice. */
+export function failureLines(output: string): string[] {
+  // deno-lint-ignore no-control-regex
+  const lines = output.replace(/\x1b\[[\d;]*m/g, "").trimEnd().split("\n");
+  return lines.filter((line) => !/ \.\.\. ok \(|^(ok|FAILED) \| \d+ passed/.test(line));
+}
+
+/** Says how far the run is. */
+export function progressLine(
+  results: readonly TestResult[],
+  files: number,
+  seconds: number,
+): string {
+  const time = `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, "0")}`;
+  const failed = results.filter(({ failed }) => failed > 0).length;
+  return `${time}  ${results.length} of ${files} files done, ${failed} with failures`;
+}
+
+/**
+ * Sums up a run. The last line is `N passed, N failed`.
+ * @param skippedFiles the number of files that could not run
+ * @param complete count each skipped file and each ignored test as failed
+ */
+export function summarize(
+  results: readonly TestResult[],
+  skippedFiles: number,
+  complete: boolean,
+): { readonly ok: boolean; readonly lines: readonly string[] } {
+  const total = (key: "passed" | "failed" | "ignored"): number =>
+    sum(results.map((result) => result[key]));
+  const files = (key: "failed" | "ignored"): string[] =>
+    results.filter((result) => result[key] > 0).map((one) => `${key}: ${one[key]} in ${one.file}`);
+  const failed = total("failed") + (complete ? total("ignored") + skippedFiles : 0);
+  return {
+    ok: failed === 0,
+    lines: [...files("ignored"), ...files("failed"), `${total("passed")} passed, ${failed} failed`],
+  };
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -1,37 +1,51 @@
 import assert from "node:assert/strict";
-import { testResult, totalLines } from "./test_result.ts";
+import { runFile } from "./run_file.ts";
+import { failureLines, progressLine, summarize, type TestResult } from "./test_result.ts";
 
-const report = `<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="deno test" tests="7" failures="2" errors="0" time="0.012">
-    <testsuite name="./src/a_test.ts" tests="5" disabled="1" errors="0" failures="2">
-        <testcase name="b &quot;x&quot;" classname="./src/a_test.ts" time="0.001" line="1" col="30">
-            <failure message="Uncaught Error: x">Error: x</failure>
-        </testcase>
-    </testsuite>
-    <testsuite name="./src/b_test.ts" tests="2" disabled="0" errors="0" failures="0">
-    </testsuite>
-</testsuites>`;
+async function runText(text: string): ReturnType<typeof runFile> {
+  const file = await Deno.makeTempFile({ suffix: "_test.ts" });
+  try {
+    await Deno.writeTextFile(file, text);
+    return await runFile(file);
+  } finally {
+    await Deno.remove(file);
+  }
+}
 
-Deno.test("testResult() counts tests, and lists the failed files", () => {
-  assert.deepEqual(testResult(false, report), {
-    ok: false,
-    passed: 4,
-    failed: 2,
-    failedFiles: ["src/a_test.ts"],
-  });
-  assert.deepEqual(testResult(true, ""), { ok: true, passed: 0, failed: 0, failedFiles: [] });
+Deno.test("runFile() counts tests, and failureLines() keeps only the failures", async () => {
+  const { passed, failed, ignored, output } = await runText(`
+    Deno.test("good", () => {});
+    Deno.test("also good", () => {});
+    Deno.test.ignore("later", () => {});
+    Deno.test("bad", () => { throw new Error("the reason"); });`);
+  assert.deepEqual({ passed, failed, ignored }, { passed: 2, failed: 1, ignored: 1 });
+  const text = failureLines(output).join("\n");
+  assert.match(text, /^ ERRORS.*the reason/ms);
+  assert.doesNotMatch(text, /good|\d+ passed/);
 });
 
-Deno.test("totalLines() lists the failed files, then the total", () => {
-  assert.deepEqual(totalLines(testResult(false, report)), [
-    "failed: src/a_test.ts",
-    "total: FAILED | 4 passed | 2 failed (steps count as tests)",
-  ]);
-  assert.deepEqual(totalLines(testResult(false, "")), [
-    "failed: deno test failed without a failed test; see above",
-    "total: FAILED | 0 passed | 0 failed (steps count as tests)",
-  ]);
-  assert.deepEqual(totalLines({ ok: true, passed: 3, failed: 0, failedFiles: [] }), [
-    "total: ok | 3 passed | 0 failed (steps count as tests)",
-  ]);
+Deno.test("runFile() counts a file that does not load as failed", async () => {
+  const { passed, failed, output } = await runText('import "./no_such_module.ts";');
+  assert.deepEqual({ passed, failed }, { passed: 0, failed: 1 });
+  assert.match(output, /no_such_module/);
+});
+
+const good: TestResult = { file: "a_test.ts", passed: 3, failed: 0, ignored: 1, seconds: 1 };
+const bad: TestResult = { file: "b_test.ts", passed: 1, failed: 2, ignored: 0, seconds: 1 };
+
+Deno.test("summarize() lists the files with problems, then the total", () => {
+  assert.deepEqual(summarize([good, bad], 0, false), {
+    ok: false,
+    lines: ["ignored: 1 in a_test.ts", "failed: 2 in b_test.ts", "4 passed, 2 failed"],
+  });
+});
+
+Deno.test("summarize() counts what did not run as failed only in a complete run", () => {
+  assert.equal(summarize([good], 2, false).ok, true);
+  const { ok, lines } = summarize([good], 2, true);
+  assert.deepEqual([ok, lines.at(-1)], [false, "3 passed, 3 failed"]);
+});
+
+Deno.test("progressLine() shows the time and the files", () => {
+  assert.equal(progressLine([good, bad], 9, 65.9), "1:05  2 of 9 files done, 1 with failures");
 });
