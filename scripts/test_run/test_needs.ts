@@ -258,6 +258,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "etcdctl",
     "etcdutl",
   ],
+  "tests/integration/sources_test.ts": ["gpg", "openssl"],
   "tests/integration/ssh_config_refusals_test.ts": [],
   "tests/integration/ssh_config_test.ts": ["ssh"],
   "tests/integration/sshd_command_test.ts": sshServer,

@@ -1,0 +1,35 @@
+import { denoClock } from "../../src/adapters/deno_clock.ts";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { checkDefinitionText } from "../../src/cli/session/load_cluster.ts";
+import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
+import { cloudControllerManagers } from "../../src/plan/cloud/cloud_files.ts";
+import { etcdSha256 } from "../../src/plan/etcd_checksums.ts";
+import { networkProviders } from "../../src/plan/network/network_providers.ts";
+import { releases } from "../../src/plan/release_catalog.ts";
+
+/** Definitions that together use every pin: each release with each network and cloud, and each etcd. */
+export function defaultDefinitions(): Promise<ClusterDefinition[]> {
+  const hooks = [
+    ...networkProviders.map(({ name }) => ({ networkProvider: name })),
+    ...cloudControllerManagers.map((name) => ({
+      cloudProvider: "external",
+      cloudControllerManager: name,
+    })),
+  ];
+  return Promise.all([
+    ...releases.flatMap(({ newestPatch }) =>
+      hooks.map((hooks) => complete({ kubernetesVersion: newestPatch, hooks }))
+    ),
+    ...Object.keys(etcdSha256).map((etcdVersion) => complete({ etcdVersion })),
+  ]);
+}
+
+async function complete(keys: Readonly<Record<string, unknown>>): Promise<ClusterDefinition> {
+  const text = JSON.stringify({ masters: ["10.0.0.10"], ...keys });
+  const { definition } = await checkDefinitionText(
+    { text, file: "defaults.json", directory: "." },
+    { files: denoFiles, clock: denoClock },
+    { allowTwoMasters: false },
+  );
+  return definition;
+}
