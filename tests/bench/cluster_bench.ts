@@ -65,6 +65,7 @@ async function manualSettings(): Promise<Record<string, string>> {
     WORKERS: nodes(false),
     LOAD_BALANCER: loadBalancer,
     KUBERNETES: versions.kubernetesVersion,
+    CONTAINERD: versions.containerdVersion,
     ETCD: versions.etcdVersion,
     KUBERNETES_PACKAGES: mirrors.kubernetesPackages.url,
     CONTAINERD_PACKAGES: mirrors.containerdPackages.url,

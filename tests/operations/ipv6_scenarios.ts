@@ -103,7 +103,7 @@ async function startIpv6Mirror({ directory }: Administrator): Promise<AsyncDispo
   const timeouts = " timeout connect 2s\n timeout client 10m\n timeout server 10m\n";
   await Deno.writeTextFile(
     configuration,
-    `defaults\n mode tcp\n${timeouts}${forward(8000)}${forward(5000)}`,
+    `defaults\n mode tcp\n${timeouts}${[8000, 8001, 5000, 5001].map(forward).join("")}`,
   );
   const process = new Deno.Command("nsenter", {
     args: [`--net=/run/netns/${networkNamespace}`, "haproxy", "-db", "-f", configuration],

@@ -15,8 +15,8 @@ prepare() {
   sysctl --quiet --write net.ipv4.ip_forward=1
   swapoff --all
   mkdir -p /etc/apt/keyrings
-  curl --fail --silent --output /etc/apt/keyrings/kubernetes.asc "$repository/Release.key"
-  curl --fail --silent --output /etc/apt/keyrings/docker.asc "$mirror/docker/linux/$ID/gpg"
+  curl --fail --silent --location --output /etc/apt/keyrings/kubernetes.asc "$repository/Release.key"
+  curl --fail --silent --location --output /etc/apt/keyrings/docker.asc "$mirror/docker/linux/$ID/gpg"
   echo "deb [signed-by=/etc/apt/keyrings/kubernetes.asc] $repository/ /" >/etc/apt/sources.list.d/kubernetes.list
   echo "deb [signed-by=/etc/apt/keyrings/docker.asc] $mirror/docker/linux/$ID $VERSION_CODENAME stable" >/etc/apt/sources.list.d/docker.list
   apt-get --quiet update

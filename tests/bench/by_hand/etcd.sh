@@ -4,7 +4,7 @@
 set -euo pipefail
 name=etcd-v$1-linux-$(dpkg --print-architecture)
 cd "$(mktemp --directory)"
-curl --fail --silent --show-error --output "$name.tar.gz" "$2/v$1/$name.tar.gz"
+curl --fail --silent --show-error --location --output "$name.tar.gz" "$2/v$1/$name.tar.gz"
 echo "$3  $name.tar.gz" | sha256sum --check --quiet
 tar --extract --gzip --no-same-owner --file="$name.tar.gz"
 install --mode=755 "$name"/etcd{,ctl,utl} /usr/local/bin/

@@ -5,7 +5,7 @@
 # Runs in the lab's network, in a directory that only contains the SSH key `key`. Environment variables:
 #   MASTERS, WORKERS       names and addresses: "m0=10.88.0.10 m1=..."
 #   LOAD_BALANCER          address of the masters' load balancer
-#   KUBERNETES, ETCD       versions
+#   KUBERNETES, ETCD, CONTAINERD    versions
 #   KUBERNETES_PACKAGES, CONTAINERD_PACKAGES, ETCD_RELEASES, FLANNEL, REGISTRY    the lab's mirrors
 #   ETCD_SHA256            checksum of etcd's archive
 #   KUBECTL                path of kubectl
@@ -67,7 +67,7 @@ admin_kubectl() { "$KUBECTL" --kubeconfig=admin.conf --request-timeout=10s "$@";
 
 prepare_node() {
   tar --create --directory="files/$1" --owner=0 --group=0 . | on "$1" tar --extract --no-overwrite-dir --directory=/
-  on "$1" bash -s - "$KUBERNETES" "$KUBERNETES_PACKAGES" "$CONTAINERD_PACKAGES" <"$here/node.sh"
+  on "$1" bash -s - "$KUBERNETES" "$KUBERNETES_PACKAGES" "$CONTAINERD_PACKAGES" "$CONTAINERD" <"$here/node.sh"
 }
 
 start_etcd() { on "$1" bash -s - "$ETCD" "$ETCD_RELEASES" "$ETCD_SHA256" <"$here/etcd.sh"; }
@@ -97,7 +97,7 @@ stage 'etcd on all masters'
 on_all initialize "$first"
 on "$first" cat /etc/kubernetes/admin.conf >admin.conf
 stage "kubeadm init on $first"
-curl --fail --silent --show-error --output flannel.yaml "$FLANNEL"
+curl --fail --silent --show-error --location --output flannel.yaml "$FLANNEL"
 admin_kubectl apply --filename=flannel.yaml >apply.log
 stage 'pod network applied'
 on_all join "${nodes[@]:1}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs containerd and Kubernetes packages. Runs on every machine as root.
-# Usage: node.sh KUBERNETES-VERSION KUBERNETES-PACKAGES CONTAINERD-PACKAGES
+# Usage: node.sh KUBERNETES-VERSION KUBERNETES-PACKAGES CONTAINERD-PACKAGES CONTAINERD-VERSION
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 # shellcheck source=/dev/null
@@ -13,12 +13,12 @@ sysctl --quiet --load=/etc/sysctl.d/kubernetes.conf
 
 source=$2/core:/stable:/v${1%.*}/deb/
 mkdir -p /etc/apt/keyrings
-curl --fail --silent --show-error "$3/$ID/gpg" >/etc/apt/keyrings/containerd.asc
-curl --fail --silent --show-error "${source}Release.key" >/etc/apt/keyrings/kubernetes.asc
+curl --fail --silent --show-error --location "$3/$ID/gpg" >/etc/apt/keyrings/containerd.asc
+curl --fail --silent --show-error --location "${source}Release.key" >/etc/apt/keyrings/kubernetes.asc
 echo "deb [signed-by=/etc/apt/keyrings/containerd.asc] $3/$ID $VERSION_CODENAME stable" >/etc/apt/sources.list.d/containerd.list
 echo "deb [signed-by=/etc/apt/keyrings/kubernetes.asc] $source /" >/etc/apt/sources.list.d/kubernetes.list
 apt-get --quiet update
-apt-get --quiet --yes install containerd.io "kubelet=$1-*" "kubeadm=$1-*" "kubectl=$1-*"
+apt-get --quiet --yes install "containerd.io=$4-*" "kubelet=$1-*" "kubeadm=$1-*" "kubectl=$1-*"
 apt-mark hold containerd.io kubelet kubeadm kubectl
 
 containerd config default >/etc/containerd/config.toml

@@ -8,11 +8,14 @@ export CGO_ENABLED=0 # except for the programs below that set it to 1
 # [GO-BUILD-ARG...] for every program. The NAME of a program from an older release is VERSION/NAME.
 each_program() {
   local do=$1 version program module
-  # shellcheck disable=SC2086 # two words: CoreDNS and etcd
-  {
-    release_programs "$do" '' "$kubernetes" "$coredns" "$etcd"
-    for version in "${@:2}"; do release_programs "$do" "$version/" "$version" ${older[$version]}; done
-  }
+  kubernetes_release "$do" '' "$kubernetes"
+  etcd_programs "$do" '' "$etcd"
+  "$do" coredns "github.com/coredns/coredns@v$coredns" . ''
+  for version in "${@:2}"; do
+    is_from_conda "$version" || kubernetes_release "$do" "$version/" "$version"
+  done
+  if [ "$aim" = programs ] || [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$older_etcd/" "$older_etcd"; fi
+  if [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$newer_etcd/" "$newer_etcd"; fi
   module=github.com/containerd/containerd/v2
   for program in containerd containerd-shim-runc-v2 ctr; do
     "$do" $program $module@v$containerd ./cmd/$program "-X $module/version.Version=v$containerd -X $module/version.Revision=unknown"
@@ -44,18 +47,18 @@ conformance_programs() {
   "$1" sample-apiserver $module k8s.io/sample-apiserver ''
 }
 
-# release_programs FUNCTION DIRECTORY/ KUBERNETES COREDNS ETCD: the programs whose versions depend on
-# Kubernetes'
-release_programs() {
-  local do=$1 directory=$2 program flags
+# kubernetes_release FUNCTION DIRECTORY/ VERSION
+kubernetes_release() {
+  local program flags
   flags=$(version_flags "$3")
-  for program in kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet; do
-    "$do" "$directory$program" "k8s.io/kubernetes@v$3" ./cmd/$program "$flags"
-  done
-  "$do" "${directory}etcd" "go.etcd.io/etcd/server/v3@v$5" . ''
-  "$do" "${directory}etcdctl" "go.etcd.io/etcd/etcdctl/v3@v$5" . ''
-  "$do" "${directory}etcdutl" "go.etcd.io/etcd/etcdutl/v3@v$5" . ''
-  "$do" "${directory}coredns" "github.com/coredns/coredns@v$4" . ''
+  for program in $kubernetes_programs; do "$1" "$2$program" "k8s.io/kubernetes@v$3" "./cmd/$program" "$flags"; done
+}
+
+# etcd_programs FUNCTION DIRECTORY/ VERSION
+etcd_programs() {
+  "$1" "$2etcd" "go.etcd.io/etcd/server/v3@v$3" . ''
+  "$1" "$2etcdctl" "go.etcd.io/etcd/etcdctl/v3@v$3" . ''
+  "$1" "$2etcdutl" "go.etcd.io/etcd/etcdutl/v3@v$3" . ''
 }
 
 # version_flags KUBERNETES: Kubernetes' own build sets these too. kubeadm compares them, so they are required.
@@ -65,13 +68,16 @@ version_flags() {
   echo "${flags// / -X k8s.io/component-base/version.}"
 }
 
-count_missing() { [ -x "$bin/$1" ] || missing=$((missing + 1)); }
+# is_built NAME MODULE@VERSION: a program that was built from another version does not count
+is_built() { [ -x "$bin/$1" ] && [ "$(cat "$bin/.modules/${1//\//-}" 2>/dev/null)" = "$2" ]; }
+
+count_missing() { is_built "$1" "$2" || missing=$((missing + 1)); }
 
 # build_program NAME MODULE@VERSION PACKAGE LDFLAGS [GO-BUILD-ARG...]
 build_program() {
   local target=$bin/$1 log=$sources/${1//\//-}.log source start=$SECONDS build=(build)
-  [ ! -x "$target" ] || return 0
-  mkdir -p "${target%/*}" "$sources"
+  ! is_built "$1" "$2" || return 0
+  mkdir -p "${target%/*}" "$bin/.modules" "$sources"
   source=$(module_source "$2")
   if [ "${1##*.}" = test ]; then build=(test -c -vet=off); fi
   (cd "$source" && go "${build[@]}" -trimpath -ldflags "-s -w $4" "${@:5}" -o "$target.new" "$3") >"$log" 2>&1 || {
@@ -79,16 +85,20 @@ build_program() {
     die "building $1 failed: $log"
   }
   mv "$target.new" "$target"
+  echo "$2" >"$bin/.modules/${1//\//-}"
   built=$((built + 1))
   say "$(printf '  [%2d/%d] %-26s %4d s' "$built" "$missing" "$1" $((SECONDS - start)))"
 }
 
 # build_programs [K8S-VERSION...]: builds the missing programs
 build_programs() {
-  local missing=0 built=0 start=$SECONDS
+  local missing=0 built=0 start=$SECONDS version
+  for version; do
+    if is_from_conda "$version"; then fetch_from_conda "$version"; fi
+  done
   each_program count_missing "$@"
   [ $missing -gt 0 ] || return 0
-  say "building $missing programs from source; a full build takes 13 to 15 minutes and 3 GiB of memory on 2 cores, plus 10 minutes per older release"
+  say "building $missing programs from source"
   each_program build_program "$@"
   say "$missing programs built in $((SECONDS - start)) s"
 }

@@ -37,8 +37,14 @@ image() {
   local layers=("${@:3}")
   layers=("${layers[@]/#/--new_layer=$work/}")
   crane append --oci-empty-base --new_tag "$push_to/$1" "${layers[@]/%/.tar.gz}"
-  crane mutate --set-platform "linux/$arch" --entrypoint "$2" --tag "$push_to/$1" \
+  crane mutate --set-platform "linux/$arch" --entrypoint "$2" --tag "$push_to/$1" ${user:+--user "$user"} \
     --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin "$push_to/$1"
+}
+
+# listed_image NAME:TAG ENTRYPOINT LAYER...: as with the real images, the tag names a list of platforms
+listed_image() {
+  image "$@"
+  crane index append --manifest "$push_to/$1" --tag "$push_to/$1"
 }
 
 crane() { "$bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "crane $*: $(<"$work/crane.log")"; }
@@ -47,28 +53,33 @@ crane() { "$bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "crane $*:
 common_images() {
   gcc -DVERSION="\"$pause\"" -Os -static -s -o "$work/pause-program" "$lab/files/pause.c"
   program_layer pause pause "$work/pause-program"
-  image "pause:$pause" /pause pause
+  program_layer coredns coredns "$bin/coredns"
   network_tools "$work/network-tools"
   layer network-tools
   install -D --mode=755 "$bin/flannel-install-conf" "$work/flannel/opt/bin/install-conf"
   program_layer flannel opt/bin/flanneld "$bin/flanneld"
-  image "flannel-io/flannel:v$flannel" /opt/bin/flanneld network-tools flannel
+  listed_image "flannel-io/flannel:v$flannel" /opt/bin/flanneld network-tools flannel
   program_layer flannel-cni flannel "$bin/cni-flannel"
-  image "flannel-io/flannel-cni-plugin:$flannel_cni_tag" /bin/sh network-tools flannel-cni
+  listed_image "flannel-io/flannel-cni-plugin:$flannel_cni_tag" /bin/sh network-tools flannel-cni
 }
 
-# release_images KUBERNETES COREDNS ETCD PROGRAMS
+# release_images KUBERNETES PROGRAMS COREDNS PAUSE: all tags of CoreDNS and pause have the same program
 release_images() {
-  local program
+  local program system=()
+  # Some builds of conda-forge need the C library's loader.
+  if is_from_conda "$1"; then system=(network-tools); fi
   for program in kube-apiserver kube-controller-manager kube-scheduler; do
-    program_layer $program usr/local/bin/$program "$4/$program"
-    image "$program:v$1" /usr/local/bin/$program $program
+    program_layer $program usr/local/bin/$program "$2/$program"
+    listed_image "$program:v$1" /usr/local/bin/$program "${system[@]}" $program
   done
-  # Only clusters that kubeadm made without hakube need this image.
-  program_layer etcd usr/local/bin/etcd "$4/etcd"
-  image "etcd:$3" /usr/local/bin/etcd etcd
-  program_layer kube-proxy usr/local/bin/kube-proxy "$4/kube-proxy"
-  image "kube-proxy:v$1" /usr/local/bin/kube-proxy network-tools kube-proxy
-  program_layer coredns coredns "$4/coredns"
-  image "coredns/coredns:v$2" /coredns coredns
+  program_layer kube-proxy usr/local/bin/kube-proxy "$2/kube-proxy"
+  listed_image "kube-proxy:v$1" /usr/local/bin/kube-proxy network-tools kube-proxy
+  listed_image "coredns/coredns:v$3" /coredns coredns
+  user=65535:65535 listed_image "pause:$4" /pause pause
+}
+
+# etcd_image VERSION PROGRAMS: only clusters that kubeadm made without hakube need it
+etcd_image() {
+  program_layer etcd usr/local/bin/etcd "$2/etcd"
+  listed_image "etcd:$1" /usr/local/bin/etcd etcd
 }

@@ -12,12 +12,13 @@ make_mirror() {
   site=$mirror.new
   rm -rf "$site"
   mkdir -p "$site"
-  make_signing_key
+  make_signing_keys
   step 'Kubernetes packages' each_release kubernetes_of_release
+  expired_packages
   step 'containerd packages' containerd_of_release
   step 'Rocky Linux packages' rocky_packages
   step "$distribution packages" distribution_packages
-  step 'etcd releases' each_release etcd_of_release
+  step 'etcd releases' each_etcd etcd_release
   step 'flannel manifest' flannel_manifest
   if has_cilium; then step 'Cilium chart' cilium_chart; fi
   step 'images' with_registry "$site/images" all_images
@@ -50,21 +51,37 @@ mirror_recipe() {
   cd "$lab" && sha256sum build lib/* files/*
 }
 
-# each_release FUNCTION: calls FUNCTION KUBERNETES COREDNS ETCD PROGRAMS for the current release and the
+# each_release FUNCTION: calls FUNCTION KUBERNETES PROGRAMS COREDNS PAUSE for the current release and the
 # older ones
 each_release() {
   local version
-  "$1" "$kubernetes" "$coredns" "$etcd" "$bin"
-  # shellcheck disable=SC2086 # two words: CoreDNS and etcd
-  for version in "${older_releases[@]}"; do "$1" "$version" ${older[$version]} "$bin/$version"; done
+  "$1" "$kubernetes" "$bin" "$coredns" "$pause"
+  # shellcheck disable=SC2086 # two words: CoreDNS and pause
+  for version in "${older_releases[@]}"; do "$1" "$version" "$bin/$version" ${older[$version]}; done
 }
-kubernetes_of_release() { kubernetes_packages "$1" "$4" && kubernetes_rpms "$1"; }
-containerd_of_release() { containerd_packages && containerd_rpms; }
-etcd_of_release() { etcd_release "$3" "$4"; }
+
+# each_etcd FUNCTION: calls FUNCTION VERSION PROGRAMS. Other versions than the default come with older releases.
+each_etcd() {
+  local version
+  "$1" "$etcd" "$bin"
+  [ ${#older_releases[@]} -gt 0 ] || return 0
+  for version in $older_etcd $newer_etcd; do "$1" "$version" "$bin/etcd-$version"; done
+}
+
+kubernetes_of_release() {
+  kubernetes_packages "$1" "$2"
+  kubernetes_rpms "$1"
+}
+
+containerd_of_release() {
+  containerd_packages
+  containerd_rpms
+}
 
 all_images() {
   common_images
   each_release release_images
+  each_etcd etcd_image
   if has_conformance_tests; then conformance_images; fi
   if has_cilium; then cilium_images; fi
 }

@@ -14,13 +14,29 @@ kubernetes_packages() {
   for program in "$bin"/cni-*; do install --mode=755 "$program" "$tree/kubernetes-cni/opt/cni/bin/${program##*/cni-}"; done
   rm "$tree/kubernetes-cni/opt/cni/bin/flannel" # it is in flannel's image
 
-  pack "$to/$arch" kubectl "$1-$revision" libc6 'Command-line tool for Kubernetes'
-  pack "$to/$arch" kubernetes-cni "$cni_plugins-$revision" libc6 'CNI plugins'
-  pack "$to/$arch" kubelet "$1-$revision" 'iptables (>= 1.4.21), kubernetes-cni (>= 1.2.0), iproute2, mount, util-linux' \
-    'Node agent for Kubernetes' 'systemctl daemon-reload || true; systemctl -q preset kubelet || true'
-  pack "$to/$arch" kubeadm "$1-$revision" 'kubelet (>= 1.19.0), kubectl (>= 1.19.0)' \
+  touch "$tree"/kubelet/{etc/kubernetes/manifests,var/lib/kubelet}/.kubelet-keep
+  install -D --mode=644 /dev/null "$tree/kubernetes-cni/etc/cni/net.d/.kubernetes-cni-keep"
+
+  # The dependencies are those in cmd/krel/templates/latest of github.com/kubernetes/release.
+  pack "$to/$arch" kubectl "$1-$revision" '' 'Command-line tool for Kubernetes'
+  pack "$to/$arch" kubernetes-cni "$cni_plugins-$revision" '' 'CNI plugins'
+  pack "$to/$arch" kubelet "$1-$revision" 'Depends: iptables (>= 1.4.21), kubernetes-cni (>= 1.2.0), mount, util-linux' \
+    'Node agent for Kubernetes' 'systemctl daemon-reload || true; systemctl -q preset kubelet || true' 'systemctl -q disable --now kubelet || true'
+  pack "$to/$arch" kubeadm "$1-$revision" "$(if needs_cri_tools "$1"; then echo 'Depends: cri-tools (>= 1.30.0)'; fi)" \
     'Sets up a Kubernetes cluster' 'systemctl daemon-reload || true'
+  for program in cri-tools kubeadm kubectl kubelet; do pack_empty "$to/$arch" "$program" "${1%.*}.0-$revision"; done
   index_flat "$to"
+  if is_abandoned "$1"; then abandon "$to"; fi
+}
+
+needs_cri_tools() { [[ $1 == 1.31.* ]]; }
+
+# expired_packages: builds expired/, in which no repository has a valid key
+expired_packages() {
+  local to=$site/expired/core:/stable:/v${kubernetes%.*}
+  mkdir -p "$to"
+  cp --archive --link "$site/kubernetes/core:/stable:/v${kubernetes%.*}/deb" "$to/"
+  abandon "$to/deb"
 }
 
 # containerd_packages: builds docker/linux/DISTRIBUTION/
@@ -29,10 +45,16 @@ containerd_packages() {
   for program in containerd containerd-shim-runc-v2 ctr runc; do install -D --mode=755 "$bin/$program" "$tree/usr/bin/$program"; done
   install -D --mode=644 "$lab/files/containerd.toml" "$tree/etc/containerd/config.toml"
   install -D --mode=644 "$lab/files/containerd.service" "$tree/usr/lib/systemd/system/containerd.service"
-  pack "$to/dists/$release/pool/stable/$arch" containerd.io "$containerd-1~$distribution~$release" 'libc6, libseccomp2 (>= 2.5.0)' \
-    'Container runtime' 'systemctl daemon-reload || true; systemctl -q enable containerd || true; systemctl restart containerd || true'
-  index_suite "$to" stable Docker
-  gpg --batch --armor --export >"$to/gpg"
+  local pool=$to/dists/$release/pool/stable/$arch system version
+  system=$distribution.$(sed -n 's/^VERSION_ID="\(.*\)"/\1/p' /etc/os-release)~$release
+  pack "$pool" containerd.io "$containerd-1~$system" 'Depends: libc6, libseccomp2 (>= 2.5.0)
+Provides: containerd, runc
+Replaces: containerd, runc
+Conflicts: containerd, runc' 'Container runtime' \
+    'systemctl daemon-reload || true; systemctl -q enable containerd || true; systemctl restart containerd || true' 'systemctl stop containerd || true'
+  for version in $other_containerd; do pack_empty "$pool" containerd.io "$version~$system"; done
+  index_suite "$to" stable Docker "$docker_signer"
+  public_key "$docker_signer" >"$to/gpg"
 }
 
 # distribution_packages: builds DISTRIBUTION/ from a few of the distribution's own packages, signed with
@@ -45,8 +67,8 @@ distribution_packages() {
     # apt puts the epoch into the file name as 1%3a, which would have to be escaped in a URL.
     cp "$cache/debs/$package" "$to/dists/$release/pool/${package/_[0-9]%3a/_}"
   done
-  index_suite "$to" main "${distribution^}"
-  gpg --batch --export >"$to/archive-key.gpg"
+  index_suite "$to" main "${distribution^}" "$signer"
+  quiet_gpg --export "=$signer" >"$to/archive-key.gpg"
 }
 
 # etcd_release VERSION PROGRAMS: builds etcd/vVERSION/

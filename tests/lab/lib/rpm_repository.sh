@@ -23,12 +23,14 @@ pack_rpm() {
     die "rpmbuild failed: $(tail -n 3 "$work/rpmbuild.log")"
 }
 
-# index_rpms DIRECTORY: signs the packages in it, and makes it a signed repository. The public key is
+# index_rpms DIRECTORY SIGNER: signs the packages in it, and makes it a signed repository. The public key is
 # repodata/repomd.xml.key.
 index_rpms() {
+  local key
+  key="$(fingerprint_of "$2")!" # not a subkey
   # Without this variable, rpmsign warns that there is no terminal.
-  GPG_TTY=none find "$1" -name '*.rpm' -exec rpmsign --define "_gpg_name $signer" --define "__gpg $(command -v gpg)" --addsign {} + >/dev/null
+  GPG_TTY=none find "$1" -name '*.rpm' -exec rpmsign --define "_gpg_name $key" --define "__gpg $(command -v gpg)" --addsign {} + >/dev/null
   createrepo_c --quiet --no-database "$1"
-  gpg --batch --quiet --armor --detach-sign "$1/repodata/repomd.xml"
-  gpg --batch --armor --export >"$1/repodata/repomd.xml.key"
+  quiet_gpg --local-user "$key" --armor --detach-sign "$1/repodata/repomd.xml"
+  public_key "$2" >"$1/repodata/repomd.xml.key"
 }

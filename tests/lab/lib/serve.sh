@@ -5,15 +5,37 @@
 serve() {
   require serve
   [ -d "$mirror" ] || die 'there is no mirror yet: run lab build'
-  launch_once mirror python3 -m http.server --bind "$gateway" --directory "$mirror" 8000
+  launch_once mirror python3 -m http.server --bind "$gateway" --directory "$mirror" 8001
   printf '%s\n' 'version: 0.1' 'log: {level: warn}' \
     "storage: {filesystem: {rootdirectory: '$mirror/images'}, maintenance: {readonly: {enabled: true}}}" \
-    "http: {addr: '$gateway:5000'}" >"$run/registry.yml"
+    "http: {addr: '$gateway:5001'}" >"$run/registry.yml"
   # Without this setting it would try to send traces to a collector.
   launch_once registry env OTEL_TRACES_EXPORTER=none docker-registry serve "$run/registry.yml"
+  serve_redirects
   await_answer "$mirror_url/" mirror
   await_answer "$registry_url/v2/" registry
   [ "${1:-}" != --tls ] || serve_tls
+}
+
+# serve_redirects: as on the internet, Kubernetes' packages, release files and the layers of images come from other
+# servers than those that are asked for them
+serve_redirects() {
+  cat >"$run/redirects.cfg" <<END_OF_CONFIGURATION
+defaults
+  mode http
+  timeout connect 2s
+  timeout client 10m
+  timeout server 10m
+listen mirror
+  bind $gateway:8000
+  http-request redirect code 302 prefix http://%[req.hdr(host),regsub(:8000,:8001)] if { path_beg /kubernetes/ /expired/ /etcd/ /flannel/ }
+  server s $gateway:8001
+listen registry
+  bind $gateway:5000
+  http-request redirect code 307 prefix http://%[req.hdr(host),regsub(:5000,:5001)] if { path_sub /blobs/ }
+  server s $gateway:5001
+END_OF_CONFIGURATION
+  launch_once redirects haproxy -db -f "$run/redirects.cfg"
 }
 
 # launch_once NAME CMD...: starts the command in the machines' network, unless it is already running
@@ -46,9 +68,9 @@ frontend site
   use_backend registry if registry
   default_backend mirror
 backend registry
-  server s $gateway:5000
+  server s $gateway:5001
 backend mirror
-  server s $gateway:8000
+  server s $gateway:8001
 END_OF_CONFIGURATION
   launch_once tls haproxy -db -f "$run/tls.cfg"
   in_net curl --silent --output /dev/null --cacert "$cache/tls/ca.crt" --resolve "mirror.lab:443:$gateway" \
@@ -89,12 +111,12 @@ proxy_listens() { in_net ss --no-header --listening --tcp --numeric 'sport = :31
 
 stop_serving() {
   local process
-  for process in proxy tls registry mirror; do end_process "$process"; done
+  for process in proxy tls redirects registry mirror; do end_process "$process"; done
 }
 
 site_status() {
   local process
-  for process in mirror registry tls proxy; do
+  for process in mirror registry redirects tls proxy; do
     printf '%-10s %s\n' "$process" "$(is_alive "$process" && echo up || echo down)"
   done
 }

@@ -1,22 +1,31 @@
 # shellcheck shell=bash disable=SC2034 # what is set here is used by those who source it
 # What is built, in which versions, and where it is stored
 
-# These versions belong together. crane, which builds the images, is one of them.
-kubernetes=1.37.3 coredns=1.14.6 etcd=3.7.4 pause=3.10.2
-containerd=2.3.7 runc=1.4.3 cni_plugins=1.9.1
+# These are hakube's defaults, and a test compares them. runc is the one in Docker's package.
+kubernetes=1.37.3 coredns=1.14.6 etcd=3.6.14 pause=3.10.2
+containerd=2.3.6 runc=1.5.1 cni_plugins=1.9.1
 flannel=0.28.11 flannel_cni_tag=v1.10.0-flannel1 flannel_cni_source=0.9.1
 crane=0.22.1
 # An S3 server, which tests start.
 versitygw=1.8.0
 # Another pod network, which only its own test needs, and Helm to render its chart.
 cilium=1.20.2 helm=3.22.0
-# Older Kubernetes releases to upgrade from: [KUBERNETES]='COREDNS ETCD'
-declare -A older=([1.36.8]='1.14.2 3.6.17')
+# Older Kubernetes releases: [KUBERNETES]='COREDNS PAUSE', the tags that their kubeadm asks for.
+declare -A older=(
+  [1.31.4]='1.11.3 3.10' [1.32.3]='1.11.3 3.10' [1.33.4]='1.12.0 3.10' [1.34.3]='1.12.1 3.10.1'
+  [1.35.12]='1.13.1 3.10.1' [1.36.8]='1.14.2 3.10.2'
+)
+conda_releases='1.31.4 1.32.3 1.33.4 1.34.3'
+kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'
+# The default for Kubernetes 1.31 to 1.33, and what kubeadm 1.37 installs by itself.
+older_etcd=3.5.33 newer_etcd=3.7.0
+# Other versions in Docker's repository, with their revisions. In the lab, these packages are empty.
+other_containerd='2.3.5-1 2.4.1-1 2.4.2-1 2.4.2-2 2.4.2-3 2.4.2-4'
 
-# Packages of the distribution that the site serves in addition to what machines already have.
-site_packages='keepalived haproxy chrony jq age'
+# Packages of the distribution that the site serves. Machines have libc6 already, but tests replace it as an update would.
+site_packages='keepalived haproxy chrony jq age needrestart unattended-upgrades libc6'
 
-# The signer of the site's repositories, and the revision of its Kubernetes packages.
+# The signer of the distribution's packages on the site, and the revision of its Kubernetes packages.
 signer='Lab mirror <lab@example.invalid>'
 revision=1.1
 

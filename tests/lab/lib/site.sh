@@ -27,17 +27,20 @@ make_dnf_seed() {
     gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-Rocky-9 >"$seed/etc/yum.repos.d/rocky.repo"
 }
 
-# print_mirrors: prints the `mirrors` of a definition, including the pinned signing key and etcd's checksum
+# print_mirrors [ETCD-VERSION]: prints the `mirrors` of a definition, including the signing keys and etcd's checksum
 print_mirrors() {
-  local fingerprint sum archive=$mirror/etcd/v$etcd/etcd-v$etcd-linux-$arch.tar.gz
+  local etcd=${1:-$etcd} kubernetes_key docker_key sum
+  local archive=$mirror/etcd/v$etcd/etcd-v$etcd-linux-$arch.tar.gz
   [ -d "$mirror" ] || die 'there is no mirror yet: run lab build'
+  [ -f "$archive" ] || die "the mirror has no etcd $etcd: run lab build with an older release of Kubernetes"
   require mirrors
-  fingerprint=$(gpg --batch --quiet --no-auto-check-trustdb --with-colons --show-keys "$mirror/docker/linux/"*/gpg | sed -nE 's/^fpr:+([0-9A-F]+):$/\1/p' | head -n 1)
+  kubernetes_key=$(fingerprint_in <"$mirror/kubernetes/core:/stable:/v${kubernetes%.*}/deb/Release.key")
+  docker_key=$(fingerprint_in <"$mirror/docker/linux/rhel/gpg")
   sum=$(sha256sum "$archive")
   cat <<END_OF_JSON
 {
-  "kubernetesPackages": { "url": "$mirror_url/kubernetes", "keyFingerprint": "$fingerprint" },
-  "containerdPackages": { "url": "$mirror_url/docker/linux", "keyFingerprint": "$fingerprint" },
+  "kubernetesPackages": { "url": "$mirror_url/kubernetes", "keyFingerprint": "$kubernetes_key" },
+  "containerdPackages": { "url": "$mirror_url/docker/linux", "keyFingerprint": "$docker_key" },
   "etcdReleases": { "url": "$mirror_url/etcd", "sha256": { "$arch": "${sum%% *}" } },
   "manifests": { "flannel": "$mirror_url/flannel/v$flannel/kube-flannel.yml" },
   "images": { "registry.k8s.io": "$registry_url", "ghcr.io": "$registry_url" }
@@ -45,7 +48,7 @@ print_mirrors() {
 END_OF_JSON
 }
 
-# print_versions: prints the version keys of a definition for this mirror
+# print_versions: prints the newest versions in the mirror, as keys of a definition
 print_versions() {
   cat <<END_OF_JSON
 {
