@@ -1,21 +1,18 @@
 import { createInterface } from "node:readline/promises";
 import process from "node:process";
 
-/** The user said no, or there is no terminal to ask on. */
+/** The user said no. */
 export class NotConfirmedError extends Error {
   override readonly name = "NotConfirmedError";
 }
 
 /**
- * Asks for confirmation.
+ * Asks for confirmation if there is a terminal. Without one, running the demo is the answer: it has nothing to delete.
  * @param assumeYes do not ask, because of `--yes`
- * @throws NotConfirmedError if the answer is no, or if there is no terminal
+ * @throws NotConfirmedError if the answer is no
  */
 export async function confirm(question: string, assumeYes: boolean): Promise<void> {
-  if (assumeYes) return;
-  if (!Deno.stdin.isTerminal() || !Deno.stderr.isTerminal()) {
-    throw new NotConfirmedError("Cannot ask without a terminal. To confirm, add --yes.");
-  }
+  if (assumeYes || !Deno.stdin.isTerminal() || !Deno.stderr.isTerminal()) return;
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   const closed = Promise.withResolvers<string>();
   // Ctrl-C and Ctrl-D mean no.

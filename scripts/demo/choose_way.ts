@@ -10,7 +10,6 @@ export interface MachineFacts {
   readonly codename: string;
   /** As `Deno.build.arch`. */
   readonly architecture: string;
-  readonly cores: number;
   /** Available memory, and free disk space for the containers, in MiB. */
   readonly memory: number;
   readonly disk: number;
@@ -67,7 +66,6 @@ export function findShortages(
   if (!["x86_64", "aarch64"].includes(facts.architecture)) {
     shortages.push(`Kubernetes has packages for amd64 and arm64, not for ${facts.architecture}`);
   }
-  if (facts.cores < 2) shortages.push("kubeadm needs 2 CPU cores, but this machine has 1");
   if (facts.memory < memory) {
     shortages.push(`${purpose} need ${gib(memory)} of memory; ${gib(facts.memory)} is available`);
   }

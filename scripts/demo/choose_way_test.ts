@@ -7,11 +7,10 @@ const suitable: MachineFacts = {
   distribution: "debian",
   codename: "bookworm",
   architecture: "x86_64",
-  cores: 2,
   memory: 4096,
   disk: 20_000,
 };
-const options = { masters: 3, workers: 2, fromSource: false, yes: false };
+const options = { masters: 3, workers: 2, fromSource: false, onlyPublic: false, yes: false };
 
 Deno.test("findObstacle() finds out why a machine cannot run the containers", () => {
   assert.equal(findObstacle(suitable), undefined);
@@ -24,10 +23,9 @@ Deno.test("findObstacle() finds out why a machine cannot run the containers", ()
 
 Deno.test("findShortages() lists everything that a machine has too little of", () => {
   assert.deepEqual(findShortages(suitable, options), []);
-  const small = { ...suitable, architecture: "riscv64", cores: 1, memory: 1024, disk: 2048 };
+  const small = { ...suitable, architecture: "riscv64", memory: 1024, disk: 2048 };
   assert.deepEqual(findShortages(small, options), [
     "Kubernetes has packages for amd64 and arm64, not for riscv64",
-    "kubeadm needs 2 CPU cores, but this machine has 1",
     "3 masters and 2 workers need 2.9 GiB of memory; 1.0 GiB is available",
     "3 masters and 2 workers need 10.0 GiB of disk space; 2.0 GiB is free",
   ]);

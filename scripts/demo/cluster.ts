@@ -1,4 +1,3 @@
-import { applyEdits, modify } from "jsonc-parser";
 import type { DemoOptions } from "./demo_options.ts";
 import { type DemoState, directory, inDemo } from "./demo_state.ts";
 import { hakubeCommand } from "../hakube_command.ts";
@@ -60,7 +59,7 @@ async function startMachines(
   return `${keys.trim().split("\n").length} started, and a load balancer`;
 }
 
-/** Writes the definition that `machines` prints. With a mirror, the versions are those that it contains. */
+/** Writes the definition that `machines` prints. */
 async function writeDefinition({ source, machines, env }: DemoState): Promise<string> {
   let text: string;
   if (source === "public") {
@@ -69,11 +68,6 @@ async function writeDefinition({ source, machines, env }: DemoState): Promise<st
     const mirrors = inDemo("mirrors.json");
     await Deno.writeTextFile(mirrors, await runForOutput([machines, "mirrors"], env));
     text = await runForOutput([machines, "definition", "--mirrors", mirrors], env);
-    const versions = JSON.parse(await runForOutput([machines, "versions"], env));
-    for (const [key, value] of Object.entries(versions)) {
-      const formattingOptions = { insertSpaces: true, tabSize: 2 };
-      text = applyEdits(text, modify(text, [key], value, { formattingOptions }));
-    }
   }
   await Deno.writeTextFile(inDemo("cluster.json"), text, { mode: 0o600 });
   await runProgram({ words: [...hakubeCommand(), "validate", "cluster.json"], cwd: directory });

@@ -6,6 +6,8 @@ export interface DemoOptions {
   readonly workers: number;
   /** Install from a local mirror, even if the public package servers are reachable. */
   readonly fromSource: boolean;
+  /** Install from the public package servers, and fail if they are not reachable. */
+  readonly onlyPublic: boolean;
   /** Install missing packages and build the mirror without asking. */
   readonly yes: boolean;
 }
@@ -15,6 +17,7 @@ export const demoUsage = `Creates a test cluster in containers on this machine.
   --masters N     1, 3 or more masters (default: 3)
   --workers N     workers (default: 2)
   --from-source   install from a local mirror that is built from source, without internet access
+  --public        install from the public package servers, and fail if they do not answer
   -y, --yes       install missing packages and build the mirror without asking`;
 
 /**
@@ -29,6 +32,7 @@ export function parseDemoOptions(args: readonly string[], isCi: boolean): DemoOp
       masters: { type: "string", default: "3" },
       workers: { type: "string", default: "2" },
       "from-source": { type: "boolean", default: false },
+      public: { type: "boolean", default: false },
       yes: { type: "boolean", short: "y", default: false },
     },
   });
@@ -36,10 +40,14 @@ export function parseDemoOptions(args: readonly string[], isCi: boolean): DemoOp
   if (masters === 2) {
     throw new Error("--masters 2 is not useful: if one fails, both stop; use 1 or 3");
   }
+  if (values.public && values["from-source"]) {
+    throw new Error("use either --public or --from-source");
+  }
   return {
     masters,
     workers: parseCount("--workers", values.workers, 0, 80),
     fromSource: values["from-source"],
+    onlyPublic: values.public,
     yes: values.yes || isCi,
   };
 }

@@ -15,7 +15,6 @@ export async function readMachineFacts(directory: string): Promise<MachineFacts>
     distribution: release.get("ID") ?? "",
     codename: release.get("VERSION_CODENAME") ?? "",
     architecture: Deno.build.arch,
-    cores: navigator.hardwareConcurrency,
     memory: Math.floor(Deno.systemMemoryInfo().available / 2 ** 20),
     disk: Number(disk.trim().split("\n").at(-1)),
   };

@@ -22,7 +22,7 @@ export class NotPossibleError extends Error {
  */
 export async function chooseState(
   progress: Progress,
-  { fromSource }: DemoOptions,
+  { fromSource, onlyPublic }: DemoOptions,
 ): Promise<{ readonly state: DemoState; readonly build: BuildNeed }> {
   let choice: Source | { readonly problems: readonly string[] } = "public";
   let unreachable: readonly string[] = [];
@@ -31,6 +31,10 @@ export async function chooseState(
     if (!fromSource) {
       report("checking the public package servers");
       unreachable = await findUnreachableHosts();
+    }
+    if (onlyPublic && unreachable.length > 0) {
+      const help = "Without --public, the demo builds its packages from source.";
+      throw new NotPossibleError([`cannot reach ${unreachable.join(", ")}`], help);
     }
     if (fromSource || unreachable.length > 0) {
       report("checking if packages can be built from source");

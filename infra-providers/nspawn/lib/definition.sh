@@ -53,16 +53,23 @@ print_mirrors() {
 
 # print_exceptions: prints settings that only machines on one host need
 print_exceptions() {
-  local ignored='' kubelet=''
+  local ignored='' kubelet='' checks=() reasons=''
   if ! has_cgroup_v2; then
     kubelet=',
       // This host only has cgroup v1. Servers have cgroup v2.
       "failCgroupV1": false'
   fi
   if ! has_cgroup_v2 || { [ ! -f "$kernel_config" ] && [ ! -e /proc/config.gz ]; }; then
-    ignored=',
-    // kubeadm does not accept cgroup v1, and needs the kernel configuration of this host.
-    "ignorePreflightErrors": ["SystemVerification"]'
+    checks+=('"SystemVerification"')
+    reasons+=$'\n    // kubeadm does not accept cgroup v1, and needs the kernel configuration of this host.'
+  fi
+  if [ "$(nproc)" = 1 ]; then
+    checks+=('"NumCPU"')
+    reasons+=$'\n    // This host has one processor. kubeadm wants two.'
+  fi
+  if [ ${#checks[@]} -gt 0 ]; then
+    ignored=",$reasons
+    \"ignorePreflightErrors\": [$(IFS=, && echo "${checks[*]}")]"
   fi
   cat <<END_OF_JSON
 ,
