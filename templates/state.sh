@@ -64,10 +64,11 @@ readonly own_member=https://127.0.0.1:2379
 # Asks this member only, which also works without quorum. etcdctl before 3.6 does not have the option, so
 # curl then reads the list that the member gives to other members.
 etcd_members() {
-  local pki=/etc/etcd/pki url
-  if etcd_client $own_member member list --consistency=s --write-out=json; then return; fi
+  local pki=/etc/etcd/pki url members
+  if members=$(etcd_client $own_member member list --consistency=s --write-out=json); then echo "$members" && return; fi
   url=$(sed -n 's/^ETCD_INITIAL_ADVERTISE_PEER_URLS=//p' /etc/etcd/etcd.env)
-  curl --fail --silent --max-time 3 --noproxy '*' --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key \
+  # This port offers HTTP/2, but does not speak it.
+  curl --fail --silent --http1.1 --max-time 3 --noproxy '*' --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key \
     "$url/members" | sed 's/"id":/"ID":/g; s/.*/{"members":&}/'
 }
 
@@ -97,7 +98,12 @@ listening_endpoints() { # ENDPOINTS
 master() { # LB:PORT HOST:PORT...
   answer units unit_states -- etcdWaits etcd_waits -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
     -- kubelet cat /var/lib/kubelet/config.yaml -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
-    -- snapshots snapshot_state
+    -- snapshots snapshot_state -- etcdQuota etcd_quota
+}
+
+# Prints the size in bytes at which etcd refuses changes. Before 3.6.6, etcdctl does not know it.
+etcd_quota() {
+  curl --fail --silent --max-time 3 --noproxy '*' http://127.0.0.1:2381/metrics | sed -n 's/^etcd_server_quota_backend_bytes //p'
 }
 
 unit_states() {

@@ -8,7 +8,7 @@ import { apiServerNames, certificateNames, externalEtcd } from "../plan/cluster_
 import { autoscalingPermissions, autoscalingSigner, autoscalingUser } from "../plan/autoscaling.ts";
 import { planNewWorker } from "../plan/plan_cluster.ts";
 import { clientUrl, initialCluster } from "../plan/etcd_environment.ts";
-import { usesKubeProxy } from "../plan/kubeadm_documents.ts";
+import { patchDirectory, usesKubeProxy } from "../plan/kubeadm_documents.ts";
 import { nodePaths } from "../plan/node_paths.ts";
 import { keepsSwap } from "../plan/node_settings.ts";
 import { helmDownload, networkFile } from "../plan/network/network_downloads.ts";
@@ -150,6 +150,7 @@ function nodeData(plan: ClusterPlan, { node, files, secrets }: NodePlan): object
     clusterPaths: clusterPaths(files),
     apiServerNames: apiServerNames(plan.definition, node).map(expandAddress),
     filesOf: (step: string): PlannedFile[] => files.filter((file) => file.step === step),
+    patchDirectory: patchDirectory(plan.definition, node),
     snapshotTurns: snapshotTurns(plan.definition, node.nodeName),
     otherEtcdEndpoints: plan.definition.masters
       .filter((master) => master !== node)

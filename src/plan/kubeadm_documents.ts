@@ -100,6 +100,16 @@ export function usesKubeProxy({ kubeadm }: ClusterDefinition): boolean {
   return !isSkipped && !(isObject(proxy) && proxy["disabled"] === true);
 }
 
+/** The directory with the patches that kubeadm applies on this node, if there is one. */
+export function patchDirectory(
+  { kubeadm }: ClusterDefinition,
+  node: NodeDefinition,
+): string | undefined {
+  const { patches } = { ...selinuxPatches(node), ...kubeadm.initConfiguration };
+  const directory = isObject(patches) ? patches["directory"] : undefined;
+  return typeof directory === "string" ? directory : undefined;
+}
+
 /** Tells kubeadm where a master has the files of `staticPodPatches()`. */
 function selinuxPatches({ role, packageManager }: NodeDefinition): JsonObject {
   return role === "master" && packageManager === "dnf"

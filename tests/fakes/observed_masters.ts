@@ -63,6 +63,7 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
       answers: `own sha256 Fingerprint=A${own}\n` +
         masters.map((_, index) => `seen sha256 Fingerprint=A${index}\n`).join(""),
       virtualAddress: "",
+      etcdQuota: "2.147483648e+09\n",
       snapshots: "",
     },
     cluster: {

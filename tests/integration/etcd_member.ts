@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 import { etcdUnit, initialCluster } from "../../src/plan/etcd_environment.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
+import { olderEtcd } from "../e2e/lab_versions.ts";
 import { type ProgramResult, runProgram } from "../run_program.ts";
 import { labProgram } from "./lab_program.ts";
 import { installedSecrets } from "./master_secrets.ts";
@@ -57,9 +58,10 @@ export class EtcdMember implements AsyncDisposable {
     }
     await member.addFile(nodePaths.etcdInitialCluster, initialClusterFile(plan), 0o644);
     await Deno.mkdir(`${node.directory}${nodePaths.etcdData}`, { mode: 0o700 });
+    const folder = plan.definition.etcdVersion === olderEtcd ? `etcd-${olderEtcd}/` : "";
     for (const program of ["etcd", "etcdctl", "etcdutl"]) {
       await Deno.copyFile(
-        await labProgram(program),
+        await labProgram(folder + program),
         `${node.directory}/usr/local/bin/${program}`,
       );
     }

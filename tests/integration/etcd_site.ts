@@ -34,14 +34,14 @@ export class EtcdSite implements AsyncDisposable {
     readonly stack: AsyncDisposableStack,
   ) {}
 
-  static async start(): Promise<EtcdSite> {
+  static async start(change: Partial<ClusterDefinition> = {}): Promise<EtcdSite> {
     const stack = new AsyncDisposableStack();
     const directory = await Deno.makeTempDir({ prefix: "hakube-etcd-" });
     stack.defer(() => Deno.remove(directory, { recursive: true }));
     try {
       const [first] = (await labPlan()).definition.masters;
       assert.ok(first);
-      const plan = await labPlan({ masters: [first] });
+      const plan = await labPlan({ masters: [first], ...change });
       const assets = await renderValidNow(join(directory, "assets"));
       const network = stack.use(await makeNodeNetwork([first.privateIP]));
       const member = stack.use(await EtcdMember.make(plan, first.nodeName, assets, network));

@@ -176,6 +176,8 @@ export interface MasterState {
   readonly units: Readonly<Record<string, string>>;
   /** undefined: etcd does not run here. */
   readonly etcdWaits: EtcdWaits | undefined;
+  /** The size in bytes at which its etcd refuses changes. 0: unknown. */
+  readonly etcdQuota: number;
   /** Versions of etcd and containerd; empty when not installed. */
   readonly versions: Readonly<Record<string, string>>;
   readonly certificates: readonly NodeCertificate[];
@@ -221,6 +223,7 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
   return {
     units: Object.fromEntries(parsePairs(answer.units, " ")),
     etcdWaits: parseEtcdWaits(answer.etcdWaits),
+    etcdQuota: Number(answer.etcdQuota) || 0,
     versions: Object.fromEntries(parsePairs(answer.versions, " ")),
     certificates: parsePairs(answer.certificates, "\t").map(([path, text]) => ({
       path,

@@ -32,6 +32,7 @@ const master = z.object({
   units: output,
   /** What etcd has waited for, before and after it answered a read. See `etcd_waits` in `state.sh`. */
   etcdWaits: output,
+  etcdQuota: output,
   /** `PROGRAM VERSION`, one per line. */
   versions: output,
   /** `FILE`, a tab, `notAfter=DATE`, one per line. */

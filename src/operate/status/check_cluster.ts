@@ -142,7 +142,7 @@ function checkEtcd(observed: ObservedCluster): StatusFinding[] {
   return [
     ...checkQuorum(status, observed),
     ...checkSpeed(status, observed),
-    ...checkSpace(status.members),
+    ...checkSpace(status.members, observed),
     ...checkMembership(status.members, observed),
     ...status.members.flatMap((member) => checkMember(member, status, observed)),
   ];
@@ -210,13 +210,15 @@ function checkSpeed(
 const maxUsedShare = 0.8;
 
 /** Checks that etcd accepts changes, and will do so for a while. */
-function checkSpace(members: readonly EtcdMember[]): StatusFinding[] {
+function checkSpace(members: readonly EtcdMember[], { reached }: ObservedCluster): StatusFinding[] {
   if (isFull(members)) return [problem("etcd-full", fullMessage)];
   return members.flatMap(({ name, status }) => {
-    const { dbSize = 0, dbSizeQuota = Infinity } = status ?? {};
-    // The limit is negative if the user has turned it off.
-    if (dbSizeQuota <= 0 || dbSize < maxUsedShare * dbSizeQuota) return [];
-    const percent = Math.round(100 * dbSize / dbSizeQuota);
+    const own = reached.find(({ node }) => node.nodeName === name);
+    // Before etcd 3.6.6, only the member's metrics have the limit. It is negative if the user has turned it off.
+    const limit = status?.dbSizeQuota || (own?.master.etcdQuota ?? 0);
+    const size = status?.dbSize ?? 0;
+    if (limit <= 0 || size < maxUsedShare * limit) return [];
+    const percent = Math.round(100 * size / limit);
     const message = `its etcd database has reached ${percent} % of its limit; to free space: ` +
       "hakube help etcd";
     return [problem("etcd-space", message, name)];

@@ -206,6 +206,16 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     ["m0 etcd-space", "m1 etcd-space", "m2 etcd-space"],
   ],
   [
+    "an etcd 3.5 that is almost full, and does not report its limit",
+    replacing("etcd", '"dbSize":3000000', '"dbSize":1800000000'),
+    ["m0 etcd-space", "m1 etcd-space", "m2 etcd-space"],
+  ],
+  [
+    "an etcd 3.6.0 that is almost full, and reports the limit 0",
+    replacing("etcd", '"dbSize":3000000', '"dbSize":1800000000,"dbSizeQuota":0'),
+    ["m0 etcd-space", "m1 etcd-space", "m2 etcd-space"],
+  ],
+  [
     "no limit of etcd's database if it is turned off",
     replacing("etcd", '"dbSize":3000000', '"dbSize":1800000000,"dbSizeQuota":-1'),
     [],

@@ -88,11 +88,16 @@ function nodeChanges(
   const from = kubernetes.find((version) => version !== target.kubernetes);
   const changes = [
     ...(from === undefined ? [] : [`Kubernetes ${from} → ${target.kubernetes}`]),
-    ...(containerd === target.containerd
-      ? []
-      : [`containerd ${containerd} → ${target.containerd}`]),
+    ...(containerd === target.containerd ? [] : [containerdChange(containerd, target.containerd)]),
   ];
   return changes.length === 0 && inCluster?.isBeingUpgraded ? ["finish the upgrade"] : changes;
+}
+
+/** containerd's RELEASES.md promises only upgrades to the next minor release, or from one LTS release to the next. */
+function containerdChange(from: string, to: string): string {
+  const skips = from !== "" && minorNumber(to) - minorNumber(from) > 1;
+  const warning = " (warning: containerd supports upgrades by one minor release at a time)";
+  return `containerd ${from} → ${to}${skips ? warning : ""}`;
 }
 
 /** Splits a list into parts of this size. */

@@ -140,6 +140,13 @@ Deno.test("planUpgrade() returns the old and the new versions", () => {
   ]);
 });
 
+Deno.test("planUpgrade() warns if containerd skips a minor release", () => {
+  const changeTo = (containerd: string) =>
+    planUpgrade(upgradeStateOf(), { ...newVersions, containerd }, 1).masters[0]?.changes[1] ?? "";
+  assert.doesNotMatch(changeTo("2.4.1"), /warning/);
+  assert.match(changeTo("2.5.0"), /warning: containerd supports upgrades by one minor release/);
+});
+
 const notReady = { isReady: false, kubelet: "1.36.3", isBeingUpgraded: false };
 const all = (versions: NodeVersions) => ({ m0: versions, m1: versions, m2: versions });
 

@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { operationRenderer } from "../../src/assets/render_script.ts";
+import { readStateScript, readTemplates } from "../../src/assets/templates.ts";
+import { observeConnectedMaster } from "../../src/operate/state/observe_masters.ts";
+import { parseEtcdMembers } from "../../src/operate/state/etcd_members.ts";
+import { openStateSession } from "../../src/operate/state/state_protocol.ts";
+import { releases } from "../../src/plan/release_catalog.ts";
+import { EtcdSite } from "./etcd_site.ts";
+
+for (const etcdVersion of new Set(releases.map(({ etcd }) => etcd))) {
+  Deno.test(`hakube reads the members and the limit of etcd ${etcdVersion}`, async () => {
+    await using site = await EtcdSite.start({ etcdVersion });
+    const { member, plan } = site;
+    const [nodePlan] = plan.nodes;
+    assert.ok(nodePlan);
+    const program = await readStateScript(denoFiles);
+    await using session = await openStateSession(member.connection(), program, "m0");
+    const members = parseEtcdMembers(await session.ask("etcd"));
+    assert.deepEqual(members?.map(({ name, status }) => [name, status?.version]), [[
+      "m0",
+      etcdVersion,
+    ]]);
+    const observed = await observeConnectedMaster(
+      member.connection(),
+      nodePlan.node,
+      plan.definition,
+      program,
+    );
+    assert.equal(observed.master.etcdQuota, 2 ** 31);
+
+    const script = operationRenderer(plan, await readTemplates(denoFiles))(
+      "recover_check",
+      nodePlan,
+    );
+    await member.addFile("/run/script.sh", new TextEncoder().encode(script));
+    const { stdout, stderr } = await member.run("bash", "/run/script.sh", "voting_members");
+    assert.match(stdout, /^\[\{"id":\d+,.*"name":"m0"/, stderr);
+  });
+}
