@@ -10,6 +10,9 @@
 #              facts PROTOCOL/PORT…                    the machine's properties, and what listens on these ports
 #              fsync DIRECTORY                         how long it takes until a write is on disk
 #              fetch COUNT AUTHORITIES CONFIGURATION   whether these downloads work from here (both in base64, for curl)
+#              get AUTHORITIES CONFIGURATION          a small file, such as the key of a repository
+#              versions AUTHORITIES CONFIGURATION deb|rpm ARCHITECTURE PACKAGE…
+#                                                     the versions of these packages in a repository's list
 #              resolve HOST                            its address
 #              listen NAME TOKEN PROTOCOL/PORT…        listens until the end, and answers with the token and the name
 #              probe TOKEN PROTOCOL/ADDRESS/PORT…      whether something answers there
@@ -21,7 +24,7 @@
 #              quit
 #   preflight  one line of JSON per request
 #
-# hakube sends the parts in preflight/ (json, facts, disk, reach, firewall) and then this file as one text.
+# hakube sends the parts in preflight/ (json, facts, disk, sources, reach, firewall) and then this file as one text.
 set -uo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -33,7 +36,7 @@ main() {
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
       clock) printf '{"clock":%s}\n' "$EPOCHREALTIME" ;;
-      facts | fsync | fetch | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
+      facts | fsync | fetch | get | versions | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

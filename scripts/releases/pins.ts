@@ -74,15 +74,6 @@ export const pins: readonly Pin[] = [
     place: ["\nkubernetes="],
     others: [{ place: [" coredns="], find: coreDNS }, { place: [" pause="], find: pause }],
   },
-  {
-    ...kubernetes,
-    path: lab,
-    place: ["older=(["],
-    others: [{ place: ["older=([", "]='"], find: coreDNS }],
-  },
-  { module: "go.etcd.io/etcd/server/v3", path: lab, place: [" etcd="] },
-  { module: "go.etcd.io/etcd/server/v3", path: lab, place: ["older=([", "]='", " "] },
-  { module: "github.com/opencontainers/runc", path: lab, place: [" runc="] },
   { module: "github.com/containernetworking/plugins", path: lab, place: [" cni_plugins="] },
   {
     module: "github.com/google/go-containerregistry",

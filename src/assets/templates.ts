@@ -107,6 +107,7 @@ const preflightParts = [
   "preflight/json.sh",
   "preflight/facts.sh",
   "preflight/disk.sh",
+  "preflight/sources.sh",
   "preflight/reach.sh",
   "preflight/firewall.sh",
   "preflight.sh",

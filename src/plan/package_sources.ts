@@ -65,6 +65,16 @@ export function packageSources(
   };
 }
 
+/**
+ * The same key file in the repositories of the next minor releases. When the key of the Kubernetes packages is extended,
+ * repositories that get no more releases keep the old copy (github.com/kubernetes/release/issues/3818).
+ */
+export function newerKeyUrls(keyUrl: string): string[] {
+  const [, before, minor, after] = /^(.*\/core:\/stable:\/v1\.)(\d+)(\/.*)$/.exec(keyUrl) ?? [];
+  if (minor === undefined) return [];
+  return Array.from({ length: 9 }, (_, index) => `${before}${Number(minor) + index + 1}${after}`);
+}
+
 export interface EtcdDownload {
   /** The archive is `<url>/vVERSION/etcd-vVERSION-linux-ARCHITECTURE.tar.gz`. */
   readonly url: string;

@@ -1,5 +1,5 @@
 import type { KnownReleases } from "../definition/definition_facts.ts";
-import { compareVersions, minorVersion } from "../definition/version.ts";
+import { minorVersion } from "../definition/version.ts";
 import { etcdSha256 } from "./etcd_checksums.ts";
 
 /** The versions that belong to one Kubernetes minor release. */
@@ -27,8 +27,13 @@ export interface Release {
   readonly endOfLife: string;
 }
 
-/** From the containerd line with long-term support until 2028-04-30 (containerd, RELEASES.md). */
-const containerd = "2.3.7";
+/**
+ * Docker's last package of the line with long-term support until 2028-04-30 (containerd, RELEASES.md). It must be in
+ * `published_packages.ts`.
+ */
+const containerd = "2.3.6";
+const etcd35 = "3.5.33";
+const etcd36 = "3.6.14";
 const kubeadmApi = "v1beta4";
 
 /**
@@ -38,15 +43,15 @@ const kubeadmApi = "v1beta4";
  * - newest patch, pause and CoreDNS: the Go module k8s.io/kubernetes, with kubeadm's `constants.go`
  * - end of life: kubernetes.io/releases and kubernetes/website `data/releases/eol.yaml`
  * - oldest containerd: containerd's `RELEASES.md`. It does not list 1.37 yet, so that row uses the LTS line.
- * - etcd: the same minor release as kubeadm's default. 1.37 uses 3.6 as well, because `etcd_checksums.ts` has no
- *   checksum for 3.7.
+ * - etcd: the same minor release as kubeadm's default. kubeadm 1.37 has 3.7, but accepts 3.6, and a new default
+ *   would upgrade running clusters.
  */
 export const releases: readonly Release[] = [
   {
     minor: "1.31",
     newestPatch: "1.31.14",
     kubeadmApi,
-    etcd: newestEtcd("3.5"),
+    etcd: etcd35,
     containerd,
     minimumContainerd: "2.0.0",
     pause: "3.10",
@@ -57,7 +62,7 @@ export const releases: readonly Release[] = [
     minor: "1.32",
     newestPatch: "1.32.13",
     kubeadmApi,
-    etcd: newestEtcd("3.5"),
+    etcd: etcd35,
     containerd,
     minimumContainerd: "2.0.1",
     pause: "3.10",
@@ -68,7 +73,7 @@ export const releases: readonly Release[] = [
     minor: "1.33",
     newestPatch: "1.33.13",
     kubeadmApi,
-    etcd: newestEtcd("3.5"),
+    etcd: etcd35,
     containerd,
     minimumContainerd: "2.0.4",
     pause: "3.10",
@@ -79,7 +84,7 @@ export const releases: readonly Release[] = [
     minor: "1.34",
     newestPatch: "1.34.11",
     kubeadmApi,
-    etcd: newestEtcd("3.6"),
+    etcd: etcd36,
     containerd,
     minimumContainerd: "2.0.6",
     pause: "3.10.1",
@@ -90,7 +95,7 @@ export const releases: readonly Release[] = [
     minor: "1.35",
     newestPatch: "1.35.12",
     kubeadmApi,
-    etcd: newestEtcd("3.6"),
+    etcd: etcd36,
     containerd,
     minimumContainerd: "2.1.5",
     pause: "3.10.1",
@@ -101,7 +106,7 @@ export const releases: readonly Release[] = [
     minor: "1.36",
     newestPatch: "1.36.8",
     kubeadmApi,
-    etcd: newestEtcd("3.6"),
+    etcd: etcd36,
     containerd,
     minimumContainerd: "2.2.0",
     pause: "3.10.2",
@@ -112,7 +117,7 @@ export const releases: readonly Release[] = [
     minor: "1.37",
     newestPatch: "1.37.3",
     kubeadmApi,
-    etcd: newestEtcd("3.6"),
+    etcd: etcd36,
     containerd,
     minimumContainerd: "2.3.0",
     pause: "3.10.2",
@@ -120,12 +125,6 @@ export const releases: readonly Release[] = [
     endOfLife: "2027-10-28",
   },
 ];
-
-/** The newest etcd of a minor release that has checksums. */
-function newestEtcd(minor: string): string {
-  const versions = Object.keys(etcdSha256).filter((version) => minorVersion(version) === minor);
-  return versions.toSorted(compareVersions).at(-1) ?? "";
-}
 
 /** The newest Kubernetes version in the catalog. */
 export const newestKubernetes = releases.at(-1)?.newestPatch ?? "";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { etcdSha256 } from "./etcd_checksums.ts";
+import { publishedContainerd, publishedKubernetes } from "./published_packages.ts";
 import {
   findRelease,
   newestKubernetes,
@@ -56,4 +57,11 @@ Deno.test("etcdSha256 has a different checksum for each version and architecture
 
 Deno.test("repositoryKeys are well-formed fingerprints", () => {
   for (const key of Object.values(repositoryKeys)) assert.match(key, /^[0-9A-F]{40}$/);
+});
+
+Deno.test("releases have only defaults that are known to be published", () => {
+  for (const { containerd, newestPatch } of releases) {
+    assert.ok(publishedContainerd.versions.includes(containerd), `containerd.io ${containerd}`);
+    assert.ok(publishedKubernetes.versions.includes(newestPatch), `kubelet ${newestPatch}`);
+  }
 });

@@ -155,8 +155,13 @@ function checkSwap({ facts }: NodeMeasurement, findings: NodeFindings): void {
   const { swapKB, swapUsedKB, availableKB } = facts;
   if (swapKB === null || swapKB === 0) return;
   const measured = `${Math.ceil(swapKB / 1024)} MiB of swap`;
-  if ((swapUsedKB ?? 0) < (availableKB ?? Infinity)) findings.add("swap", measured);
-  else {
+  if (facts.container) {
+    const remedy = "turn swap off on the host, or keep it: set failSwapOn to false in " +
+      "kubeadm.kubeletConfiguration";
+    findings.add("swap", `${measured}, which belongs to the host of this container`, { remedy });
+  } else if ((swapUsedKB ?? 0) < (availableKB ?? Infinity)) {
+    findings.add("swap", measured, { severity: "info" });
+  } else {
     const severity = "warning";
     const remedy = "free some memory first: the swapped data does not fit into it";
     findings.add("swap", `${measured}, in use`, { severity, remedy });

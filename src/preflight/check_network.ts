@@ -12,6 +12,7 @@ import {
 import { type NodeDefinition, usesIpv6 } from "../definition/cluster_definition.ts";
 import { minimumPodMtu } from "../definition/definition_schema.ts";
 import { vxlanOverhead } from "../plan/network/network_provider.ts";
+import { downloadProblem } from "./node_downloads.ts";
 import type { CheckId, NodeFindings } from "./preflight_checks.ts";
 import type { FetchResult } from "./preflight_protocol.ts";
 
@@ -19,13 +20,16 @@ import type { FetchResult } from "./preflight_protocol.ts";
 const maxListedTargets = 5;
 
 /** Checks whether a node can download what it needs. */
-export function checkSources({ sources }: NodeMeasurement, findings: NodeFindings): void {
+export function checkSources(
+  { sources, blockedLayers }: NodeMeasurement,
+  findings: NodeFindings,
+): void {
   if (sources.length > 0 && sources.every(({ result }) => result === undefined)) {
     findings.addSkipped("sources", "curl is not installed yet");
   }
   const failed = sources.flatMap(({ source, result }) => {
     if (result === undefined || isAvailable(source, result)) return [];
-    const reason = result.status === 0 ? result.message : `HTTP status ${result.status}`;
+    const reason = downloadProblem(source.url, result);
     // One mirror has many images, and they usually fail for the same reason.
     const url = source.kind === "image" ? source.mirror?.url : source.url;
     return [{ name: source.name, kind: source.kind, problem: `from ${url}: ${reason}` }];
@@ -36,6 +40,9 @@ export function checkSources({ sources }: NodeMeasurement, findings: NodeFinding
     const options = isImage && problem.endsWith("404") ? { remedy: imageRemedy } : {};
     findings.add("sources", `cannot download ${names} ${problem}`, options);
   }
+  for (const { image, problem } of blockedLayers) {
+    findings.add("sources", `cannot download the layers of ${image}: ${problem}`);
+  }
 }
 
 const imageRemedy =
@@ -43,7 +50,9 @@ const imageRemedy =
   "to the URL in the definition: https://HOST/v2/PROJECT";
 
 /** Some servers do not support HEAD. A registry may ask for a login, unless the definition has one for it. */
-function isAvailable({ kind, mirror }: Source, { status }: FetchResult): boolean {
+export function isAvailable({ kind, mirror }: Source, { status, message }: FetchResult): boolean {
+  // After a redirect to a server that does not answer, curl reports the status of the redirect.
+  if (message !== "" && status < 400) return false;
   if (status === 405 || status === 501) return true;
   const mayAskForLogin = kind !== "file" && mirror?.credentialsFile === undefined;
   if (mayAskForLogin && (status === 401 || status === 403)) return true;

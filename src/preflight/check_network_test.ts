@@ -100,14 +100,14 @@ Deno.test("checkMeasurements() checks downloads", () => {
   const known = { ...registry, mirror: { ...login, credentialsFile: "./login" } } as const;
   const fetched = (of: Source, result: FetchResult | undefined) =>
     found([nodeMeasurement(m0, {}, { sources: [{ source: of, result }] })]);
-  const status = (status: number): FetchResult => ({ status, message: "" });
+  const status = (status: number): FetchResult => ({ status, server: "", message: "" });
   for (const fine of [200, 302, 405]) assert.deepEqual(fetched(source, status(fine)), []);
   assert.deepEqual(fetched(registry, status(401)), []);
   assert.match(fetched(known, status(401)).join(), /^error sources m0: .*status 401$/);
   assert.deepEqual(fetched(source, status(401)), [
     "error sources m0: cannot download etcd from https://example.com/etcd: HTTP status 401",
   ]);
-  assert.deepEqual(fetched(source, { status: 0, message: "no route" }), [
+  assert.deepEqual(fetched(source, { status: 0, server: "", message: "no route" }), [
     "error sources m0: cannot download etcd from https://example.com/etcd: no route",
   ]);
   const images = ["pause:3.10.2", "kube-proxy:v1.37.2"].map((name) => ({

@@ -1,33 +1,31 @@
-import { Buffer } from "node:buffer";
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { type Credentials, curlLogin } from "../plan/site/mirror_access.ts";
-import { noProxy } from "../plan/site/proxy.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { Clock } from "../ports.ts";
+import { isAvailable } from "./check_network.ts";
 import { completeFirewall } from "./firewall.ts";
+import { findLayerProblem } from "./measure_layers.ts";
+import { measureRepositories, type RepositoryOptions } from "./measure_repositories.ts";
 import {
   type ClockReading,
   type DiskTiming,
   listPorts,
   listSources,
   type NodeMeasurement,
-  type Source,
+  sampleImages,
 } from "./measurements.ts";
+import { fetchRequest } from "./node_downloads.ts";
 import type { CheckId } from "./preflight_checks.ts";
 import type { MachineFacts, PreflightSession } from "./preflight_protocol.ts";
+import { listRepositories } from "./repositories.ts";
 
-export interface MeasureOptions {
-  readonly definition: ClusterDefinition;
-  readonly clock: Clock;
+export interface MeasureOptions extends RepositoryOptions {
   /** Ignored checks are not measured if that takes time. */
   readonly ignored: ReadonlySet<CheckId>;
-  /** Logins for mirrors, by file name as in the definition. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
 }
 
 /** How often to read a clock. The fastest answer is the most precise. */
 const clockReadings = 4;
 
-/** Measures everything that needs no other node, in one or two seconds. @throws ConnectionError `lost` */
+/** Measures everything that needs no other node, in a few seconds. @throws ConnectionError `lost` */
 export async function measureNode(
   node: NodeDefinition,
   session: PreflightSession,
@@ -40,16 +38,16 @@ export async function measureNode(
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
     : await timeEtcdDisk(session, facts);
-  const sources = ignored.has("sources") ? [] : listSources(definition, node, facts);
-  const request = fetchRequest(sources, definition, options.credentials);
-  const fetched = sources.length === 0 ? [] : (await session.ask("fetch", ...request)).fetch;
+  const downloads = ignored.has("sources")
+    ? { sources: [], repositories: [], blockedLayers: [] }
+    : await measureDownloads(node, session, facts, options);
   const { host } = definition.masterLoadBalancerAddress;
   return {
     node,
     facts,
     clock,
     etcdDisk,
-    sources: sources.map((source, index) => ({ source, result: fetched?.[index] })),
+    ...downloads,
     firewall: ignored.has("firewall")
       ? { name: "", commands: [] }
       : await completeFirewall("show", session, node, definition),
@@ -82,70 +80,29 @@ async function timeEtcdDisk(session: PreflightSession, facts: MachineFacts): Pro
   return { p99Milliseconds: fsync.p99Microseconds / 1000, writes: fsync.writes };
 }
 
-/**
- * Builds the arguments of preflight's `fetch` request: the number of sources, additional CAs, and a curl configuration,
- * the last two in base64. They use the same proxy, CAs and logins as the boot script and containerd.
- */
-export function fetchRequest(
-  sources: readonly Source[],
-  definition: ClusterDefinition,
-  credentials: ReadonlyMap<string, Credentials>,
-): string[] {
-  const additionalCAs = new Set([
-    ...definition.trustedCAs.map(({ pem }) => pem),
-    ...sources.flatMap(({ mirror }) => mirror?.ca ?? []),
-  ]);
-  const sections = sources.map((source, index) =>
-    [
-      `url = "${source.url}"`,
-      'output = "/dev/null"',
-      `write-out = "${index} %{http_code} %{errormsg}\\n"`,
-      ...transferLines,
-      ...(source.kind === "image" ? [`header = "Accept: ${manifestTypes.join(", ")}"`] : []),
-      ...proxyLines(source, definition),
-      ...loginLines(source, credentials),
-    ].join("\n")
+/** Asks all servers at once. Then it looks closer at those that answer, so that none is waited for twice. */
+async function measureDownloads(
+  node: NodeDefinition,
+  session: PreflightSession,
+  facts: MachineFacts,
+  options: MeasureOptions,
+): Promise<Pick<NodeMeasurement, "sources" | "repositories" | "blockedLayers">> {
+  const { definition } = options;
+  const wanted = listSources(definition, node, facts);
+  const { fetch } = await session.ask("fetch", ...fetchRequest(wanted, options));
+  const sources = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
+  const available = sources.flatMap(({ source, result }) =>
+    result !== undefined && isAvailable(source, result) ? [source.url] : []
   );
-  return [
-    `${sources.length}`,
-    encode([...additionalCAs].join("")),
-    encode(`${sections.join("\nnext\n")}\n`),
-  ];
-}
-
-const transferLines = [
-  "silent",
-  "head",
-  "location",
-  "max-redirs = 5",
-  'proto = "=http,https"',
-  "connect-timeout = 5",
-  "max-time = 10",
-];
-
-/** Without these, some registries do not find an image. */
-const manifestTypes = [
-  "application/vnd.oci.image.index.v1+json",
-  "application/vnd.oci.image.manifest.v1+json",
-  "application/vnd.docker.distribution.manifest.list.v2+json",
-  "application/vnd.docker.distribution.manifest.v2+json",
-];
-
-function proxyLines({ url }: Source, definition: ClusterDefinition): string[] {
-  const proxy = definition.proxy?.[url.startsWith("https:") ? "https" : "http"];
-  if (proxy === undefined) return [];
-  return [`proxy = "${proxy}"`, `noproxy = "${noProxy(definition).join(",")}"`];
-}
-
-function loginLines(
-  { mirror, url }: Source,
-  credentials: ReadonlyMap<string, Credentials>,
-): string[] {
-  const login = credentials.get(mirror?.credentialsFile ?? "");
-  return url.startsWith("https://") && login !== undefined ? [curlLogin(login).trim()] : [];
-}
-
-/** Encodes a text as one word; `-` if it is empty. */
-function encode(text: string): string {
-  return Buffer.from(text).toString("base64") || "-";
+  const reached = listRepositories(definition, node, facts)
+    .filter(({ keyUrl }) => available.includes(keyUrl));
+  const repositories = await measureRepositories(session, reached, facts, options);
+  const blockedLayers: { image: string; problem: string }[] = [];
+  // A node of a cluster has its images.
+  for (const image of facts.joined ? [] : sampleImages(definition)) {
+    if (!available.some((url) => image.url.startsWith(url))) continue;
+    const problem = await findLayerProblem(session, image, facts.architecture, options);
+    if (problem !== undefined) blockedLayers.push({ image: image.name, problem });
+  }
+  return { sources, repositories, blockedLayers };
 }

@@ -7,7 +7,6 @@ import { ConnectionError } from "../errors.ts";
 import { registryApi } from "../plan/containerd_config.ts";
 import type { NetworkPort } from "../plan/network/network_provider.ts";
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import { packageSources } from "../plan/package_sources.ts";
 import { findRelease } from "../plan/release_catalog.ts";
 import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
 import {
@@ -17,8 +16,11 @@ import {
   resolveImage,
 } from "../plan/sources/planned_sources.ts";
 import type { FirewallState } from "./firewall.ts";
+import type { RepositoryMeasurement } from "./measure_repositories.ts";
+import { acceptManifests, type DownloadTarget } from "./node_downloads.ts";
 import { type CheckId, NodeFindings } from "./preflight_checks.ts";
 import type { FetchResult, MachineFacts, ProbeResult } from "./preflight_protocol.ts";
+import { listRepositories, type SystemFacts } from "./repositories.ts";
 
 /** A node's clock compared with the clock of this machine. */
 export interface ClockReading {
@@ -45,6 +47,9 @@ export interface NodeMeasurement {
     readonly source: Source;
     readonly result: FetchResult | undefined;
   }[];
+  readonly repositories: readonly RepositoryMeasurement[];
+  /** Images whose registry answers, but whose layers do not arrive. */
+  readonly blockedLayers: readonly { readonly image: string; readonly problem: string }[];
   readonly firewall: FirewallState;
   /** The load balancer's address, as this node resolves it; empty when it cannot. */
   readonly loadBalancerAddress: string;
@@ -159,6 +164,7 @@ export function listPorts(
     ...(loadBalancer.type === "local" ? [apiProxy] : []),
     ...commonPorts,
     ...networkPorts(definition),
+    ...findNetworkProvider(definition)?.localPorts ?? [],
   ];
 }
 
@@ -168,37 +174,29 @@ export function networkPorts(definition: ClusterDefinition): readonly NetworkPor
 }
 
 /** Something that a node downloads during its installation. */
-export interface Source {
+export interface Source extends DownloadTarget {
   /** For messages, for example `Kubernetes packages`. */
   readonly name: string;
-  readonly url: string;
   /** A registry may ask for a login, which still proves that it is reachable. */
   readonly kind: "file" | "registry" | "image";
-  /** The mirror in the definition that the URL belongs to. It may need a CA and a login. */
-  readonly mirror: Mirror | undefined;
 }
 
 /** Lists what a node downloads, with the same URLs that its boot script and containerd use. */
 export function listSources(
   definition: ClusterDefinition,
-  { role, packageManager }: NodeDefinition,
-  { osId, architecture }: Pick<MachineFacts, "osId" | "architecture">,
+  node: NodeDefinition,
+  facts: SystemFacts,
 ): Source[] {
-  const { kubernetes, containerd } = packageSources(definition, packageManager);
-  const { mirrors } = definition;
+  const { role } = node;
+  const { architecture } = facts;
   const file = (name: string, url: string, mirror: Mirror | undefined): Source => ({
     name,
     url,
     kind: "file",
     mirror,
   });
-  // A machine may report anything, so only plain words become part of a URL.
-  const isKnown = /^[a-z]{1,20}$/.test(osId) && /^[a-z0-9]{1,20}$/.test(architecture);
-  const sources = [file("Kubernetes packages", kubernetes.keyUrl, mirrors.kubernetesPackages)];
-  if (isKnown) {
-    const url = `${containerd.url}/${packageManager === "dnf" ? "rhel" : osId}/gpg`;
-    sources.push(file("containerd packages", url, mirrors.containerdPackages));
-  }
+  const sources = listRepositories(definition, node, facts)
+    .map(({ name, keyUrl, mirror }) => file(name, keyUrl, mirror));
   if (role === "master") {
     const own = downloads(definition)
       .filter((one) => one.architecture === undefined || one.architecture === architecture);
@@ -223,15 +221,30 @@ function registries(definition: ClusterDefinition, role: NodeDefinition["role"])
       kind: "registry",
       mirror: undefined,
     })),
-    ...needed.flatMap((image): Source[] => {
-      const { tagged, registry, digest } = resolveImage(image, definition);
-      const mirror = mirrors[registry];
-      if (mirror === undefined) return [];
-      const [repository = "", tag = ""] = tagged.slice(registry.length + 1).split(":");
-      const url = `${registryApi(mirror.url)}/${repository}/manifests/${digest ?? tag}`;
-      return [{ name: tagged, url, kind: "image", mirror }];
-    }),
+    ...needed.map((image) => imageSource(image, definition))
+      .filter(({ mirror }) => mirror !== undefined),
   ];
+}
+
+/** One image that every node needs, from each registry. */
+export function sampleImages(definition: ClusterDefinition): Source[] {
+  const release = findRelease(definition.kubernetesVersion);
+  if (release === undefined) return [];
+  const { pause } = kubernetesImages({ definition, release }, "worker");
+  const byRegistry = Map.groupBy(
+    [pause, ...knownNetworkImages(definition)],
+    (image) => resolveImage(image, definition).registry,
+  );
+  return [...byRegistry.values()].map(([image = ""]) => imageSource(image, definition));
+}
+
+function imageSource(image: string, definition: ClusterDefinition): Source {
+  const { tagged, registry, digest } = resolveImage(image, definition);
+  const mirror = definition.mirrors.images[registry];
+  const [repository = "", tag = ""] = tagged.slice(registry.length + 1).split(":");
+  const api = registryApi(mirror?.url ?? `https://${registry}`);
+  const url = `${api}/${repository}/manifests/${digest ?? tag}`;
+  return { name: tagged, url, kind: "image", mirror, headers: [acceptManifests] };
 }
 
 /** A connection from one node to a port of another. */

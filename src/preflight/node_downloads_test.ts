@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
 import { siteCA } from "../../tests/fakes/site_ca.ts";
-import { fetchRequest } from "./measure_node.ts";
+import { fetchRequest } from "./node_downloads.ts";
 
 const decode = (word = "") => Buffer.from(word, "base64").toString();
 const mirror = { keyFingerprint: undefined, sha256: {}, ca: siteCA, credentialsFile: "./login" };
@@ -12,8 +12,7 @@ const source = { name: "etcd", url: "https://m/etcd", kind: "file", mirror: unde
 Deno.test("fetchRequest() uses no proxy, CAs or logins by default", () => {
   const [count, additionalCAs, configuration] = fetchRequest(
     [source, { ...source, url: "http://m/x" }],
-    resolvedDefinition(),
-    new Map(),
+    { definition: resolvedDefinition(), credentials: new Map() },
   );
   assert.equal(count, "2");
   assert.equal(additionalCAs, "-");
@@ -29,8 +28,7 @@ Deno.test("fetchRequest() uses proxy and CAs, and sends logins only over HTTPS",
       url: "http://m/etcd",
       mirror: { ...mirror, url: "http://m" },
     }],
-    resolvedDefinition({ proxy }),
-    credentials,
+    { definition: resolvedDefinition({ proxy }), credentials },
   );
   assert.equal(decode(additionalCAs), siteCA);
   const [secure = "", plain = ""] = decode(configuration).split("\nnext\n");

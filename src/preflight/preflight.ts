@@ -22,6 +22,7 @@ import {
   checkVirtualAddress,
   checkVirtualRouterId,
 } from "./check_network.ts";
+import { checkRepositories } from "./check_repositories.ts";
 import {
   type MeasuredNode,
   measureNetwork,
@@ -164,6 +165,7 @@ export function checkMeasurements(
     checkMtu(measurement, measurements, context, own);
     const always = new NodeFindings(nodeName);
     checkVersions(measurement, context, always);
+    checkRepositories(measurement.repositories, context.definition, always);
     findings.push(...own.found, ...always.found);
   }
   return [...findings, ...checkUniqueness(nodes, context), ...checkClocks(nodes, context)];

@@ -56,7 +56,7 @@ export const preflightChecks = {
   ),
   "cpus": error("at least 2 CPUs on a master", "give the machine more CPUs"),
   "memory": error("at least 1700 MiB", "give the machine more memory"),
-  "swap": info("no swap", "nothing to do: hakube turns swap off permanently"),
+  "swap": error("no swap", "nothing to do: hakube turns swap off permanently"),
   "disk-space": error(
     "1 GiB for etcd (better 4), 2 GiB and 15 % for containerd (better 10 GiB), 1 GiB and 10 % for " +
       "the kubelet (better 2 GiB)",
@@ -137,6 +137,14 @@ export const preflightChecks = {
   "sources": error(
     "access to packages, etcd, manifests and images",
     "allow the node through the firewall, or set mirrors in the definition",
+  ),
+  "signing-keys": error(
+    "the expected signing keys of the repositories, not expired",
+    "put a valid key on the mirror",
+  ),
+  "package-versions": error(
+    "the versions of the definition in the repositories",
+    "check that the repository has packages for this system, or set mirrors in the definition",
   ),
   "load-balancer-name": error(
     "a name for masterLoadBalancerAddress that every node can resolve",

@@ -20,6 +20,8 @@ const machineFacts = z.object({
   /** From os-release: `debian`, `ubuntu`, … */
   osId: shortText,
   osVersion: shortText,
+  /** `bookworm`; empty on systems with dnf. */
+  osCodename: shortText,
   packageManager: z.enum(["apt", "dnf"]),
   /** Debian's name for it: `amd64`. */
   architecture: shortText,
@@ -83,10 +85,32 @@ const probeResult = z.object({
 /** The result of connecting to an address. */
 export type ProbeResult = z.infer<typeof probeResult>;
 
-const fetchResult = z.object({ status: z.number().int().min(0).max(999), message: shortText });
+const fetchResult = z.object({
+  status: z.number().int().min(0).max(999),
+  /** The server that was asked last, after all redirects. */
+  server: shortText,
+  message: shortText,
+});
 
 /** The HTTP status of a download. If there was no answer, the status is 0 and `message` says why. */
 export type FetchResult = z.infer<typeof fetchResult>;
+
+const fileDownload = fetchResult.extend({
+  /** The header `WWW-Authenticate`. */
+  challenge: shortText,
+  /** The first 256 KiB, in base64. */
+  content: z.string(),
+});
+
+/** A small file that a node has downloaded. */
+export type FileDownload = z.infer<typeof fileDownload>;
+
+const listDownload = fetchResult.extend({
+  /** How many packages the list has for this architecture. */
+  listed: count,
+  /** The requested ones, as `NAME VERSION`. */
+  found: z.array(shortText).max(2000),
+});
 
 /** Users paste these commands, so a node must not add others. */
 const firewallCommand = z.string().max(200).regex(
@@ -104,8 +128,10 @@ export const answers = {
     }).nullable(),
     error: shortText.optional(),
   }),
-  /** null: curl is not installed. */
+  /** In these three, null means that curl is not installed. */
   fetch: z.object({ fetch: z.array(fetchResult).max(100).nullable() }),
+  get: z.object({ download: fileDownload.nullable() }),
+  versions: z.object({ download: listDownload.nullable() }),
   resolve: z.object({ address: z.string().regex(/^[0-9a-f.:]{0,45}$/) }),
   listen: z.object({ listen: z.array(shortText).max(100) }),
   /** null: the node could not open connections. */

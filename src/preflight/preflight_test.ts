@@ -84,6 +84,17 @@ const machines: readonly Row[] = [
   [{ memoryKB: 1700 * 1024 - 1 }, m0, /^error memory m0: 1699 MiB$/],
   [{ memoryKB: 1024 * 1024 }, w0, /^warning memory w0: 1024 MiB$/],
   [{ swapKB: 2048 * 1024, swapUsedKB: 1024 }, w0, /^info swap w0: 2048 MiB of swap$/],
+  [
+    { swapKB: 2e6, container: true },
+    w0,
+    /^error swap w0: .* belongs to the host of this container$/,
+  ],
+  [
+    { listeners: [listener("tcp/8081", "nginx")] },
+    w0,
+    /^error ports w0: tcp\/8081 is used by nginx$/,
+  ],
+  [{ listeners: [listener("tcp/8081", "flanneld")] }, w0, null],
   [{ swapKB: 2e6, swapUsedKB: 2e6, availableKB: 1e6 }, w0, /^warning swap w0: .* in use$/],
   [{ disks: disksWith(disk("/var/lib/etcd", 0.9)) }, m0, /^error disk-space m0: 0\.9 GiB \(1 %\)/],
   [{ disks: disksWith(disk("/var/lib/etcd", 0.9)) }, w0, null],

@@ -108,12 +108,22 @@ sync $journal
 printf '%s\n' "\$end" >$ended
 if [ "\$result" = success ] && [[ $1 =~ ^[0-9a-z]+-[0-9a-f]+-node(-[0-9]+)?$ ]]; then rm -f $unfinished; fi
 umount --lazy $bundle
-rm -f $run/stop $run/after-run.sh $current
+rm -f $run/stop $run/after-run.sh $needrestart_rule $current
 END
+}
+
+# After an automatic update, needrestart restarts every service that uses a replaced library. A run would end there.
+readonly needrestart_rule=/etc/needrestart/conf.d/hakube.conf
+
+protect_from_needrestart() {
+  [ -d "${needrestart_rule%/*}" ] || return 0
+  # shellcheck disable=SC2016 # Perl's variable
+  echo '$nrconf{override_rc}{qr(^hakube-run)} = 0; # written by hakube, until its run ends' >$needrestart_rule || true
 }
 
 # Standard output and standard error go to the same file, so that their lines stay in order.
 start_with_systemd() { # RUN-ID LOG
+  protect_from_needrestart
   systemd-run --quiet --collect --unit=$unit --description="hakube run $1" \
     --property=Type=exec --property=UMask=0077 \
     --property=StandardOutput="append:$2" --property=StandardError="append:$2" \

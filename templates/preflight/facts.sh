@@ -29,13 +29,14 @@ identity() {
 }
 
 system() {
-  local ID='' VERSION_ID='' file command module missing=() manager=apt package_commands
+  local ID='' VERSION_ID='' VERSION_CODENAME='' file command module missing=() manager=apt package_commands
   for file in /usr/lib/os-release /etc/os-release; do
     # shellcheck source=/dev/null # says which distribution this is, and which release of it
     if [ -r $file ]; then . $file; fi
   done
   text osId "$ID"
   text osVersion "$VERSION_ID"
+  text osCodename "$VERSION_CODENAME"
   if uses_dnf; then manager=dnf; fi
   text packageManager $manager
   architecture

@@ -1,35 +1,5 @@
 # Part of preflight: tests connections to other machines. See ../preflight.sh.
 
-# Prints the HTTP status of each download, or 0 and the reason. curl's configuration can contain passwords,
-# so it is passed through a pipe. The CAs have to be in a file, which is deleted afterwards.
-fetch() { # COUNT AUTHORITIES CONFIGURATION
-  local index status message comma='' statuses=() messages=() authorities
-  if ! command -v curl >/dev/null; then printf '{"fetch":null}\n' && return; fi
-  if ! authorities=$(mktemp --tmpdir=/run); then printf '{"fetch":null}\n' && return; fi
-  if [ "$2" != - ]; then
-    # The system's own list has one of these names.
-    cat /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt <(base64 --decode <<<"$2") >"$authorities" 2>/dev/null
-  fi
-  while read -r index status message; do
-    # A server can put a line feed into the message. Calculating with text from there could run commands.
-    if [[ "$index $status" =~ ^[0-9]{1,3}\ [0-9]{3}$ ]]; then statuses[index]=$status messages[index]=$message; fi
-  done < <(fetch_all "$authorities" "$3")
-  rm "$authorities"
-  printf '{"fetch":['
-  for ((index = 0; index < $1; index++)); do
-    printf '%s{"status":%d' "$comma" "$((10#${statuses[index]:-0}))" && text message "${messages[index]:-}" && printf '}'
-    comma=,
-  done
-  printf ']}\n'
-}
-
-fetch_all() { # AUTHORITIES CONFIGURATION
-  local trust=()
-  # An environment variable, because the option would only apply to the first download.
-  if [ -s "$1" ]; then trust=(env CURL_CA_BUNDLE="$1"); fi
-  "${trust[@]}" curl --disable --parallel --parallel-immediate --config <(base64 --decode <<<"$2") 2>/dev/null
-}
-
 # Sends packets of several sizes, which must not be fragmented. Prints the largest size that this machine can
 # send, and the largest one that arrives.
 # shellcheck disable=SC2016 # Perl's variables

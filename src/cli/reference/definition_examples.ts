@@ -49,7 +49,7 @@ export const definitionExamples: Readonly<Record<string, unknown>> = {
   "masterFQDNs": ["kube.internal.example.com", "203.0.113.9"],
   "kubernetesVersion": "1.36.8",
   "etcdVersion": "3.6.14",
-  "containerdVersion": "2.3.7",
+  "containerdVersion": "2.3.6",
   "dockerVersion": "20.10",
   "podNetworkCIDR": "10.244.0.0/16",
   "podNetworkMTU": 1350,

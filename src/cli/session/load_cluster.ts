@@ -1,10 +1,12 @@
 import { join, resolve } from "node:path";
 import { checkAssets, type CheckedAssets } from "../../assets/check_assets.ts";
+import { catalogFor } from "../../assets/kept_defaults.ts";
 import { repairRotations } from "../../assets/repair_rotations.ts";
 import { bundledHooks } from "../../assets/templates.ts";
 import { decodeText } from "./decode_text.ts";
 import { checkDefinition, type CheckedDefinition } from "../../definition/check_definition.ts";
 import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import type { KnownReleases } from "../../definition/definition_facts.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import { fileReferences, secretFileReferences } from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
@@ -45,6 +47,7 @@ export async function loadCluster(
 ): Promise<LoadedCluster> {
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: false }, ports.files),
   });
   const plan = planCluster(definition);
   const { allowEdited } = options;
@@ -87,6 +90,8 @@ interface ReadingPorts {
 
 export interface DefinitionOptions {
   readonly allowTwoMasters: boolean;
+  /** Has the default versions. Without it, they are those for a new cluster. */
+  readonly releases?: KnownReleases;
 }
 
 /** The text of a definition, and where it comes from. */
@@ -139,7 +144,7 @@ export async function checkDefinitionText(
   const fileTexts = await readTexts(fileReferences(parsed), directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
   return checkDefinition(parsed, {
-    releases: releaseCatalog,
+    releases: options.releases ?? releaseCatalog,
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     bundledHooks,

@@ -303,8 +303,6 @@ export const reservedSettings: Readonly<Record<KubeadmDocument, Readonly<Record<
       clusterDomain: "use dnsDomain",
       tlsCertFile: signedKubelets,
       tlsPrivateKeyFile: signedKubelets,
-      failSwapOn: "hakube turns swap off on every node",
-      memorySwap: "hakube turns swap off on every node",
     },
     kubeProxyConfiguration: {
       apiVersion: fixedType,

@@ -27,6 +27,8 @@ export const flannel: NetworkProvider = {
   registries: ["ghcr.io"],
   // VXLAN, which the kernel handles.
   ports: [{ port: "udp/8472", process: "" }],
+  // For its health checks. It exits if the port is taken.
+  localPorts: [{ port: "tcp/8081", process: "flanneld" }],
   kernelModules: ["vxlan"],
   cniFiles: ["10-flannel.conflist"],
   podsPerNode: 253,

@@ -16,6 +16,8 @@ export interface NetworkProvider {
   readonly registries: readonly string[];
   /** Ports that must be open between all nodes. */
   readonly ports: readonly NetworkPort[];
+  /** Ports that must be free on every node, but that other nodes do not connect to. */
+  readonly localPorts?: readonly NetworkPort[];
   readonly kernelModules: readonly string[];
   /** Names of the files that it writes to `/etc/cni/net.d`. */
   readonly cniFiles: readonly string[];

@@ -1,4 +1,5 @@
 import type { ClusterDefinition, PackageManager } from "../../definition/cluster_definition.ts";
+import { compareVersions } from "../../definition/version.ts";
 
 /** A package in the version that nodes install and hold. */
 export interface VersionedPackage {
@@ -15,8 +16,14 @@ export function kubernetesPackages({ kubernetesVersion }: ClusterDefinition): Ve
   }));
 }
 
-/** Packages that nodes install with them from the same repository, in the newest version. */
-export const kubernetesDependencies: readonly string[] = ["cri-tools", "kubernetes-cni"];
+/**
+ * Packages that nodes install with them from the same repository, in the newest version. kubeadm needs cri-tools in
+ * 1.31, and in all packages that were built before 2026-04-24 (kubernetes/release, `metadata.yaml`).
+ */
+export function kubernetesDependencies({ kubernetesVersion }: ClusterDefinition): string[] {
+  const mayNeedCriTools = compareVersions(kubernetesVersion, "1.37.0") < 0;
+  return [...(mayNeedCriTools ? ["cri-tools"] : []), "kubernetes-cni"];
+}
 
 /** The packages that nodes install from containerd's repository. */
 export function containerdPackages({ containerdVersion }: ClusterDefinition): VersionedPackage[] {

@@ -74,7 +74,7 @@ function repositories(
     {
       name: "Kubernetes",
       packages: kubernetesPackages(definition),
-      dependencies: kubernetesDependencies,
+      dependencies: kubernetesDependencies(definition),
       origin: kubernetes.origin,
       url: kubernetes.url,
       keyUrl: kubernetes.keyUrl,

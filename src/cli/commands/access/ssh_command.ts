@@ -15,7 +15,10 @@ export function addSshCommand(program: Program, context: CommandContext): void {
     .argument("[command...]", "command to run, after --")
     .addOption(assetsDirOption())
     .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText("after", example("hakube ssh cluster.json master0 -- sudo crictl ps"))
+    .addHelpText(
+      "after",
+      example("hakube ssh cluster.json master0 -- sudo journalctl --unit=kubelet"),
+    )
     .action(async (path, name, words, options) => {
       const [{ loadDefinition, selectNode }, { planCluster }, { readAssetsUnverified }, login] =
         await Promise.all([

@@ -14,6 +14,7 @@ import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
+import { assertPackagesExist } from "../../session/check_packages.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
 import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
 import { queryCluster, queryUpgradeState } from "../../session/query_cluster.ts";
@@ -118,7 +119,7 @@ async function planApply(
   session: ClusterSession,
   nodes: readonly NodeDefinition[],
   { maxUnavailable }: ApplyOptions,
-  { ports: { clock } }: CommandContext,
+  { ports }: CommandContext,
 ): Promise<ApplyPlan> {
   const { plan, assets } = session.cluster;
   const { definition } = plan;
@@ -136,6 +137,9 @@ async function planApply(
     if (!isCurrent || known.unfinished) update.push(nodeName);
   }
   const state = await queryUpgradeState(session, facts);
+  const reached = { ...state, nodes: state.nodes.filter(({ failure }) => failure === undefined) };
+  const upgrade = planUpgrade(reached, targetVersions(definition), maxUnavailable);
+  await assertPackagesExist(session, upgrade, ports);
   // A compromised worker must not decide which nodes are removed.
   const { answers } = await queryCluster(session, "versions", session.masters);
   const inCluster = new Set(
@@ -146,16 +150,12 @@ async function planApply(
     clusterName: definition.clusterName,
     install,
     settings: describeChanges(assets.clusterRecord ?? {}, plan),
-    upgrade: planUpgrade(
-      { ...state, nodes: state.nodes.filter(({ failure }) => failure === undefined) },
-      targetVersions(definition),
-      maxUnavailable,
-    ),
+    upgrade,
     update,
     remove: [...inCluster].filter((name) =>
       !nodes.some(({ nodeName }) => nodeName === name) && !hasJoinedItself(definition, name)
     ),
-    renewsCertificates: await hasExpiringCertificates(session, clock.now()),
+    renewsCertificates: await hasExpiringCertificates(session, ports.clock.now()),
   };
 }
 

@@ -1,3 +1,4 @@
+import { catalogFor } from "../../../assets/kept_defaults.ts";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
@@ -83,6 +84,7 @@ async function runRender(
     ]);
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   await confirmOutsideFiles(definition, path, options.allowOutsideFiles ?? false, context);

@@ -1,3 +1,4 @@
+import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
@@ -52,6 +53,7 @@ export async function runDiff(
   const { ports, readInput, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);

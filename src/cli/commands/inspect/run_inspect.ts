@@ -1,3 +1,4 @@
+import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { previewRender } from "../../../assets/preview_render.ts";
 import {
   inspectCluster,
@@ -41,6 +42,7 @@ export async function runInspect(
   const { ports, readInput, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);

@@ -1,3 +1,4 @@
+import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readStateScript } from "../../../assets/templates.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
@@ -35,6 +36,7 @@ export async function runStatus(
   const { ports, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, context.readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: false }, ports.files),
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);

@@ -18,11 +18,13 @@ import {
 } from "../../../operate/upgrade/plan_upgrade.ts";
 import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
 import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
+import type { Ports } from "../../../ports.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
+import { assertPackagesExist } from "../../session/check_packages.ts";
 import { ClusterSession, noApiServerError } from "../../session/cluster_session.ts";
 import { findReadyMasters, queryCluster, queryUpgradeState } from "../../session/query_cluster.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
@@ -57,7 +59,7 @@ export async function runUpgradeCommand(
   await using session = await ClusterSession.open(path, cluster, nodes, options, context);
   const summary = await session.check(
     nodes,
-    () => planForCluster(path, session, options, ports.clock.now()),
+    () => planForCluster(path, session, options, ports),
   );
   const { plan, snapshot, renewsCertificates } = summary;
   const document = upgradeFields(summary);
@@ -93,14 +95,16 @@ async function planForCluster(
   path: string,
   session: ClusterSession,
   { maxUnavailable }: UpgradeCommandOptions,
-  now: Date,
+  ports: Ports,
 ): Promise<UpgradeSummary> {
+  const now = ports.clock.now();
   const { definition } = session.cluster.plan;
   const { clusterName, masters } = definition;
   const state = await queryUpgradeState(session, await session.waitUntilIdle());
   const target = targetVersions(definition);
   assertUpgradable(clusterName, state, target);
   const plan = planUpgrade(state, target, maxUnavailable);
+  await assertPackagesExist(session, plan, ports);
   return {
     clusterName,
     plan,

@@ -1,0 +1,105 @@
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { compareVersions, minorVersion } from "../definition/version.ts";
+import { findRelease } from "../plan/release_catalog.ts";
+import type { RepositoryMeasurement } from "./measure_repositories.ts";
+import type { NodeFindings } from "./preflight_checks.ts";
+import type { Repository } from "./repositories.ts";
+
+/** How many of a repository's versions a finding lists. */
+const maxListedVersions = 12;
+
+/** Checks whether the repositories have a valid key, and the versions in the definition. */
+export function checkRepositories(
+  measurements: readonly RepositoryMeasurement[],
+  definition: ClusterDefinition,
+  findings: NodeFindings,
+): void {
+  for (const measurement of measurements) {
+    checkKey(measurement, findings);
+    checkList(measurement, definition, findings);
+  }
+}
+
+function checkKey({ repository, key }: RepositoryMeasurement, findings: NodeFindings): void {
+  const { name, keyUrl, fingerprint, mirrorKey } = repository;
+  if (key.state === "unknown") findings.addSkipped("signing-keys", key.reason);
+  else if (key.state === "failed") {
+    findings.add("sources", `cannot download ${name} from ${key.reason}`);
+  } else if (key.state === "other") {
+    findings.add("signing-keys", `${keyUrl} is not the key with the fingerprint ${fingerprint}`, {
+      remedy: `if your mirror signs with its own key, set mirrors.${mirrorKey}.keyFingerprint; ` +
+        "otherwise, find out what has replaced the key",
+    });
+  } else if (key.state === "expired") {
+    const measured = `the signing key at ${keyUrl} expired on ${key.date}`;
+    findings.add(
+      "signing-keys",
+      measured,
+      key.validCopy === undefined ? { remedy: expiredKeyRemedy(repository) } : {
+        severity: "info",
+        remedy: `nothing to do: hakube takes the same key from ${key.validCopy}`,
+      },
+    );
+  }
+}
+
+function expiredKeyRemedy({ mirror, mirrorKey, newerKeyUrls }: Repository): string {
+  const searched = newerKeyUrls.length === 0 ? "" : "no newer repository has a valid copy; ";
+  return searched +
+    (mirror === undefined
+      ? `try again when its owner has extended it, or set mirrors.${mirrorKey} to a mirror ` +
+        "that signs with its own key"
+      : "put the extended key at this URL, or sign the mirror with a new key and set " +
+        `mirrors.${mirrorKey}.keyFingerprint`);
+}
+
+function checkList(
+  { repository, list }: RepositoryMeasurement,
+  definition: ClusterDefinition,
+  findings: NodeFindings,
+): void {
+  if (list === undefined) return;
+  if (list.state !== "read") {
+    if (list.state === "unknown") findings.addSkipped("package-versions", list.reason);
+    else {findings.add(
+        "package-versions",
+        `cannot download the list of packages from ${list.reason}`,
+      );}
+    return;
+  }
+  const wanted = definition[repository.versionKey];
+  const missing = [...list.versions].filter(([, versions]) => !versions.includes(wanted));
+  if (missing.length === 0) return;
+  const [first = [], ...others] = list.versions.values();
+  const available = first.filter((version) => others.every((other) => other.includes(version)))
+    .toSorted(compareVersions);
+  const names = missing.map(([name]) => name).join(", ");
+  const listed = available.slice(-maxListedVersions).join(", ") || "no other version";
+  const older = available.length > maxListedVersions ? " and older ones" : "";
+  findings.add(
+    "package-versions",
+    `${repository.listUrl} has no ${names} ${wanted}; it has ${listed}${older}`,
+    { remedy: versionRemedy(repository, closestVersion(available, repository, definition)) },
+  );
+}
+
+/** The newest version of the same minor release, otherwise the next one that works. */
+function closestVersion(
+  available: readonly string[],
+  { versionKey }: Repository,
+  definition: ClusterDefinition,
+): string | undefined {
+  const wanted = definition[versionKey];
+  const sameLine = available.findLast((version) => minorVersion(version) === minorVersion(wanted));
+  if (versionKey === "kubernetesVersion") return sameLine;
+  const minimum = findRelease(definition.kubernetesVersion)?.minimumContainerd ?? wanted;
+  const usable = available.filter((version) => compareVersions(version, minimum) >= 0);
+  return usable.find((version) => version === sameLine) ??
+    usable.find((version) => compareVersions(version, wanted) > 0) ?? usable.at(-1);
+}
+
+function versionRemedy({ versionKey, mirror }: Repository, version: string | undefined): string {
+  const example = version === undefined ? "a version that exists" : `"${version}"`;
+  return `set ${versionKey} in the definition to ${example}` +
+    (mirror === undefined ? "" : ", or add the packages to the mirror");
+}

@@ -1,0 +1,100 @@
+# Part of preflight: downloads from the servers that this machine will install from. See ../preflight.sh.
+#
+# curl's configuration can contain passwords, so it is passed through a pipe. The CAs and the downloads have to be in
+# files, which are deleted afterwards.
+
+# Prints the HTTP status of each download, or 0 and the reason, and the server that was asked last.
+fetch() { # COUNT AUTHORITIES CONFIGURATION
+  local work index status url message comma='' statuses=() urls=() messages=()
+  if ! prepare_download "$2"; then printf '{"fetch":null}\n' && return; fi
+  while read -r index status url message; do
+    # A server can put a line feed into the message. Calculating with text from there could run commands.
+    if [[ "$index $status" =~ ^[0-9]{1,3}\ [0-9]{3}$ ]]; then statuses[index]=$status urls[index]=$url messages[index]=$message; fi
+  done < <(run_curl "$3" --parallel --parallel-immediate)
+  rm -r "$work"
+  printf '{"fetch":['
+  for ((index = 0; index < $1; index++)); do
+    printf '%s{' "$comma" && transfer_result "${statuses[index]:-0}" "${urls[index]:-}" "${messages[index]:-}" && printf '}'
+    comma=,
+  done
+  printf ']}\n'
+}
+
+# Prints a small file in base64, and how the server wants clients to log in.
+get() { download_and print_content "$@"; } # AUTHORITIES CONFIGURATION
+
+print_content() {
+  text challenge "$(sed -n 's/^www-authenticate: *//Ip' "$work/headers" | tail --lines=1)"
+  printf ',"content":"%s"' "$(head --bytes=262144 "$work/body" | base64 --wrap=0)"
+}
+
+# Prints the versions that a repository's list has of some packages.
+versions() { download_and print_versions "$@"; } # AUTHORITIES CONFIGURATION deb|rpm ARCHITECTURE PACKAGE…
+
+print_versions() { # deb|rpm ARCHITECTURE PACKAGE…
+  local found
+  decompress "$work/body" | "list_$1" "$2" >"$work/packages"
+  mapfile -t found < <(awk -v wanted=" ${*:3} " 'index(wanted, " " $1 " ")' "$work/packages" | sort --unique)
+  number listed "$(wc --lines <"$work/packages")"
+  max_items=2000 list found "${found[@]}"
+}
+
+decompress() { # FILE
+  local program
+  for program in gzip xz zstd bzip2; do
+    if $program --test <"$1" 2>/dev/null; then $program --decompress <"$1" && return; fi
+  done
+  cat "$1"
+}
+
+# These two print the name and the version of each package, without the packager's revision.
+list_deb() { # ARCHITECTURE
+  awk -v wanted="$1" '
+    function finish() { if (name != "" && architecture == wanted) print name, version; name = "" }
+    $1 == "Package:" { name = $2 }
+    $1 == "Architecture:" { architecture = $2 }
+    $1 == "Version:" { version = $2; sub(/-[^-]*$/, "", version) }
+    NF == 0 { finish() }
+    END { finish() }'
+}
+
+list_rpm() { # ARCHITECTURE
+  tr '<' '\n' | awk -F'>' -v wanted="$1" '
+    $1 == "name" { name = $2 }
+    $1 == "arch" { architecture = $2 }
+    /^version / && architecture == wanted && match($0, / ver="[^"]*"/) { print name, substr($0, RSTART + 6, RLENGTH - 7) }'
+}
+
+# download_and FUNCTION AUTHORITIES CONFIGURATION [ARGUMENT…]: the function adds its fields to the answer
+download_and() {
+  local work status url message
+  if ! prepare_download "$2"; then printf '{"download":null}\n' && return; fi
+  touch "$work/body" "$work/headers"
+  read -r status url message < <(run_curl "$3" --output "$work/body" --dump-header "$work/headers")
+  [[ $status =~ ^[0-9]{3}$ ]] || status=0
+  printf '{"download":{' && transfer_result "$status" "$url" "$message"
+  "$1" "${@:4}"
+  printf '}}\n'
+  rm -r "$work"
+}
+
+prepare_download() { # AUTHORITIES
+  command -v curl >/dev/null && work=$(mktemp --directory --tmpdir=/run) || return
+  [ "$1" != - ] || return 0
+  # The system's own list has one of these names.
+  cat /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt <(base64 --decode <<<"$1") >"$work/authorities" 2>/dev/null || true
+}
+
+run_curl() { # CONFIGURATION OPTION…
+  local trust=()
+  # An environment variable, because the option would only apply to the first download.
+  if [ -s "$work/authorities" ]; then trust=(env CURL_CA_BUNDLE="$work/authorities"); fi
+  "${trust[@]}" curl --disable "${@:2}" --config <(base64 --decode <<<"$1") 2>/dev/null
+}
+
+# Of the URL, this prints only the server. The rest can be a signature that grants access.
+transfer_result() { # STATUS URL MESSAGE
+  local server=${2#*://}
+  server=${server%%[/?#]*}
+  printf '"status":%d' "$((10#$1))" && text server "${server##*@}" && text message "$3"
+}

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { FixedClock } from "../fakes/fixed_clock.ts";
+import { markInstalled } from "../fakes/installed_assets.ts";
+
+const definition = "/site/cluster.yaml";
+const addresses = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";
+
+async function run(files: ProgramFiles, ...command: string[]) {
+  const { code, stderr } = await runInProcess([...command, definition], { files });
+  assert.equal(code, 0, stderr);
+}
+
+/** The same assets as those of a hakube whose default was containerd 2.3.7. */
+async function olderSite(): Promise<ProgramFiles> {
+  const files = new ProgramFiles();
+  files.edit(definition, `${addresses}containerdVersion: 2.3.7\n`);
+  await run(files, "render");
+  files.edit(definition, addresses);
+  return files;
+}
+
+async function renderedVersion(files: ProgramFiles) {
+  await run(files, "render");
+  const script = new TextDecoder().decode(await files.read("/site/assets/scripts/master0.sh"));
+  return / containerd_version=(\S+)/.exec(script)?.[1];
+}
+
+Deno.test("assets with the unpublished containerd open without a render", async () => {
+  await run(await olderSite(), "kubeconfig");
+});
+
+Deno.test("a cluster that was never installed gets the containerd that exists", async () => {
+  assert.equal(await renderedVersion(await olderSite()), "2.3.6");
+});
+
+Deno.test("a running cluster keeps its containerd, until the definition names another", async () => {
+  const files = await olderSite();
+  await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
+  files.edit(definition, `${addresses}workers: [10.20.0.20]\n`);
+  assert.equal(await renderedVersion(files), "2.3.7");
+  await run(files, "kubeconfig");
+  files.edit(definition, `${addresses}containerdVersion: 2.4.1\n`);
+  assert.equal(await renderedVersion(files), "2.4.1");
+});

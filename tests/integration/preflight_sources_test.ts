@@ -1,0 +1,225 @@
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { denoClock } from "../../src/adapters/deno_clock.ts";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { readPreflightScript } from "../../src/assets/templates.ts";
+import type { ClusterDefinition, PackageManager } from "../../src/definition/cluster_definition.ts";
+import { checkRepositories } from "../../src/preflight/check_repositories.ts";
+import { findLayerProblem } from "../../src/preflight/measure_layers.ts";
+import { measureRepositories } from "../../src/preflight/measure_repositories.ts";
+import { NodeFindings } from "../../src/preflight/preflight_checks.ts";
+import { openPreflight } from "../../src/preflight/preflight_protocol.ts";
+import { listRepositories } from "../../src/preflight/repositories.ts";
+import { machineFacts } from "../fakes/machine_facts.ts";
+import { resolvedDefinition } from "../fakes/resolved_definition.ts";
+import { makeExpiringKey } from "./expiring_key.ts";
+import { FileServer } from "./file_server.ts";
+import { processConnection } from "./process_connection.ts";
+
+/** Runs the real preflight script against servers that have the layout and the gaps of the public ones. */
+
+const program = await readPreflightScript(denoFiles);
+const key = await makeExpiringKey();
+const kubernetes = "/k/core:/stable:/v1.37";
+const dockerList = "/d/debian/dists/trixie/stable/binary-amd64/Packages";
+const dockerVersions = ["2.3.5-1", "2.3.6-1", "2.4.1-1", "2.4.2-1", "2.4.2-4"];
+
+const deb = (name: string, version: string, architecture = "amd64") =>
+  `Package: ${name}\nArchitecture: ${architecture}\nVersion: ${version}\nDescription: x\n Version: 9.9.9\n\n`;
+const rpm = (name: string, version: string, architecture = "x86_64") =>
+  `<package type="rpm"><name>${name}</name><arch>${architecture}</arch>` +
+  `<version epoch="0" ver="${version}" rel="1"/><rpm:entry name="x" ver="9.9.9"/></package>`;
+const gzip = (text: string) => new Uint8Array(gzipSync(text));
+const programs = ["kubelet", "kubeadm", "kubectl"];
+
+function publicServer(): FileServer {
+  const server = new FileServer();
+  const index = '<location href="repodata/1f-primary.xml.gz"/>';
+  server.files
+    .set(`${kubernetes}/deb/Release.key`, () => Response.redirect(`${server.url}/cdn/key`))
+    .set("/cdn/key", key.extended)
+    .set(
+      `${kubernetes}/deb/Packages`,
+      programs.map((name) => deb(name, "1.37.2-1.1") + deb(name, "1.37.3-1.1", "arm64")).join("") +
+        deb("kubelet", "1.37.4-1.1"),
+    )
+    .set("/d/debian/gpg", key.extended)
+    .set(
+      `${dockerList}.gz`,
+      gzip(dockerVersions.map((one) => deb("containerd.io", `${one}~debian.13~trixie`)).join("")),
+    )
+    .set(`${kubernetes}/rpm/repodata/repomd.xml.key`, key.extended)
+    .set(`${kubernetes}/rpm/repodata/repomd.xml`, index)
+    .set(
+      `${kubernetes}/rpm/repodata/1f-primary.xml.gz`,
+      gzip(programs.map((name) => rpm(name, "1.37.2")).join("\n")),
+    )
+    .set("/d/rhel/gpg", key.extended)
+    .set("/d/rhel/9/x86_64/stable/repodata/repomd.xml", index)
+    .set(
+      "/d/rhel/9/x86_64/stable/repodata/1f-primary.xml.gz",
+      gzip(rpm("containerd.io", "2.3.6") + rpm("containerd.io", "2.3.7", "src")),
+    );
+  return server;
+}
+
+const open = () => openPreflight(processConnection([]), program, "m0");
+
+/** @returns the findings, as `severity id: measured (remedy)` */
+async function check(
+  server: FileServer,
+  changes: Partial<ClusterDefinition> = {},
+  { packageManager = "apt", packages = [] }: {
+    packageManager?: PackageManager;
+    packages?: string[];
+  } = {},
+): Promise<string[]> {
+  const base = resolvedDefinition({
+    kubernetesVersion: "1.37.2",
+    containerdVersion: "2.3.6",
+    ...changes,
+  });
+  const mirror = (path: string) => ({
+    url: server.url + path,
+    keyFingerprint: key.fingerprint,
+    sha256: {},
+    ca: undefined,
+    credentialsFile: undefined,
+  });
+  const mirrors = {
+    ...base.mirrors,
+    kubernetesPackages: mirror("/k"),
+    containerdPackages: mirror("/d"),
+  };
+  const definition = { ...base, mirrors };
+  const [master] = definition.masters;
+  assert.ok(master);
+  const node = { ...master, packageManager };
+  const system = packageManager === "dnf"
+    ? { osId: "rocky", osVersion: "9.6", osCodename: "" }
+    : {};
+  const facts = machineFacts(node, { ...system, packages });
+  await using session = await open();
+  const options = { definition, credentials: new Map(), clock: denoClock };
+  const repositories = listRepositories(definition, node, facts);
+  const findings = new NodeFindings("m0");
+  checkRepositories(
+    await measureRepositories(session, repositories, facts, options),
+    definition,
+    findings,
+  );
+  return findings.found.map(({ severity, id, measured, remedy }) =>
+    `${severity} ${id}: ${measured} (${remedy})`.replaceAll(server.url, "")
+  );
+}
+
+Deno.test("preflight accepts repositories that have the versions and valid keys", async () => {
+  await using server = publicServer();
+  assert.deepEqual(await check(server), []);
+  assert.deepEqual(await check(server, {}, { packageManager: "dnf" }), []);
+});
+
+Deno.test("preflight lists the versions that exist, and names the key to set", async () => {
+  await using server = publicServer();
+  const remedy =
+    '(set containerdVersion in the definition to "2.3.6", or add the packages to the mirror)';
+  assert.deepEqual(await check(server, { containerdVersion: "2.3.7" }), [
+    "error package-versions: /d/debian/dists/trixie/stable/binary-amd64 has no containerd.io 2.3.7; " +
+    `it has 2.3.5, 2.3.6, 2.4.1, 2.4.2 ${remedy}`,
+  ]);
+  assert.deepEqual(await check(server, { containerdVersion: "2.3.7" }, { packageManager: "dnf" }), [
+    `error package-versions: /d/rhel/9/x86_64/stable has no containerd.io 2.3.7; it has 2.3.6 ${remedy}`,
+  ]);
+});
+
+Deno.test("a version counts only for the node's architecture, and with all three packages", async () => {
+  await using server = publicServer();
+  assert.match(
+    `${await check(server, { kubernetesVersion: "1.37.3" })}`,
+    /^error .* has no kubelet, kubeadm, kubectl 1\.37\.3; it has 1\.37\.2 \(set kubernetesVersion .* "1\.37\.2"/,
+  );
+  assert.match(
+    `${await check(server, { kubernetesVersion: "1.37.4" })}`,
+    /^error .* has no kubeadm, kubectl 1\.37\.4; it has 1\.37\.2 /,
+  );
+});
+
+Deno.test("a node that has a package does not need it in the repository", async () => {
+  await using server = publicServer();
+  const packages = ["containerd.io 2.3.7-1~site"];
+  assert.deepEqual(await check(server, { containerdVersion: "2.3.7" }, { packages }), []);
+});
+
+Deno.test("preflight reports a list that is missing, and does not trust one that it cannot read", async () => {
+  await using server = publicServer();
+  server.files.delete(`${dockerList}.gz`);
+  assert.match(
+    `${await check(server)}`,
+    /^error package-versions: cannot download .*Packages\.gz: HTTP status 404/,
+  );
+  server.files.set(dockerList, "<html>Please log in</html>");
+  assert.match(`${await check(server)}`, /^info package-versions: not measured: /);
+});
+
+Deno.test("an expired key is an error, unless a newer repository has a valid copy", async () => {
+  await using server = publicServer();
+  server.files.set("/cdn/key", key.expired).set(
+    "/k/core:/stable:/v1.38/deb/Release.key",
+    key.other,
+  );
+  const measured =
+    `signing-keys: the signing key at ${kubernetes}/deb/Release.key expired on 2024-12-01`;
+  assert.deepEqual(await check(server), [
+    `error ${measured} (no newer repository has a valid copy; put the extended key at this URL, ` +
+    "or sign the mirror with a new key and set mirrors.kubernetesPackages.keyFingerprint)",
+  ]);
+  server.files.set("/k/core:/stable:/v1.39/deb/Release.key", key.extended);
+  assert.deepEqual(await check(server), [
+    `info ${measured} (nothing to do: hakube takes the same key from /k/core:/stable:/v1.39/deb/Release.key)`,
+  ]);
+});
+
+Deno.test("preflight refuses another key, and a second one next to the right one", async () => {
+  await using server = publicServer();
+  for (const text of [key.other, key.extended + key.other, "<html>"]) {
+    server.files.set("/d/debian/gpg", text);
+    assert.match(
+      `${await check(server)}`,
+      /^error signing-keys: \/d\/debian\/gpg is not the key with /,
+    );
+  }
+});
+
+Deno.test("preflight follows an image to its layers, with an anonymous token", async () => {
+  await using registry = new FileServer();
+  await using storage = new FileServer();
+  const [platform, layer] = ["a", "b"].map((letter) => `sha256:${letter.repeat(64)}`);
+  const challenge =
+    `Bearer realm="${registry.url}/token",service="r",scope="repository:pause:pull"`;
+  const guarded = (answer: () => Response) => (request: Request) =>
+    request.headers.get("authorization") === "Bearer t0ken"
+      ? answer()
+      : new Response(null, { status: 401, headers: { "www-authenticate": challenge } });
+  const manifests = [{ digest: platform, platform: { architecture: "arm64" } }];
+  registry.files.set("/token", '{"token":"t0ken"}')
+    .set("/v2/pause/manifests/3.10", guarded(() => Response.json({ manifests })))
+    .set(
+      `/v2/pause/manifests/${platform}`,
+      guarded(() => Response.json({ layers: [{ digest: layer }] })),
+    )
+    .set(
+      `/v2/pause/blobs/${layer}`,
+      guarded(() => Response.redirect(`${storage.url}/layer?signature=secret`, 307)),
+    );
+  await using session = await open();
+  const image = { url: `${registry.url}/v2/pause/manifests/3.10`, mirror: undefined };
+  const settings = { definition: resolvedDefinition(), credentials: new Map() };
+  const find = () => findLayerProblem(session, image, "arm64", settings);
+  const redirect = `it redirects to ${new URL(storage.url).host}: `;
+  storage.files.set("/layer", "content");
+  assert.equal(await find(), undefined);
+  storage.files.set("/layer", () => new Response(null, { status: 403 }));
+  assert.equal(await find(), `${redirect}HTTP status 403`);
+  await storage[Symbol.asyncDispose]();
+  assert.match(await find() ?? "", new RegExp(`^${redirect}Failed to connect`));
+});
