@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { findRelease } from "../../src/plan/release_catalog.ts";
+import { findRelease, newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { type ProgramResult, type ProgramSettings, runProgram } from "../run_program.ts";
 
 /** The lab (`tests/lab`) runs machines, a site's mirror and a load balancer on this host. */
@@ -127,11 +127,16 @@ export async function labManifest(file: URL): Promise<string> {
     .replaceAll("COREDNS", findRelease(kubernetesVersion)?.coreDNS ?? "");
 }
 
-/** The definition of the lab's cluster. Everything comes from the site's mirror. */
+/**
+ * The definition of the lab's cluster. Everything comes from the site's mirror.
+ * @param versions instead of the defaults that users get
+ */
 export async function labDefinition(
   keyFile: string,
   names: readonly string[] = Object.keys(machines),
+  versions: { readonly kubernetesVersion?: string; readonly etcdVersion?: string } = {},
 ): Promise<object> {
+  const release = findRelease(versions.kubernetesVersion ?? newestKubernetes);
   const node = (nodeName: string) => ({ nodeName, privateIP: addressOf(nodeName) });
   const labels: Readonly<Record<string, object>> = { w0: { labels: { disk: "ssd" } } };
   return {
@@ -140,11 +145,11 @@ export async function labDefinition(
     podNetworkCIDR: "10.244.0.0/16",
     sshLoginUser: "ubuntu",
     sshLoginKey: keyFile,
-    ...JSON.parse(await lab("versions")),
+    ...versions,
     masters: names.filter((name) => name.startsWith("m")).map(node),
     workers: names.filter((name) => name.startsWith("w"))
       .map((name) => ({ ...node(name), ...labels[name] })),
-    mirrors: JSON.parse(await lab("mirrors")),
+    mirrors: JSON.parse(await lab("mirrors", versions.etcdVersion ?? release?.etcd ?? "")),
     // The machines share the disk of a host, which may have cgroup v1. Real servers do not need these settings.
     kubeadm: {
       kubeletConfiguration: {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { addressOf, lab, labDefinition, masters, onMachine } from "../e2e/lab.ts";
+import { newerEtcd } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { documentsIn } from "../json_documents.ts";
 import { makeKubeadmCluster } from "./kubeadm_cluster.ts";
@@ -27,15 +29,21 @@ export const adoptScenarios: readonly Scenario[] = [{
     "A cluster of kubeadm with one master is taken over, and upgraded to the next minor version",
   needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
   run: adoptAndUpgrade,
+}, {
+  id: "adopt-newest",
+  title: "Take over a cluster of the newest kubeadm",
+  what: "A cluster with one master is taken over with the etcd that the newest kubeadm installs",
+  needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  run: adoptNewest,
 }];
 
 const adopt = ["adopt", "cluster.json", "--yes", "--accept-new-host-keys"];
 
 /** Writes a definition with a single master, and with what the cluster cannot know: the login and the site's mirrors. */
 async function defineLogin(admin: Administrator, complete: object): Promise<string> {
-  const { sshLoginUser, sshLoginKey, etcdVersion, mirrors } = complete as Record<string, unknown>;
+  const { sshLoginUser, sshLoginKey, mirrors } = complete as Record<string, unknown>;
   const kubeadm = { ignorePreflightErrors: ["SystemVerification"] };
-  const login = { sshLoginUser, sshLoginKey, etcdVersion, mirrors, kubeadm };
+  const login = { sshLoginUser, sshLoginKey, mirrors, kubeadm };
   await admin.define({ masters: [addressOf("m0")], ...login });
   return await Deno.readTextFile(`${admin.directory}/cluster.json`);
 }
@@ -122,6 +130,21 @@ async function adoptAndUpgrade(addMetric: AddMetric): Promise<void> {
   await upgrade(admin, addMetric, ["m0"], names.length);
 }
 
+async function adoptNewest(addMetric: AddMetric): Promise<void> {
+  const names = ["m0", "w0"];
+  const versions = { etcdVersion: newerEtcd };
+  await using admin = await makeKubeadmCluster(names, await labDefinition("", names, versions));
+  await defineLogin(admin, await labDefinition(admin.key, names, versions));
+  addMetric(
+    "cluster taken over",
+    await measureSeconds(() => expectSuccess(admin.hakube(...adopt))),
+  );
+  await until(180, "all system pods Running", () => admin.findPodProblem());
+  await expectSuccess(admin.hakube("status", "cluster.json"));
+  const definition = await expectSuccess(admin.hakube("show", "cluster.json", "--json"));
+  assert.equal(JSON.parse(definition).etcdVersion, newerEtcd);
+}
+
 /** Upgrades an adopted cluster to the lab's current versions. */
 async function upgrade(
   admin: Administrator,
@@ -132,13 +155,15 @@ async function upgrade(
   const definition = JSON.parse(
     await expectSuccess(admin.hakube("show", "cluster.json", "--json")),
   );
-  const { kubernetesVersion, etcdVersion, mirrors } = await labDefinition("") as typeof definition;
-  await admin.define({ ...definition, kubernetesVersion, etcdVersion, mirrors });
+  const kubernetesVersion = newestKubernetes;
+  const versions = { kubernetesVersion, etcdVersion: newerEtcd };
+  const { mirrors } = await labDefinition("", masters, versions) as typeof definition;
+  await admin.define({ ...definition, ...versions, mirrors });
   await expectSuccess(admin.hakube("render", "cluster.json"));
   const command = ["upgrade", "cluster.json", "--yes"];
   addMetric("upgraded", await measureSeconds(() => expectSuccess(admin.hakube(...command))));
   await assertHealthy(admin, masters, nodeCount);
-  const versions = ["get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.kubeletVersion}"];
-  const found = await expectSuccess(admin.kubectl(...versions));
+  const kubelets = ["get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.kubeletVersion}"];
+  const found = await expectSuccess(admin.kubectl(...kubelets));
   assert.deepEqual(found.split(" "), Array(nodeCount).fill(`v${kubernetesVersion}`));
 }

@@ -1,5 +1,5 @@
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { addressOf, gateway, loadBalancer, onMachine } from "../e2e/lab.ts";
+import { addressOf, gateway, lab, loadBalancer, onMachine } from "../e2e/lab.ts";
 
 const program = await Deno.readTextFile(new URL("kubeadm_node.sh", import.meta.url));
 const endpoint = `${loadBalancer}:6443`;
@@ -14,7 +14,7 @@ interface KubeadmSettings {
 /**
  * Creates a cluster with kubeadm, with stacked etcd and flannel, and without hakube.
  * @param names masters first
- * @param definition of the lab, which has the versions
+ * @param definition of the lab
  */
 export async function makeKubeadmCluster(
   names: readonly string[],
@@ -22,8 +22,10 @@ export async function makeKubeadmCluster(
 ): Promise<Administrator> {
   const admin = await Administrator.withFreshMachines(names);
   try {
-    const { kubernetesVersion, etcdVersion, containerdVersion, mirrors } =
-      definition as KubeadmSettings;
+    const { kubernetesVersion, etcdVersion, containerdVersion, mirrors } = {
+      ...JSON.parse(await lab("versions")),
+      ...definition,
+    } as KubeadmSettings;
     await Promise.all(
       names.map((name) => onNode(name, "prepare", kubernetesVersion, containerdVersion)),
     );

@@ -16,6 +16,7 @@ import { rotationScenarios } from "./rotation_scenarios.ts";
 import type { Scenario } from "./scenario.ts";
 import { sizeScenarios } from "./size_scenarios.ts";
 import { snapshotScenarios } from "./snapshot_scenarios.ts";
+import { sourceScenarios } from "./source_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
 
@@ -39,5 +40,6 @@ export const labScenarios: readonly Scenario[] = [
   ...drillScenarios,
   ...rebootScenarios,
   ...problemScenarios,
+  ...sourceScenarios,
   ...dnfScenarios,
 ];

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { Administrator, etcdctl, expectSuccess } from "../e2e/administrator.ts";
 import { HakubeProcess } from "../e2e/hakube_process.ts";
 import { labDefinition, machines, masters } from "../e2e/lab.ts";
+import { newerEtcd } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import { measureSeconds } from "./running_cluster.ts";
@@ -19,6 +21,8 @@ export const upgradeScenarios: readonly Scenario[] = [{
   run: upgrade,
 }];
 
+const versions = { kubernetesVersion: newestKubernetes, etcdVersion: newerEtcd };
+
 async function upgrade(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines();
   await admin.define(await oldDefinition(admin.key));
@@ -31,7 +35,7 @@ async function upgrade(addMetric: AddMetric): Promise<void> {
   assert.equal(nothing.code, 0, nothing.stderr);
   assert.match(nothing.stderr, /all nodes already have the versions/);
 
-  await admin.define(await labDefinition(admin.key));
+  await admin.define(await labDefinition(admin.key, undefined, versions));
   assert.equal(
     (await admin.hakube("upgrade", "cluster.json")).code,
     4,
@@ -87,7 +91,6 @@ async function killDuringUpgrade(directory: string): Promise<string> {
 }
 
 async function assertUpgraded(admin: Administrator): Promise<void> {
-  const versions = await labDefinition(admin.key) as typeof oldRelease;
   const kubelets = await expectSuccess(admin.kubectl(
     ...["get", "nodes", "--no-headers"],
     "--output=custom-columns=V:.status.nodeInfo.kubeletVersion,U:.spec.unschedulable",

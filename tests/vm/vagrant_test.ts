@@ -62,7 +62,6 @@ end
 `,
   );
   const definition = {
-    ...JSON.parse(await lab("versions")),
     mirrors: JSON.parse(await lab("mirrors")),
     kubeadm: { initConfiguration: { timeouts: longTimeouts } },
   };

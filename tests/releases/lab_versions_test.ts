@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { etcdSha256 } from "../../src/plan/etcd_checksums.ts";
+import { findRelease, newestKubernetes, releases } from "../../src/plan/release_catalog.ts";
+import { labVersion, newerEtcd, olderEtcd, olderImages } from "../e2e/lab_versions.ts";
+
+Deno.test("the lab builds the versions that users get by default", () => {
+  const { newestPatch, etcd, containerd, coreDNS, pause } = findRelease(newestKubernetes) ?? {};
+  assert.deepEqual(
+    ["kubernetes", "etcd", "containerd", "coredns", "pause"].map(labVersion),
+    [newestPatch, etcd, containerd, coreDNS, pause],
+  );
+  assert.deepEqual([...new Set(releases.map(({ etcd }) => etcd))], [olderEtcd, etcd]);
+});
+
+Deno.test("the lab has the images that older releases ask for", () => {
+  assert.equal(olderImages.length, releases.length - 1);
+  for (const { version, coreDNS, pause } of olderImages) {
+    const release = findRelease(version);
+    assert.deepEqual([coreDNS, pause], [release?.coreDNS, release?.pause], version);
+  }
+});
+
+Deno.test("hakube has the checksums of the etcd that kubeadm installs by itself", () => {
+  assert.ok(Object.hasOwn(etcdSha256, newerEtcd));
+});

@@ -1,0 +1,136 @@
+import assert from "node:assert/strict";
+import { autoscalingSigner } from "../../src/plan/autoscaling.ts";
+import { findRelease } from "../../src/plan/release_catalog.ts";
+import { type Administrator, etcdctl, expectSuccess } from "../e2e/administrator.ts";
+import { labDefinition, onMachine, run } from "../e2e/lab.ts";
+import { until } from "../e2e/timeline.ts";
+import { documentsIn } from "../json_documents.ts";
+import { assertHealthy, untilHealthyStatus, withSettings } from "../operations/running_cluster.ts";
+import type { ReleaseTrial, Versions } from "./release_trials.ts";
+
+type Step = (admin: Administrator, trial: ReleaseTrial) => Promise<void>;
+
+/** What is done with each release, in this order. The names are the columns of the table in the docs. */
+export const releaseSteps: Readonly<Record<string, Step>> = {
+  "install": install,
+  "status": (admin) => untilHealthyStatus(admin, 120),
+  "etcd snapshot": snapshot,
+  "apply": apply,
+  "autoscaling": refuseMachine,
+  "reboot": reboot,
+  "certs renew": renewCertificates,
+  "upgrade": upgrade,
+};
+
+const settings = { arguments: { "event-ttl": "2h" }, kubelet: { maxPods: 123 } };
+
+const mastersOf = ({ machines }: ReleaseTrial) => machines.filter((name) => name.startsWith("m"));
+
+async function render(admin: Administrator, trial: ReleaseTrial, versions: Versions, changes = {}) {
+  const definition = withSettings(
+    await labDefinition(admin.key, trial.machines, versions),
+    changes,
+  );
+  // Without an address, each node has its own load balancer, which is the default.
+  const others = { masterLoadBalancerAddress: undefined, autoscaling: { namePrefix: "auto-" } };
+  await admin.define({ ...definition, ...others });
+  await expectSuccess(admin.hakube("render", "cluster.json"));
+}
+
+function change(admin: Administrator, ...command: string[]) {
+  return expectSuccess(admin.hakube(...command, "cluster.json", "--yes"));
+}
+
+function nodeValues(admin: Administrator, path: string) {
+  return expectSuccess(admin.kubectl("get", "nodes", `--output=jsonpath={.items[*].${path}}`))
+    .then((text) => text.split(" "));
+}
+
+async function assertVersions(admin: Administrator, trial: ReleaseTrial, versions: Versions) {
+  const { kubernetesVersion, etcdVersion = findRelease(kubernetesVersion)?.etcd } = versions;
+  await assertHealthy(admin, mastersOf(trial), trial.machines.length);
+  const kubelets = await nodeValues(admin, "status.nodeInfo.kubeletVersion");
+  assert.deepEqual(kubelets, trial.machines.map(() => `v${kubernetesVersion}`));
+  const version = await expectSuccess(admin.kubectl("get", "--raw=/version"));
+  assert.equal(JSON.parse(version).gitVersion, `v${kubernetesVersion}`);
+  for (const master of mastersOf(trial)) {
+    const status = await expectSuccess(etcdctl(master, "endpoint", "status"));
+    assert.ok(status.includes(`, ${etcdVersion},`), status);
+  }
+  // With one master, the exit code says that the cluster is not highly available.
+  const { stdout, stderr } = await admin.hakube("verify", "cluster.json", "--json");
+  assert.equal(documentsIn(stdout).at(-1)?.["passed"], true, `${stderr}${stdout}`);
+}
+
+async function install(admin: Administrator, trial: ReleaseTrial) {
+  await render(admin, trial, trial.from);
+  await expectSuccess(admin.hakube("install", "cluster.json", "--accept-new-host-keys"));
+  await expectSuccess(admin.hakube("kubeconfig", "cluster.json", "--output", "kubeconfig"));
+  await assertVersions(admin, trial, trial.from);
+}
+
+async function snapshot(admin: Administrator) {
+  await expectSuccess(admin.kubectl("create", "configmap", "in-the-snapshot"));
+  await expectSuccess(admin.hakube("etcd", "snapshot", "cluster.json", "--output", "one.db"));
+  await expectSuccess(run("grep", ["--quiet", "in-the-snapshot", `${admin.directory}/one.db`]));
+}
+
+async function apply(admin: Administrator, trial: ReleaseTrial) {
+  await render(admin, trial, trial.from, settings);
+  await change(admin, "apply");
+  await assertSettings(admin, trial);
+}
+
+async function assertSettings(admin: Administrator, trial: ReleaseTrial) {
+  for (const name of mastersOf(trial)) {
+    const server = await expectSuccess(onMachine(name, "pgrep", "--list-full", "kube-apiserver"));
+    assert.match(server, / --event-ttl=2h\s/);
+  }
+  await until(60, "the kubelets to report their settings", async () => {
+    const pods = await nodeValues(admin, "status.capacity.pods");
+    return pods.every((count) => count === "123") ? undefined : `${pods}`;
+  });
+}
+
+/** A master must answer a request that it does not accept. Otherwise all later machines would wait behind it. */
+async function refuseMachine(admin: Administrator) {
+  const key = ["-newkey", "ed25519", "-noenc", "-keyout", "/dev/null"];
+  const request = await expectSuccess(run("openssl", ["req", "-new", ...key, "-subj", "/CN=x"]));
+  await admin.apply(JSON.stringify({
+    apiVersion: "certificates.k8s.io/v1",
+    kind: "CertificateSigningRequest",
+    metadata: { name: "wrong-name" },
+    spec: { signerName: autoscalingSigner, request: btoa(request), usages: ["client auth"] },
+  }));
+  await until(60, "a master to refuse the request", async () => {
+    const output = "--output=jsonpath={.status.conditions[*].type}";
+    const { stdout, stderr } = await admin.kubectl("get", "csr", "wrong-name", output);
+    return stdout === "Denied" ? undefined : `${stdout}${stderr}`;
+  });
+}
+
+async function reboot(admin: Administrator, trial: ReleaseTrial) {
+  const before = await nodeValues(admin, "status.nodeInfo.bootID");
+  await change(admin, "reboot");
+  await assertHealthy(admin, mastersOf(trial), trial.machines.length);
+  const after = await nodeValues(admin, "status.nodeInfo.bootID");
+  assert.deepEqual(after.filter((id) => before.includes(id)), []);
+}
+
+async function renewCertificates(admin: Administrator, trial: ReleaseTrial) {
+  const files = ["/etc/etcd/pki/server.crt", "/etc/kubernetes/pki/apiserver.crt"];
+  const read = async () =>
+    (await expectSuccess(onMachine("m0", "sha256sum", ...files))).split("\n");
+  const before = await read();
+  await change(admin, "certs", "renew");
+  await assertHealthy(admin, mastersOf(trial), trial.machines.length);
+  assert.deepEqual((await read()).filter((line) => before.includes(line)), [""]);
+}
+
+async function upgrade(admin: Administrator, trial: ReleaseTrial) {
+  await render(admin, trial, trial.to, settings);
+  await change(admin, "upgrade");
+  await assertVersions(admin, trial, trial.to);
+  await assertSettings(admin, trial);
+  await untilHealthyStatus(admin, 120);
+}

@@ -1,0 +1,37 @@
+import { minorVersion } from "../../src/definition/version.ts";
+import { newestKubernetes } from "../../src/plan/release_catalog.ts";
+import { newerEtcd, olderReleases } from "../e2e/lab_versions.ts";
+import type { LabTest } from "../lab_runs/run_chosen.ts";
+
+/** Keys of a definition. Everything else has the default that users get. */
+export interface Versions {
+  readonly kubernetesVersion: string;
+  readonly etcdVersion?: string;
+}
+
+/** A cluster that is installed with one minor release, and upgraded to the next. */
+export interface ReleaseTrial extends LabTest {
+  readonly from: Versions;
+  readonly to: Versions;
+  readonly machines: readonly string[];
+}
+
+const versions = [...olderReleases, newestKubernetes];
+
+/** Its upgrade also takes etcd from 3.5 to 3.6, which only several members can get wrong. */
+const withThreeMasters = "1.33";
+
+/** One trial per supported release, oldest first. After the newest, only etcd can be upgraded. */
+export const releaseTrials: readonly ReleaseTrial[] = versions.map((kubernetesVersion, index) => {
+  const id = minorVersion(kubernetesVersion);
+  const next = versions[index + 1];
+  return {
+    id,
+    what: `install, operate and upgrade Kubernetes ${kubernetesVersion}`,
+    from: { kubernetesVersion },
+    to: next === undefined
+      ? { kubernetesVersion, etcdVersion: newerEtcd }
+      : { kubernetesVersion: next },
+    machines: id === withThreeMasters ? ["m0", "m1", "m2", "w0"] : ["m0", "w0"],
+  };
+});
