@@ -1,3 +1,4 @@
+import { repositoryRoot } from "../repository_files.ts";
 import { confirm } from "./ask.ts";
 import { type BuildNeed, chooseSource, type Source } from "./choose_way.ts";
 import type { DemoOptions } from "./demo_options.ts";
@@ -68,11 +69,8 @@ export async function installPackages(
   progress.print(`\n  The demo needs these packages: ${packages.join(" ")}`);
   await confirm("Install them with apt-get?", assumeYes);
   await progress.stage("packages", async (report) => {
-    const env = { DEBIAN_FRONTEND: "noninteractive" };
-    const apt = ["apt-get", "--quiet", "-o", "Dpkg::Use-Pty=0"];
-    await runProgram({ words: [...apt, "update"], env }, report);
-    const install = ["install", "--yes", "--no-install-recommends", ...packages];
-    await runProgram({ words: [...apt, ...install], env }, report);
+    const words = [`${repositoryRoot}scripts/install_packages.sh`, ...packages] as const;
+    await runProgram({ words }, report);
     return `${packages.length} installed`;
   });
 }

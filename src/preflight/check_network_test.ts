@@ -110,6 +110,13 @@ Deno.test("checkMeasurements() checks downloads", () => {
   assert.deepEqual(fetched(source, { status: 0, server: "", message: "no route" }), [
     "error sources m0: cannot download etcd from https://example.com/etcd: no route",
   ]);
+  // curl reports the status of the last answer that it got.
+  assert.deepEqual(
+    fetched(source, { status: 302, server: "cdn.example.com", message: "no route" }),
+    [
+      "error sources m0: cannot download etcd from https://example.com/etcd: it redirects to cdn.example.com: no route",
+    ],
+  );
   const images = ["pause:3.10.2", "kube-proxy:v1.37.2"].map((name) => ({
     source: {
       name,

@@ -51,9 +51,9 @@ decompress() { # FILE
 list_deb() { # ARCHITECTURE
   awk -v wanted="$1" '
     function finish() { if (name != "" && architecture == wanted) print name, version; name = "" }
-    $1 == "Package:" { name = $2 }
-    $1 == "Architecture:" { architecture = $2 }
-    $1 == "Version:" { version = $2; sub(/-[^-]*$/, "", version) }
+    /^Package:/ { name = $2 }
+    /^Architecture:/ { architecture = $2 }
+    /^Version:/ { version = $2; sub(/-[^-]*$/, "", version) }
     NF == 0 { finish() }
     END { finish() }'
 }

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { cache } from "../e2e/lab.ts";
 import { hostState, leftBehind } from "../machines/host_state.ts";
-import { type ProgramResult, runProgram } from "../run_program.ts";
+import { outputOf, type ProgramResult, runProgram } from "../run_program.ts";
 
 /**
- * Runs the README's first command like a new user: as root on Linux, without a terminal. Packages come only from the
+ * Runs the README's first command like a new user: as root on Linux, without a terminal, on a host with swap. Packages come only from the
  * local mirror, which is built if it does not exist.
  */
 
@@ -13,7 +14,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 /** The demo's files. The machines' name appears in the names and paths of everything they create. */
 const directory = `${root}demo`;
 const name = "demotest";
-const env = { CI: "true", HAKUBE_DEMO_NAME: name, HAKUBE_DEMO_NET: "10.90.0" };
+const env = { CI: "", HAKUBE_DEMO_NAME: name, HAKUBE_DEMO_NET: "10.90.0" };
 
 /** Matches changes made by the demo, on a host that is also used by others. */
 const demoChanges = new RegExp(
@@ -40,13 +41,25 @@ async function readyNodes(): Promise<string[]> {
   return lines.split("\n").filter((line) => line.endsWith("True"));
 }
 
+/** Nearly every laptop has swap, and containers see it. */
+async function turnOnSwap(): Promise<AsyncDisposable> {
+  const file = `${cache}/swap`;
+  const start =
+    `swapoff "$1" 2>/dev/null; set -e; umask 077; head --bytes=8M /dev/zero >"$1"; mkswap "$1"; swapon "$1"`;
+  await outputOf(["bash", "-c", start, "-", file]);
+  return {
+    [Symbol.asyncDispose]: async () =>
+      void await outputOf(["sh", "-c", 'swapoff "$1" && rm "$1"', "-", file]),
+  };
+}
+
 Deno.test("the first command prints no downloads, even without a cache", async () => {
-  const cache = await Deno.makeTempDir();
+  const empty = await Deno.makeTempDir();
   try {
-    const { stdout, stderr } = await task(["demo", "--help"], { DENO_DIR: cache });
+    const { stdout, stderr } = await task(["demo", "--help"], { DENO_DIR: empty });
     assert.match(`${stderr}${stdout}`, /^Creates a test cluster/);
   } finally {
-    await Deno.remove(cache, { recursive: true });
+    await Deno.remove(empty, { recursive: true });
   }
 });
 
@@ -55,6 +68,8 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
   // Build first, because the comparison must not include the build's files.
   const built = await runProgram([`${root}tests/lab/lab`, "build"]);
   assert.equal(built.code, 0, built.stderr);
+  await using _swap = await turnOnSwap();
+  const swap = await Deno.readTextFile("/proc/swaps");
   const before = await hostState();
   let nodes: string[] = [];
   try {
@@ -65,6 +80,10 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
       assert.match(stderr, /cd demo\n/);
       nodes = await readyNodes();
       assert.equal(nodes.length, 5, `${nodes}`);
+      assert.equal(
+        (await Deno.readTextFile("/proc/swaps")).split("\n").length,
+        swap.split("\n").length,
+      );
     });
     await t.step("only root can read its files", async () => {
       assert.equal(((await Deno.stat(directory)).mode ?? 0) & 0o777, 0o700);

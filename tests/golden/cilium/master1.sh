@@ -23,7 +23,7 @@
 # writes them.
 
 readonly cluster_name=policies node_name=master1 private_ip=10.40.0.11
-readonly kubernetes_version=1.36.8 containerd_version=2.3.7
+readonly kubernetes_version=1.36.8 containerd_version=2.3.6
 readonly etcd_version=3.6.14
 
 readonly control_plane_endpoint=10.40.0.9:6443
@@ -218,7 +218,9 @@ swap_in_fstab() { [ -f /etc/fstab ] && grep --extended-regexp "$swap_line" /etc/
 
 # The kubelet refuses to start while swap is on.
 turn_off_swap() {
-  swapoff --all
+  swapoff --all || true # it does not always say why it fails
+  [ "$(wc --lines </proc/swaps)" = 1 ] ||
+    die 'swap is still on; turn it off by hand, or keep it: set failSwapOn to false in kubeadm.kubeletConfiguration'
   # Swap that systemd found by itself, or in memory (zram), has a unit but no line in fstab.
   systemctl --all --type=swap --plain --no-legend list-units | cut --delimiter=' ' --fields=1 |
     xargs --delimiter='\n' --no-run-if-empty systemctl mask --quiet
@@ -276,6 +278,21 @@ assert_same_version() { # PACKAGE VERSION
   fi
 }
 
+# assert_available PACKAGE=VERSION-*...: waiting does not help if a repository lacks a version
+assert_available() {
+  local wanted package version versions key
+  for wanted; do
+    package=${wanted%%=*} version=${wanted#*=} key=kubernetesVersion
+    version=${version%-*}
+    if [[ $(installed_version "$package") == "$version"-* ]]; then continue; fi
+    versions=$(available_versions "$package" | sort --version-sort --unique)
+    if grep --quiet --fixed-strings --line-regexp "$version" <<<"$versions"; then continue; fi
+    if [ "$package" = containerd.io ]; then key=containerdVersion; fi
+    versions=$(tail --lines=12 <<<"$versions" | paste --serial --delimiters=' ')
+    die "the repository has no $package $version; set $key in the definition to one that it has: ${versions:-none}"
+  done
+}
+
 # install_from_distribution PACKAGE...: installs missing packages from the repositories that this machine already uses
 install_from_distribution() {
   local package missing=()
@@ -304,13 +321,18 @@ install_versions() {
   install_from_distribution conntrack ethtool iptables iproute2 libseccomp2 mount socat
   repositories add_repository
   repair_dpkg
-  retry_for 120 cluster_apt update
+  retry_for 120 cluster_apt update --error-on=any
+  assert_available "$@"
   # --no-remove protects what is already installed.
   local install=(install --no-remove --allow-change-held-packages "$@")
   retry_for 120 cluster_apt --download-only "${install[@]}"
   cluster_apt "${install[@]}"
   # Without the hold, unattended upgrades could change the version of a node or restart its containers.
   apt-mark hold "${@%%=*}"
+}
+
+available_versions() { # PACKAGE
+  apt-cache "${only_cluster_repositories[@]}" madison "$1" | awk '{ sub(/-[^-]*$/, "", $3); print $3 }'
 }
 
 install_missing() { # PACKAGE...
@@ -351,9 +373,9 @@ apt() {
 
 # Runs apt with only the cluster's repositories, which no other apt sees. The machine may already use one of
 # them with another key file, and apt refuses to read a repository that is listed with two.
-cluster_apt() {
-  apt -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/etc/hakube/apt -o APT::Get::List-Cleanup=0 "$@"
-}
+cluster_apt() { apt "${only_cluster_repositories[@]}" -o APT::Get::List-Cleanup=0 "$@"; }
+
+readonly only_cluster_repositories=(-o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/etc/hakube/apt)
 
 # $1 is the function to call for each repository: add_repository or repository_matches.
 repositories() {
@@ -394,18 +416,59 @@ END
 
 # install_key FILE FINGERPRINT URL [CURL-OPTION...]: downloads the key that signs a repository
 install_key() {
+  local expired
   download "$3" "$1.download" "${@:4}"
-  # apt must not read the downloaded file, because it also finds keys in text that gpg ignores. So gpg reads
-  # the file and writes what it has understood.
-  gpg_without_home --import-options import-export --import "$1.download" | write "$1.checked" 0644 || true
-  rm "$1.download"
-  # The key comes from the same server as the packages, so it proves nothing by itself. Its fingerprint is
-  # pinned.
-  if [ "$(primary_fingerprints "$1.checked")" != "$2" ]; then
+  accept_key "$1.download" "$1.checked" "$2" || die "the signing key at $3 does not have the expected fingerprint $2"
+  expired=$(expired_on "$1.checked")
+  if [ -n "$expired" ] && ! extend_key "$1.checked" "${@:2}"; then
     rm "$1.checked"
-    die "the signing key at $3 does not have the expected fingerprint $2"
+    die "the signing key at $3 expired on $expired, and there is no newer copy; hakube preflight says what to do"
   fi
   mv "$1.checked" "$1"
+}
+
+# accept_key DOWNLOAD FILE FINGERPRINT: moves the key from the download into the file, if it is the right one
+accept_key() {
+  # apt must not read the downloaded file, because it also finds keys in text that gpg ignores. So gpg reads
+  # the file and writes what it has understood.
+  gpg_without_home --import-options import-export --import "$1" | write "$2" 0644 || true
+  rm "$1"
+  # The key comes from the same server as the packages, so it proves nothing by itself. Its fingerprint is
+  # pinned.
+  if [ "$(primary_fingerprints "$2")" != "$3" ]; then rm "$2" && return 1; fi
+}
+
+# expired_on FILE: prints the date on which the key expired, or nothing
+expired_on() {
+  local seconds
+  seconds=$(gpg_without_home --with-colons --show-keys "$1" | awk -F: '$1 == "pub" && $2 == "e" { print $7 }')
+  if [ -n "$seconds" ]; then date --utc --date="@$seconds" +%F; fi
+}
+
+# extend_key FILE FINGERPRINT URL [CURL-OPTION...]: when Kubernetes extends its key, only the repositories of newer
+# releases get the new copy. Its fingerprint is the same.
+extend_key() {
+  [[ $3 =~ ^(.*/core:/stable:/v1\.)([0-9]+)(/.*)$ ]] || return 1
+  local before=${BASH_REMATCH[1]} minor=${BASH_REMATCH[2]} after=${BASH_REMATCH[3]} step url
+  for step in {1..9}; do
+    url=$before$((minor + step))$after
+    if download_once "$url" "$1.download" "${@:4}" 2>/dev/null && accept_key "$1.download" "$1.newer" "$2" &&
+      [ -z "$(expired_on "$1.newer")" ]; then
+      echo "the signing key at $3 expired on $(expired_on "$1"), so the newer copy at $url is used"
+      merge_key "$1.newer" "$1"
+      return
+    fi
+    rm -f "$1.download" "$1.newer"
+  done
+  return 1
+}
+
+# merge_key FROM INTO: keeps the old dates too. apt on Debian 13 checks that the key was valid when it signed.
+merge_key() {
+  local home
+  home=$(mktemp --directory)
+  local gpg=(gpg --homedir "$home" --batch --quiet --no-autostart)
+  "${gpg[@]}" --import "$2" "$1" && "${gpg[@]}" --export | write "$2" 0644 && rm -r "$home" "$1"
 }
 
 key_matches() { # FILE FINGERPRINT
@@ -903,9 +966,9 @@ quorum_is_lost() {
 }
 
 # Prints a line of JSON for each voting member that this master's member knows. Other members get this list
-# from it too, so it does not need quorum.
+# from it too, so it does not need quorum. That port offers HTTP/2, but does not speak it.
 voting_members() {
-  curl --fail --silent --max-time 10 --noproxy '*' --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/peer.crt \
+  curl --fail --silent --show-error --http1.1 --max-time 10 --noproxy '*' --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/peer.crt \
     --key /etc/etcd/pki/peer.key $peer_url/members | sed 's/},{/}\n{/g' | grep --invert-match '"isLearner":true' || true
 }
 
@@ -2037,15 +2100,18 @@ file_matches() {
 # or reloaded. An earlier run may have been interrupted after it wrote the file.
 has_loaded() {
   local loaded file
-  loaded=$(date --date="$(systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  # Names of other time zones are ambiguous: BST is not only British.
+  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done
 }
 
 # download URL FILE [CURL-OPTION...]
-download() {
-  retry_for 120 curl --fail --silent --show-error --location --proto '=http,https' \
+download() { retry_for 120 download_once "$@"; }
+
+download_once() {
+  curl --fail --silent --show-error --location --proto '=http,https' \
     --connect-timeout 10 --max-time 600 "${@:3}" --output "$2" "$1"
 }
 

@@ -13,7 +13,7 @@
 # shellcheck disable=SC2034 # not every script uses all of these variables
 
 readonly cluster_name=demo node_name=master0 private_ip=10.20.0.10
-readonly kubernetes_version=1.37.3 etcd_version=3.6.14 containerd_version=2.3.7
+readonly kubernetes_version=1.37.3 etcd_version=3.6.14 containerd_version=2.3.6
 readonly control_plane_endpoint=10.20.0.9:6443
 
 set -euo pipefail
@@ -585,15 +585,18 @@ file_matches() {
 # or reloaded. An earlier run may have been interrupted after it wrote the file.
 has_loaded() {
   local loaded file
-  loaded=$(date --date="$(systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  # Names of other time zones are ambiguous: BST is not only British.
+  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done
 }
 
 # download URL FILE [CURL-OPTION...]
-download() {
-  retry_for 120 curl --fail --silent --show-error --location --proto '=http,https' \
+download() { retry_for 120 download_once "$@"; }
+
+download_once() {
+  curl --fail --silent --show-error --location --proto '=http,https' \
     --connect-timeout 10 --max-time 600 "${@:3}" --output "$2" "$1"
 }
 

@@ -23,7 +23,7 @@
 # writes them.
 
 readonly node_name=worker0
-readonly kubernetes_version=1.37.3 containerd_version=2.3.7
+readonly kubernetes_version=1.37.3 containerd_version=2.3.6
 readonly control_plane_endpoint=127.0.0.1:7443
 
 set -euo pipefail
@@ -201,7 +201,9 @@ swap_in_fstab() { [ -f /etc/fstab ] && grep --extended-regexp "$swap_line" /etc/
 
 # The kubelet refuses to start while swap is on.
 turn_off_swap() {
-  swapoff --all
+  swapoff --all || true # it does not always say why it fails
+  [ "$(wc --lines </proc/swaps)" = 1 ] ||
+    die 'swap is still on; turn it off by hand, or keep it: set failSwapOn to false in kubeadm.kubeletConfiguration'
   # Swap that systemd found by itself, or in memory (zram), has a unit but no line in fstab.
   systemctl --all --type=swap --plain --no-legend list-units | cut --delimiter=' ' --fields=1 |
     xargs --delimiter='\n' --no-run-if-empty systemctl mask --quiet
@@ -259,6 +261,21 @@ assert_same_version() { # PACKAGE VERSION
   fi
 }
 
+# assert_available PACKAGE=VERSION-*...: waiting does not help if a repository lacks a version
+assert_available() {
+  local wanted package version versions key
+  for wanted; do
+    package=${wanted%%=*} version=${wanted#*=} key=kubernetesVersion
+    version=${version%-*}
+    if [[ $(installed_version "$package") == "$version"-* ]]; then continue; fi
+    versions=$(available_versions "$package" | sort --version-sort --unique)
+    if grep --quiet --fixed-strings --line-regexp "$version" <<<"$versions"; then continue; fi
+    if [ "$package" = containerd.io ]; then key=containerdVersion; fi
+    versions=$(tail --lines=12 <<<"$versions" | paste --serial --delimiters=' ')
+    die "the repository has no $package $version; set $key in the definition to one that it has: ${versions:-none}"
+  done
+}
+
 # install_from_distribution PACKAGE...: installs missing packages from the repositories that this machine already uses
 install_from_distribution() {
   local package missing=()
@@ -287,10 +304,14 @@ install_versions() {
   repositories add_repository
   forget_old_versions "${@%%=*}"
   local packages=("${@/=/-}")
-  retry_for 120 cluster_dnf install --refresh --downloadonly "${packages[@]}"
+  retry_for 120 cluster_dnf makecache --refresh --setopt=skip_if_unavailable=False
+  assert_available "$@"
+  retry_for 120 cluster_dnf install --downloadonly "${packages[@]}"
   cluster_dnf install "${packages[@]}"
   lock_versions "${@%%=*}"
 }
+
+available_versions() { cluster_dnf repoquery --queryformat='%{version}' "$1"; } # PACKAGE
 
 # After a power cut in the middle of an upgrade, rpm still lists the old version next to the new one.
 forget_old_versions() { # PACKAGE...
@@ -349,6 +370,7 @@ add_repository() { # NAME KEY-URL FINGERPRINT [CURL-OPTION...]
   install --directory --mode=0700 /etc/hakube/dnf # the repository may contain a login
   repository "$1" | write "/etc/hakube/dnf/$1.repo" 0600
   install_key "/etc/hakube/dnf/$1.gpg" "$3" "$2" "${@:4}"
+  rm -rf "/var/cache/dnf/hakube-$1"-*/pubring # dnf would keep its copy of the key, even an expired one
 }
 
 repository_matches() { # NAME KEY-URL FINGERPRINT
@@ -364,18 +386,59 @@ repository() {
 
 # install_key FILE FINGERPRINT URL [CURL-OPTION...]: downloads the key that signs a repository
 install_key() {
+  local expired
   download "$3" "$1.download" "${@:4}"
-  # dnf must not read the downloaded file, because it also finds keys in text that gpg ignores. So gpg reads
-  # the file and writes what it has understood.
-  gpg_without_home --import-options import-export --import "$1.download" | write "$1.checked" 0644 || true
-  rm "$1.download"
-  # The key comes from the same server as the packages, so it proves nothing by itself. Its fingerprint is
-  # pinned.
-  if [ "$(primary_fingerprints "$1.checked")" != "$2" ]; then
+  accept_key "$1.download" "$1.checked" "$2" || die "the signing key at $3 does not have the expected fingerprint $2"
+  expired=$(expired_on "$1.checked")
+  if [ -n "$expired" ] && ! extend_key "$1.checked" "${@:2}"; then
     rm "$1.checked"
-    die "the signing key at $3 does not have the expected fingerprint $2"
+    die "the signing key at $3 expired on $expired, and there is no newer copy; hakube preflight says what to do"
   fi
   mv "$1.checked" "$1"
+}
+
+# accept_key DOWNLOAD FILE FINGERPRINT: moves the key from the download into the file, if it is the right one
+accept_key() {
+  # dnf must not read the downloaded file, because it also finds keys in text that gpg ignores. So gpg reads
+  # the file and writes what it has understood.
+  gpg_without_home --import-options import-export --import "$1" | write "$2" 0644 || true
+  rm "$1"
+  # The key comes from the same server as the packages, so it proves nothing by itself. Its fingerprint is
+  # pinned.
+  if [ "$(primary_fingerprints "$2")" != "$3" ]; then rm "$2" && return 1; fi
+}
+
+# expired_on FILE: prints the date on which the key expired, or nothing
+expired_on() {
+  local seconds
+  seconds=$(gpg_without_home --with-colons --show-keys "$1" | awk -F: '$1 == "pub" && $2 == "e" { print $7 }')
+  if [ -n "$seconds" ]; then date --utc --date="@$seconds" +%F; fi
+}
+
+# extend_key FILE FINGERPRINT URL [CURL-OPTION...]: when Kubernetes extends its key, only the repositories of newer
+# releases get the new copy. Its fingerprint is the same.
+extend_key() {
+  [[ $3 =~ ^(.*/core:/stable:/v1\.)([0-9]+)(/.*)$ ]] || return 1
+  local before=${BASH_REMATCH[1]} minor=${BASH_REMATCH[2]} after=${BASH_REMATCH[3]} step url
+  for step in {1..9}; do
+    url=$before$((minor + step))$after
+    if download_once "$url" "$1.download" "${@:4}" 2>/dev/null && accept_key "$1.download" "$1.newer" "$2" &&
+      [ -z "$(expired_on "$1.newer")" ]; then
+      echo "the signing key at $3 expired on $(expired_on "$1"), so the newer copy at $url is used"
+      merge_key "$1.newer" "$1"
+      return
+    fi
+    rm -f "$1.download" "$1.newer"
+  done
+  return 1
+}
+
+# merge_key FROM INTO: keeps the old dates too. apt on Debian 13 checks that the key was valid when it signed.
+merge_key() {
+  local home
+  home=$(mktemp --directory)
+  local gpg=(gpg --homedir "$home" --batch --quiet --no-autostart)
+  "${gpg[@]}" --import "$2" "$1" && "${gpg[@]}" --export | write "$2" 0644 && rm -r "$home" "$1"
 }
 
 key_matches() { # FILE FINGERPRINT
@@ -1109,15 +1172,18 @@ file_matches() {
 # or reloaded. An earlier run may have been interrupted after it wrote the file.
 has_loaded() {
   local loaded file
-  loaded=$(date --date="$(systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  # Names of other time zones are ambiguous: BST is not only British.
+  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done
 }
 
 # download URL FILE [CURL-OPTION...]
-download() {
-  retry_for 120 curl --fail --silent --show-error --location --proto '=http,https' \
+download() { retry_for 120 download_once "$@"; }
+
+download_once() {
+  curl --fail --silent --show-error --location --proto '=http,https' \
     --connect-timeout 10 --max-time 600 "${@:3}" --output "$2" "$1"
 }
 
