@@ -335,7 +335,9 @@ async function isIssuedBy(
 ): Promise<boolean> {
   const issuer = certificate.issuerName.toArrayBuffer();
   return sameBytes(issuer, ca.certificate.subjectName.toArrayBuffer()) &&
-    await certificate.verify({ publicKey: ca.certificate.publicKey, signatureOnly: true });
+    // The library throws if the signature is too long for the CA's curve.
+    await certificate.verify({ publicKey: ca.certificate.publicKey, signatureOnly: true })
+      .catch(() => false);
 }
 
 /**
