@@ -48,7 +48,7 @@ export type GlobalOptions = {
   readonly color: boolean;
   /** false: `--no-input`. */
   readonly input: boolean;
-  /** Accepted because people know it from other tools. hakube asks anyway. */
+  /** Overrides `--no-input`. Without both, hakube asks in a terminal too. */
   readonly interactive?: true | undefined;
 };
 

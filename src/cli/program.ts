@@ -1,4 +1,4 @@
-import { CommanderError, type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
+import { CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typings";
 import { quote } from "../definition/quote.ts";
 import { exitCodes, UsageError } from "../errors.ts";
 import type { Prompter } from "../ports.ts";
@@ -191,7 +191,7 @@ export function buildProgram(
     .option("-v, --verbose", "print more details, such as the output of every step")
     .option("--no-color", "disable colors (or set NO_COLOR)")
     .option("--no-input", "never ask questions, as without a terminal")
-    .addOption(new Option("-i, --interactive").hideHelp())
+    .option("-i, --interactive", "ask questions in a terminal (the default); overrides --no-input")
     .exitOverride()
     .showSuggestionAfterError()
     .configureOutput({
