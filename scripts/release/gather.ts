@@ -10,14 +10,18 @@ const dist = join(repositoryRoot, "dist");
 
 /**
  * Adds the other files of a release to the binaries in `dist/`: the bill of materials, the install script and SHA256SUMS.
- * @param partial accept missing binaries, to try out a release
+ * @param partial accept missing binaries if there is at least one, to try out a release
  * @throws Error if a binary is missing
  */
 export async function gather({ partial }: { partial: boolean }): Promise<void> {
   const all = targets.map((target) => releasedName(hakubeVersion, target));
+  await Deno.mkdir(dist, { recursive: true });
   const existing = new Set((await Array.fromAsync(Deno.readDir(dist))).map(({ name }) => name));
   const missing = all.filter((name) => !existing.has(name));
   for (const name of missing) printLine(`dist/${name} is missing`);
+  if (missing.length === all.length) {
+    throw new Error("dist/ has no binary of this version; run: deno task compile:all");
+  }
   if (missing.length > 0 && !partial) {
     throw new Error("compile all binaries first; run: deno task compile:all");
   }
