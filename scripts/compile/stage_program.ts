@@ -17,18 +17,33 @@ const programFolder = "src/hakube";
  * @returns the arguments for `deno compile`, without output and target
  */
 export async function stageProgram(stage: string, deno: string): Promise<string[]> {
-  await runDeno(deno, [
-    ...["bundle", "--quiet", "--platform=deno", "--code-splitting", "--frozen"],
-    // Optional native parts of ssh2.
-    ...["--external=cpu-features", "--external=*.node"],
-    ...[`--outdir=${join(stage, programFolder)}`, "main.ts"],
-  ], repositoryRoot);
+  await bundle(stage, deno);
   await defineDirnames(join(stage, programFolder));
   for (const folder of dataFolders) await copyFolder(join(repositoryRoot, folder), stage, folder);
   // Otherwise Deno would use the configuration of a parent directory.
   await Deno.writeTextFile(join(stage, "deno.json"), "{}\n");
   await resetTimes(stage);
   return [...dataFolders.flatMap((folder) => ["--include", folder]), `${programFolder}/main.js`];
+}
+
+/**
+ * Bundles a copy of the source that has its own `node_modules`. The bundle contains the relative path of each module,
+ * and the names of its chunks depend on these paths. A path into Deno's cache would differ from builder to builder.
+ */
+async function bundle(stage: string, deno: string): Promise<void> {
+  const source = join(stage, "source");
+  await copyFolder(join(repositoryRoot, "src"), source, "src");
+  for (const file of ["main.ts", "deno.json", "deno.lock"]) {
+    await copyFile(join(repositoryRoot, file), join(source, file));
+  }
+  await runDeno(deno, [
+    ...["bundle", "--quiet", "--platform=deno", "--code-splitting", "--frozen"],
+    "--node-modules-dir=auto",
+    // Optional native parts of ssh2.
+    ...["--external=cpu-features", "--external=*.node"],
+    ...[`--outdir=${join(stage, programFolder)}`, "main.ts"],
+  ], source);
+  await Deno.remove(source, { recursive: true });
 }
 
 /**
