@@ -33,4 +33,9 @@ const context: CliContext = {
   environment: (name) => Deno.env.get(name),
 };
 
-if (import.meta.main) Deno.exit(await runProgram(Deno.args, context));
+/** Runs hakube and exits. The npm package calls it too (scripts/package/start.js). */
+export async function main(): Promise<never> {
+  Deno.exit(await runProgram(Deno.args, context));
+}
+
+if (import.meta.main) await main();

@@ -16,6 +16,15 @@ const permissions = [
   "--allow-sys=hostname,homedir,uid",
 ];
 
+/** How Deno runs hakube. scripts/package/hakube has the same options. */
+export const runtimeOptions: readonly string[] = [
+  // The cache file has a predictable name in the temporary directory: a risk for a tool that root may run.
+  "--no-code-cache",
+  // V8's larger default does not make hakube faster, but needs a third more memory (docs/performance.md).
+  "--v8-flags=--max-semi-space-size=4",
+  ...permissions,
+];
+
 /**
  * Compiles the files that {@link stageProgram} prepared.
  * @param deno the Deno to compile with; it uses the runtime in DENORT_BIN, or downloads its own
@@ -35,11 +44,7 @@ export async function compileBinary(
   const newFile = `${output}.new`;
   await runDeno(deno, [
     ...["compile", "--quiet", "--no-check"],
-    // The cache file has a predictable name in the temporary directory: a risk for a tool that root may run.
-    "--no-code-cache",
-    // V8's larger default does not make hakube faster, but needs a third more memory (docs/performance.md).
-    "--v8-flags=--max-semi-space-size=4",
-    ...permissions,
+    ...runtimeOptions,
     ...(target === undefined ? [] : [`--target=${target.triple}`]),
     ...["--output", newFile],
     ...program,

@@ -37,20 +37,24 @@ Deno.test("withAbsoluteLinks() changes only relative links", () => {
 });
 
 Deno.test("versionProblems() finds differing versions", () => {
-  const good = { tag: "v0.2.0", program: "0.2.0", config: "0.2.0", changelog };
+  const good = { tag: "v0.2.0", program: "0.2.0", config: "0.2.0", npm: "0.2.0", changelog };
   assert.deepEqual(versionProblems(good), []);
   assert.deepEqual(versionProblems({ ...good, changelog: "", tag: undefined }), []);
   const wrong: [Partial<typeof good>, RegExp][] = [
     [{ tag: "v0.2.1" }, /the tag is v0\.2\.1, but/],
     [{ tag: "0.2.0" }, /the tag is 0\.2\.0, but/],
     [{ config: "0.1.0" }, /the version in deno\.json is 0\.1\.0/],
+    [{ npm: "0.1.0" }, /the version in package\.json is 0\.1\.0/],
     [{ changelog: changelog.replace(" - 2027-01-02", "") }, /has no date/],
     [
       { changelog: changelog.replace("0.2.0", "0.3.0") },
       /the newest version in CHANGELOG\.md is 0\.3\.0/,
     ],
     [{ changelog: "## [0.2.0] - 2027-01-02\n" }, /has no entries/],
-    [{ program: "next", config: "next", tag: "vnext" }, /"next" is not a valid version/],
+    [
+      { program: "next", config: "next", npm: "next", tag: "vnext" },
+      /"next" is not a valid version/,
+    ],
   ];
   for (const [change, problem] of wrong) {
     assert.match(versionProblems({ ...good, ...change })[0] ?? "", problem);

@@ -9,7 +9,7 @@ import { versionProblems } from "./version_problems.ts";
 /**
  * Prepares a release. The release workflow calls these commands:
  *
- *     release check [TAG]          check that the tag, the program, deno.json and the changelog have the same version
+ *     release check [TAG]          check that the tag, the program, deno.json, package.json and the changelog agree
  *     release notes [URL]          print the release notes; relative links will start with URL
  *     release gather [--partial]   add the bill of materials, the install script and SHA256SUMS to the binaries
  */
@@ -23,6 +23,7 @@ async function check(tag: string | undefined): Promise<void> {
     tag,
     program: hakubeVersion,
     config: JSON.parse(await readText("deno.json")).version,
+    npm: JSON.parse(await readText("package.json")).version,
     changelog: await readText("CHANGELOG.md"),
   });
   problems.forEach(printLine);

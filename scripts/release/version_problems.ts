@@ -8,12 +8,16 @@ export interface VersionSources {
   readonly program: string;
   /** `version` in `deno.json` */
   readonly config: string | undefined;
+  /** `version` in `package.json` */
+  readonly npm: string | undefined;
   /** CHANGELOG.md */
   readonly changelog: string;
 }
 
 /** Lists all differences between the places that contain the version. */
-export function versionProblems({ tag, program, config, changelog }: VersionSources): string[] {
+export function versionProblems(
+  { tag, program, config, npm, changelog }: VersionSources,
+): string[] {
   const problems: string[] = [];
   const assertThat = (holds: boolean, problem: string): void => {
     if (!holds) problems.push(problem);
@@ -25,6 +29,10 @@ export function versionProblems({ tag, program, config, changelog }: VersionSour
   assertThat(
     config === program,
     `the version in deno.json is ${config}, but in src/version.ts it is ${program}`,
+  );
+  assertThat(
+    npm === program,
+    `the version in package.json is ${npm}, but in src/version.ts it is ${program}; run: deno task package`,
   );
   if (tag === undefined) return problems;
   assertThat(
