@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { hakubeVersion } from "../../src/version.ts";
 import { repositoryRoot } from "../repository_files.ts";
 import { printLine } from "../print_line.ts";
@@ -14,6 +15,7 @@ import { releasedName, type Target, targets } from "./targets.ts";
  */
 
 const dist = join(repositoryRoot, "dist");
+const runtimeArchive = `denort-${Deno.build.target}.zip`;
 
 /** A binary to build. Without a target, it is for this machine. */
 interface Job {
@@ -42,10 +44,26 @@ async function build(job: Job, stage: string, program: readonly string[]): Promi
       `dist/${job.file}: not built. Deno needs the runtime for that platform, and reports:`,
     );
     printLine(error.message.replace(/^/gm, "  "));
+    if (job.target === undefined) printRemedies();
     return false;
   }
   printLine(`dist/${job.file}: ${await describeBinary(output)}`);
   return true;
+}
+
+/** Deno downloads the runtime from its own server, which many networks block. npm's registry has no such runtime. */
+function printRemedies(): void {
+  printLine(
+    "If Deno cannot download its runtime, install hakube with npm. It needs only npm's registry:",
+  );
+  printLine(
+    `  npm install --global --ignore-scripts --install-links ${quoteForShell(repositoryRoot)}`,
+  );
+  printLine("To compile anyway, download this file on another computer, and copy it here:");
+  printLine(`  https://dl.deno.land/release/v${Deno.version.deno}/${runtimeArchive}`);
+  printLine("Then run:");
+  printLine(`  unzip -o ${runtimeArchive} -d dist`);
+  printLine(`  DENORT_BIN="$PWD/dist/denort" npx --yes deno@${Deno.version.deno} task compile`);
 }
 
 if (import.meta.main) {
