@@ -49,6 +49,10 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     2,
     "nodes that accept a password: tests/integration/init_test.ts",
   ],
+  "src/cli/session/check_packages.ts": [
+    1,
+    "nodes that answer: tests/operations/source_scenarios.ts",
+  ],
   "src/cli/session/load_cluster.ts": [1, "passes on errors of src/adapters/deno_files.ts"],
   "src/cli/session/cluster_session.ts": [
     2,

@@ -7,6 +7,7 @@ import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
 import { networkScenarios } from "./network_scenarios.ts";
+import { packageScenarios } from "./package_scenarios.ts";
 import { problemScenarios } from "./problem_scenarios.ts";
 import { recoveryScenarios } from "./recovery_scenarios.ts";
 import { renewalScenarios } from "./renewal_scenarios.ts";
@@ -41,5 +42,6 @@ export const labScenarios: readonly Scenario[] = [
   ...rebootScenarios,
   ...problemScenarios,
   ...sourceScenarios,
+  ...packageScenarios,
   ...dnfScenarios,
 ];

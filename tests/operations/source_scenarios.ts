@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { repositoryRoot } from "../../scripts/repository_files.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { addressOf, gateway, inNetwork, labDefinition, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
@@ -40,6 +41,7 @@ async function useRealSources(addMetric: AddMetric): Promise<void> {
   await render({ containerdVersion: "2.3.7" });
   addMetric("preflight with a missing version", await assertRefused(admin, "preflight", missing));
   await assertRefused(admin, "install", missing);
+  await checkSources(admin, /no containerd\.io 2\.3\.7/);
   const kubernetesPackages = {
     ...mirrors.kubernetesPackages,
     url: `http://${gateway}:8000/expired`,
@@ -47,7 +49,9 @@ async function useRealSources(addMetric: AddMetric): Promise<void> {
   await render({ mirrors: { ...mirrors, kubernetesPackages } });
   addMetric("preflight with an expired key", await assertRefused(admin, "preflight", expired));
   await assertRefused(admin, "install", expired);
+  await checkSources(admin, /the key expired/);
   await render({});
+  await checkSources(admin);
   await blockLayers(admin);
   await onEach(names, "! test -e /var/lib/hakube/journal.jsonl");
 
@@ -85,6 +89,21 @@ function assertRefused(admin: Administrator, command: string, messages: readonly
     assert.equal(code, 7, `${stderr}${stdout}`);
     for (const message of messages) assert.match(`${stderr}${stdout}`, message);
   });
+}
+
+/** Runs the daily check of the sources, with the lab's mirror. */
+async function checkSources({ directory }: Administrator, problem?: RegExp): Promise<void> {
+  const task = [
+    Deno.execPath(),
+    "task",
+    "--quiet",
+    `--config=${repositoryRoot}deno.json`,
+    "sources",
+  ];
+  const only = ["--system", "debian-12", "--architecture", "amd64"];
+  const { code, stderr } = await inNetwork([...task, ...only, `${directory}/cluster.json`]);
+  assert.equal(code, problem === undefined ? 0 : 1, stderr);
+  if (problem !== undefined) assert.match(stderr, problem);
 }
 
 /** A firewall allows the registry, but not the server to which it redirects. */

@@ -1,6 +1,6 @@
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { cache, labProgram, run } from "../e2e/lab.ts";
-import { newerEtcd, olderReleases } from "../e2e/lab_versions.ts";
+import { labProgram, run } from "../e2e/lab.ts";
+import { olderReleases } from "../e2e/lab_versions.ts";
 import { print, runChosen } from "../lab_runs/run_chosen.ts";
 import { measureSeconds } from "../operations/running_cluster.ts";
 import { releaseSteps } from "./release_steps.ts";
@@ -36,15 +36,7 @@ await runChosen({
 async function addToMirror({ from, to }: ReleaseTrial): Promise<void> {
   const older = [from, to].map(({ kubernetesVersion }) => kubernetesVersion)
     .filter((version) => olderReleases.includes(version));
-  const paths = [
-    `etcd/v${newerEtcd}`,
-    ...older.map((version) =>
-      `images/docker/registry/v2/repositories/kube-proxy/_manifests/tags/v${version}`
-    ),
-  ];
-  if ((await run("ls", paths.map((path) => `${cache}/mirror/${path}`))).code === 0) return;
   // Other versions of etcd come with any older release.
   const wanted = older.length > 0 ? older : olderReleases.slice(0, 1);
-  await print(`  building the mirror with ${wanted.join(" and ")}`);
   await expectSuccess(run(labProgram, ["build", ...wanted], { seconds: 3600 }));
 }

@@ -60,8 +60,8 @@ exec "$@" >"$console" 2>&1`;
   }
 
   /** Runs a shell command on the machine. @returns its output */
-  async output(command: string): Promise<string> {
-    return (await expectSuccess(this.#ssh(command))).trim();
+  async output(command: string, seconds = 120): Promise<string> {
+    return (await expectSuccess(this.#ssh(command, seconds))).trim();
   }
 
   /** Reboots the machine, and waits until it accepts SSH connections again. */
@@ -77,10 +77,12 @@ exec "$@" >"$console" 2>&1`;
     await this.process.status;
   }
 
-  #ssh(command: string): ReturnType<typeof run> {
+  #ssh(command: string, seconds = 120): ReturnType<typeof run> {
     const options = ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"];
     const login = ["-i", this.key, `ubuntu@${addressOf(this.name)}`];
-    return inNetwork(["ssh", ...options.map((option) => `-o${option}`), ...login, command]);
+    return inNetwork(["ssh", ...options.map((option) => `-o${option}`), ...login, command], {
+      seconds,
+    });
   }
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Kubernetes as conda-forge builds it. These programs need no compiling, and somebody else chose their flags.
+# Kubernetes as conda-forge builds it. These programs need no compiling, and the lab did not choose their flags.
 
 # fetch_from_conda VERSION: puts the programs of this release into $bin/VERSION
 fetch_from_conda() {
