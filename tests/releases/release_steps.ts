@@ -117,19 +117,35 @@ async function reboot(admin: Administrator, trial: ReleaseTrial) {
   assert.deepEqual(after.filter((id) => before.includes(id)), []);
 }
 
-async function renewCertificates(admin: Administrator, trial: ReleaseTrial) {
-  const files = ["/etc/etcd/pki/server.crt", "/etc/kubernetes/pki/apiserver.crt"];
-  const read = async () =>
-    (await expectSuccess(onMachine("m0", "sha256sum", ...files))).split("\n");
+/** Requires that kubeadm's certificates and hakube's own ones are replaced. */
+async function renewing(work: () => Promise<unknown>) {
+  const files = [
+    "/etc/etcd/pki/server.crt",
+    "/etc/etcd/pki/peer.crt",
+    "/etc/kubernetes/pki/apiserver.crt",
+    "/etc/kubernetes/pki/apiserver-etcd-client.crt",
+    "/etc/kubernetes/pki/front-proxy-client.crt",
+  ];
+  const read = async () => {
+    const master = await expectSuccess(onMachine("m0", "sha256sum", ...files));
+    const worker = await expectSuccess(
+      onMachine("w0", "sha256sum", "/var/lib/kubelet/pki/kubelet.crt"),
+    );
+    return `${master}${worker}`.trim().split("\n");
+  };
   const before = await read();
-  await change(admin, "certs", "renew");
+  await work();
+  assert.deepEqual((await read()).filter((line) => before.includes(line)), []);
+}
+
+async function renewCertificates(admin: Administrator, trial: ReleaseTrial) {
+  await renewing(() => change(admin, "certs", "renew", "--force"));
   await assertHealthy(admin, mastersOf(trial), trial.machines.length);
-  assert.deepEqual((await read()).filter((line) => before.includes(line)), [""]);
 }
 
 async function upgrade(admin: Administrator, trial: ReleaseTrial) {
   await render(admin, trial, trial.to, settings);
-  await change(admin, "upgrade");
+  await renewing(() => change(admin, "upgrade"));
   await assertVersions(admin, trial, trial.to);
   await assertSettings(admin, trial);
   await untilHealthyStatus(admin, 120);

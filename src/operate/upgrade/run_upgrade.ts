@@ -7,8 +7,8 @@ import type { UpgradePlan } from "./plan_upgrade.ts";
 export interface UpgradeOptions {
   /** How long to wait for a node to drain. */
   readonly drainSeconds: number;
-  /** Renews the masters' certificates after a successful upgrade; undefined: they do not expire soon. */
-  readonly renew: (() => Promise<NodeOutcome[]>) | undefined;
+  /** Renews all certificates after a successful upgrade. */
+  readonly renew: () => Promise<NodeOutcome[]>;
 }
 
 /**
@@ -56,7 +56,7 @@ class Upgrade {
   /** kubeadm has renewed the certificates that it manages. This renews the others, which restarts etcd once more. */
   async renewCertificates(): Promise<void> {
     const { renew } = this.#options;
-    if (renew === undefined || this.#sequence.failed !== undefined) return;
+    if (this.#sequence.failed !== undefined) return;
     for (const outcome of await renew()) this.#sequence.add(outcome);
   }
 

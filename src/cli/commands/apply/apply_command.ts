@@ -10,7 +10,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
         "Then it installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
-        "boot scripts, and renews certificates that expire soon.\n\n" +
+        "boot scripts, and renews certificates after half of their life.\n\n" +
         "First change the definition and run hakube render. The cluster stays in use. If the command is " +
         "interrupted, run it again to continue.",
     )

@@ -24,5 +24,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
     .describe(
       "Nodes of the cluster that are not in the definition. They stay without `--remove-nodes`.",
     ),
-  renewsCertificates: z.boolean().describe("Whether certificates expire soon and will be renewed."),
+  renewsCertificates: z.boolean().describe(
+    "Whether certificates will be renewed: after half of their life, and in every upgrade.",
+  ),
 });

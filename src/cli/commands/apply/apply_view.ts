@@ -41,7 +41,7 @@ export function describeApply(
     ...(installsLast ? install : []),
     ...section("run the changed boot script", plan.update),
     ...(removes ? section("remove from the cluster", plan.remove) : []),
-    ...(plan.renewsCertificates ? ["  renew certificates that expire soon"] : []),
+    ...(plan.renewsCertificates ? ["  renew all certificates"] : []),
   ];
   return safeLines([
     lines.length === 0

@@ -44,7 +44,7 @@ Deno.test("describeApply() lists the changes in their order", () => {
     "m0",
     "w9",
   ]);
-  assert.match(text, /\n {2}renew certificates that expire soon\n$/);
+  assert.match(text, /\n {2}renew all certificates\n$/);
   const late = `${describeApply(plan, { ...all, installsLast: true })}`;
   assert.match(late, /:\n {4}w0: .*\n {2}install:\n {4}w1\n {2}run /);
 });

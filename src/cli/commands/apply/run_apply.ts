@@ -10,6 +10,7 @@ import { hasJoinedItself } from "../../../plan/autoscaling.ts";
 import { parseNodes } from "../../../operate/state/cluster_state.ts";
 import { isEmpty, planUpgrade } from "../../../operate/upgrade/plan_upgrade.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
+import { leafValidityHours } from "../../../plan/plan_certificates.ts";
 import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -28,6 +29,9 @@ import {
 } from "../upgrade/run_upgrade.ts";
 import { type ApplyPlan, describeApply } from "./apply_view.ts";
 import { assertSettingsCanChange, changeSettings, hasOtherSettings } from "./run_settings.ts";
+
+/** `apply` renews all certificates when one has fewer days left. */
+const halfLifeDays = leafValidityHours / 24 / 2;
 
 /** The options of `hakube apply`. */
 export type ApplyOptions = OperationOptions & {
@@ -73,7 +77,10 @@ export async function runApply(
       options.removeNodes !== undefined && plan.remove.length > 0,
       () => runReset(path, plan.remove, { ...agreed, clean: true }, context),
     ],
-    [plan.renewsCertificates && !upgrades, () => runCertsRenew(path, [], agreed, context)],
+    [
+      plan.renewsCertificates && !upgrades,
+      () => runCertsRenew(path, [], { ...agreed, force: true }, context),
+    ],
   ];
   let outcomes: NodeOutcome[] = [];
   for (const [isNeeded, run] of phases) {
@@ -155,7 +162,8 @@ async function planApply(
     remove: [...inCluster].filter((name) =>
       !nodes.some(({ nodeName }) => nodeName === name) && !hasJoinedItself(definition, name)
     ),
-    renewsCertificates: await hasExpiringCertificates(session, ports.clock.now()),
+    renewsCertificates: !isEmpty(upgrade) ||
+      await hasExpiringCertificates(session, ports.clock.now(), halfLifeDays),
   };
 }
 

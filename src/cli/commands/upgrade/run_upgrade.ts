@@ -77,15 +77,15 @@ export async function runUpgradeCommand(
   if (coordinator === undefined) throw noApiServerError(cluster);
 
   if (snapshot !== "") await saveSnapshot(session, snapshot, options, context);
-  if (renewsCertificates) {
-    await assets.change(() => renewLeaves(cluster.plan, assets.directory, ports, () => false));
-  }
-  const how = { order: "one by one", force: false, forceQuorumLoss: false } as const;
-  const renew = () => renewNodes(session.runs, definition.masters, how);
+  const renew = async (): Promise<NodeOutcome[]> => {
+    await assets.change(() => renewLeaves(cluster.plan, assets.directory, ports, () => true));
+    const how = { order: "one by one", force: true, forceQuorumLoss: false } as const;
+    return await renewNodes(session.runs, nodes, how);
+  };
   return await session.watch(() =>
     runUpgrade(session.runs, plan, coordinator.node.nodeName, {
       drainSeconds: options.drainTimeout,
-      renew: renewsCertificates ? renew : undefined,
+      renew,
     })
   );
 }
@@ -109,7 +109,7 @@ async function planForCluster(
     clusterName,
     plan,
     snapshot: changesEtcdData(plan) ? snapshotPath(path, definition, now) : "",
-    renewsCertificates: await hasExpiringCertificates(session, now),
+    renewsCertificates: !isEmpty(plan) || await hasExpiringCertificates(session, now, renewalDays),
     masters: masters.length,
   };
 }
@@ -126,10 +126,11 @@ function changesEtcdData({ etcd, masters }: UpgradePlan): boolean {
   return etcd.length > 0 || masters.some(({ apply }) => apply);
 }
 
-/** Whether certificates that hakube can renew expire soon. The upgrade restarts everything that uses them anyway. */
+/** Whether certificates that hakube can renew have fewer days left. */
 export async function hasExpiringCertificates(
   session: ClusterSession,
   now: Date,
+  days: number,
 ): Promise<boolean> {
   const { plan, assets } = session.cluster;
   const names = plan.definition.masters.map(({ nodeName }) => nodeName);
@@ -137,7 +138,7 @@ export async function hasExpiringCertificates(
     ...await listAssetCertificates(plan, assets, now),
     ...listNodeCertificates(names, await queryCluster(session, "certificates"), now),
   ].filter(({ renewal }) => renewal === "render" || renewal === "renew");
-  return expiringSoon(certificates, renewalDays).length > 0;
+  return expiringSoon(certificates, days).length > 0;
 }
 
 function upToDateText(definition: string, hasExpiringCertificates: boolean): SafeText {

@@ -29,5 +29,7 @@ export const upgradePlanDocument = jsonDocument("UpgradePlan", {
     "File on this machine for an etcd snapshot. Absent if the upgrade does not change etcd data.",
   ),
   renewsCertificates: z.boolean()
-    .describe("Whether certificates expire soon and will be renewed at the end."),
+    .describe(
+      "True for every upgrade, which ends with new certificates. If all nodes are up to date: whether some expire soon.",
+    ),
 });

@@ -31,7 +31,7 @@ export function describeUpgrade(
     ...steps.map((step, index) => `  ${`${index + 1}`.padStart(width)}. ${step}`),
     ...(snapshot === "" ? [] : [`Before that, an etcd snapshot is saved to ${snapshot}`]),
     ...(renewsCertificates
-      ? ["At the end, certificates that expire soon are renewed, one master at a time."]
+      ? ["At the end, all certificates are renewed, one master at a time."]
       : []),
     ...(drains ? ["Each node is drained first. Its pods lose their emptyDir volumes."] : []),
     ...(masters < 3
