@@ -124,7 +124,10 @@ fetch() { # CONFIGURATION CA
   base64 --decode <<<"$1" >curl
   base64 --decode <<<"$2" >ca.crt
   ulimit -f 10000000 # 10 GB, because etcd stops if the disk is full
-  with_progress file curl --config curl --fail --silent --show-error --retry 3 --connect-timeout 20 --output file
+  with_progress file curl --config curl --fail --silent --show-error --retry 3 --connect-timeout 20 --output file \
+    --write-out '%{http_code}'
+  # For curl, a redirect is no error.
+  [ "$(<"$work/output")" = 200 ] || refuse "S3 answered with HTTP status $(<"$work/output"); check snapshots.s3.url"
   printf '{"answer":"fetched","size":%s}\n' "$(stat --format=%s file)"
   cat file
 }

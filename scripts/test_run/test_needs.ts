@@ -253,6 +253,18 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "etcdutl",
     "versitygw",
   ],
+  "tests/integration/s3_faults_test.ts": [
+    ...node,
+    "ip",
+    "age",
+    "curl",
+    "haproxy",
+    "openssl",
+    "etcd",
+    "etcdctl",
+    "etcdutl",
+    "versitygw",
+  ],
   "tests/integration/scripts_lint_test.ts": ["shellcheck"],
   "tests/integration/secrets_told_test.ts": [
     ...node,

@@ -22,7 +22,7 @@ import {
   type PlannedFile,
   type PlannedSecret,
 } from "../plan/plan.ts";
-import { snapshotTurns } from "../plan/scheduled_snapshots.ts";
+import { bucketLists, snapshotTurns } from "../plan/scheduled_snapshots.ts";
 import { curlOptions, mirrorCAPath } from "../plan/site/mirror_access.ts";
 import { removedNodeMessage, removedNodesPolicy } from "../plan/removed_nodes.ts";
 import { proxyEnvironment } from "../plan/site/proxy.ts";
@@ -126,6 +126,7 @@ function renderer(
     verify: verifyData(plan),
     removedNodesPolicy: toYaml([...removedNodesPolicy]),
     removedNodeMessage,
+    bucketLists: bucketLists(plan.definition),
     autoscalingPermissions: toYaml([...autoscalingPermissions]),
     autoscalingSigner,
     autoscalingUser,

@@ -111,7 +111,6 @@ const proxySchema = z.strictObject({
 
 const snapshotsSchema = z.strictObject({
   every: text("duration").optional(),
-  // One answer of S3 lists at most 1000 files.
   keep: z.int().min(1).max(500).optional(),
   recipient: text("age-recipient"),
   s3: z.strictObject({

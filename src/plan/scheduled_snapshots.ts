@@ -89,18 +89,34 @@ export function s3Configuration(
     .map(([name, value]) => `${name} = "${value.replaceAll(/["\\]/g, "\\$&")}"\n`).join("");
 }
 
+/** A URL at which S3 may list the snapshots. */
+export interface BucketList {
+  readonly url: string;
+  /** With a slash at the end, or empty. */
+  readonly folder: string;
+}
+
+/** The path of the URL starts with the bucket, unless the bucket is part of the host name. Only the server knows. */
+export function bucketLists({ snapshots }: Pick<ClusterDefinition, "snapshots">): BucketList[] {
+  if (snapshots === undefined) return [];
+  const { origin, pathname } = new URL(snapshots.s3.url);
+  const [first, ...rest] = pathname.split("/").filter((part) => part !== "");
+  if (first === undefined) return [{ url: origin, folder: "" }];
+  const folder = rest.map((part) => `${part}/`).join("");
+  return [{ url: `${origin}/${first}`, folder }, { url: origin, folder: `${first}/${folder}` }];
+}
+
 /**
  * The configuration of curl for a download from the bucket.
- * @param path below the URL of the bucket
  * @param caPath the file with the server's CA, if the definition has one
  */
 export function s3Download(
   definition: ClusterDefinition,
   credentials: Credentials,
-  path: string,
+  url: string,
   caPath: string,
 ): string {
-  return `url = "${definition.snapshots?.s3.url}/${path}"\n` +
+  return `url = "${url}"\n` +
     `header = "x-amz-content-sha256: UNSIGNED-PAYLOAD"\n` +
     s3Configuration(definition, credentials, caPath);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
-import { s3Configuration, snapshotTurns } from "./scheduled_snapshots.ts";
+import { bucketLists, s3Configuration, snapshotTurns } from "./scheduled_snapshots.ts";
 
 const snapshots = {
   everySeconds: 3600,
@@ -39,4 +39,16 @@ Deno.test("s3Configuration() quotes the keys, and uses the CA and the proxy of t
     s3Configuration(definition, login),
     /^cacert = "\/etc\/hakube\/s3-ca.crt"\nproxy = "http:\/\/proxy.example:3128"\nnoproxy = "localhost,/m,
   );
+});
+
+Deno.test("bucketLists() allows for a bucket in the path and in the host name", () => {
+  const lists = (url: string) => {
+    const s3 = { url, region: "eu", ca: undefined, credentialsFile: "./login" };
+    return bucketLists({ snapshots: { everySeconds: 3600, keep: 1, recipient: "", s3 } });
+  };
+  assert.deepEqual(lists("https://b.example.com"), [{ url: "https://b.example.com", folder: "" }]);
+  assert.deepEqual(lists("https://example.com:9000/a/b"), [
+    { url: "https://example.com:9000/a", folder: "b/" },
+    { url: "https://example.com:9000", folder: "a/b/" },
+  ]);
 });

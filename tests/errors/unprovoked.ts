@@ -53,6 +53,7 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "nodes that answer: tests/operations/source_scenarios.ts",
   ],
+  "src/operate/snapshot/list_bucket.ts": [1, "an S3 server: tests/integration/s3_faults_test.ts"],
   "src/cli/session/load_cluster.ts": [1, "passes on errors of src/adapters/deno_files.ts"],
   "src/cli/session/cluster_session.ts": [
     2,

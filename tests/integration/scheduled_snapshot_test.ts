@@ -89,7 +89,7 @@ Deno.test("the masters back up etcd to S3", async (t) => {
       "m0",
     );
     const { ca = "" } = definition.snapshots?.s3 ?? {};
-    const request = s3Download(definition, s3.login, first, "ca.crt");
+    const request = s3Download(definition, s3.login, `${s3.definition.url}/${first}`, "ca.crt");
     const file = `${s3.directory}/${first}`;
     const pieces = await session.fetch(request, ca, () => {});
     await denoFiles.writeChunks(file, pieces, { mode: 0o600, replace: false });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { expectSuccess } from "../e2e/administrator.ts";
 import { gateway, lab, labDefinition, masters, networkNamespace, onMachine } from "../e2e/lab.ts";
-import { until } from "../e2e/timeline.ts";
 import { outputOf } from "../run_program.ts";
 import { S3Server } from "../s3_server.ts";
 import { killAtStep, measureSeconds } from "./running_cluster.ts";
@@ -138,15 +137,19 @@ async function restoreFromS3(addMetric: AddMetric): Promise<void> {
   await outputOf(["age-keygen", "-o", key]);
   const recipient = (await outputOf(["age-keygen", "-y", key])).trim();
   const definition = await labDefinition(admin.key);
-  await admin.define({ ...definition, snapshots: { every: "1h", recipient, s3: s3.definition } });
-  await expectSuccess(admin.hakube("render", "cluster.json"));
-  await expectSuccess(admin.hakube("apply", "cluster.json", "--yes"));
-  addMetric(
-    "first snapshot after the change",
-    await until(300, "a snapshot in S3", async () => {
-      return (await s3.objects()).length > 0 ? undefined : "there is none";
-    }),
-  );
+  const apply = async (url: string) => {
+    const snapshots = { every: "1h", recipient, s3: { ...s3.definition, url } };
+    await admin.define({ ...definition, snapshots });
+    await expectSuccess(admin.hakube("render", "cluster.json"));
+    return await admin.hakube("apply", "cluster.json", "--yes");
+  };
+  const wrong = await apply(`${s3.definition.url}-typo`);
+  assert.equal(wrong.code, 6, wrong.stderr);
+  assert.match(wrong.stderr, /bucket does not exist/);
+  assert.equal((await admin.hakube("status", "cluster.json")).code, 7);
+  const seconds = await measureSeconds(() => expectSuccess(apply(`${s3.definition.url}/prod`)));
+  addMetric("first snapshot after the change", seconds);
+  assert.match(`${await s3.objects()}`, /^prod\/lab-\w+-m0\.db\.age$/);
   assert.match((await admin.hakube("status", "cluster.json")).stdout, /^newest snapshot: .*-m0/m);
 
   await wipe(masters);

@@ -71,7 +71,7 @@ async function install(admin: Administrator, trial: ReleaseTrial) {
 
 async function snapshot(admin: Administrator) {
   await expectSuccess(admin.kubectl("create", "configmap", "in-the-snapshot"));
-  await expectSuccess(admin.hakube("etcd", "snapshot", "cluster.json", "--output", "one.db"));
+  await expectSuccess(admin.hakube("etcd", "snapshot", "cluster.json", "one.db"));
   await expectSuccess(run("grep", ["--quiet", "in-the-snapshot", `${admin.directory}/one.db`]));
 }
 

@@ -175,7 +175,8 @@ const snapshotMeanings: Meanings = {
   },
   "snapshots.s3": { meaning: "The bucket for the snapshots, on any server with the API of S3." },
   "snapshots.s3.url": {
-    meaning: "URL of the bucket: `https://HOST/BUCKET` or `https://BUCKET.HOST`.",
+    meaning:
+      "URL of the bucket: `https://HOST/BUCKET` or `https://BUCKET.HOST`. It can end with a folder.",
   },
   "snapshots.s3.region": {
     meaning: "Region of the bucket. Many servers accept any region.",

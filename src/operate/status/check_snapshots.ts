@@ -1,5 +1,4 @@
 import {
-  note,
   type ObservedCluster,
   problem,
   type SnapshotStatus,
@@ -20,8 +19,9 @@ export function checkSnapshots(observed: ObservedCluster): StatusFinding[] {
   );
   const newest = newestSnapshot(observed);
   if (newest === undefined) {
-    const message = "there is no snapshot in S3 yet; the masters take the first one within minutes";
-    return [...failures, (failures.length > 0 ? problem : note)("no-snapshot", message)];
+    const message = "the definition has snapshots, but there is none in S3; to set them up: " +
+      "hakube apply DEFINITION";
+    return [...failures, problem("no-snapshot", message)];
   }
   if (newest.ageSeconds <= snapshots.everySeconds + maxDelaySeconds) return failures;
   const hours = (seconds: number) => `${Math.floor(seconds / 3600)} hours`;

@@ -45,8 +45,9 @@ Deno.test("checkSnapshots() reports an old snapshot, and the error of each maste
   assert.match(old.findings[1]?.message ?? "", /14 hours old.*every 6 hours/);
 });
 
-Deno.test("checkSnapshots() waits for the first snapshot, unless a master reports an error", () => {
-  assert.deepEqual(rules(status({ m0: "newest \n" })), ["note no-snapshot"]);
+Deno.test("checkSnapshots() fails without a snapshot, also if no master has the timer", () => {
+  assert.deepEqual(rules(status({ m0: "newest \n" })), ["problem no-snapshot"]);
+  assert.deepEqual(rules(status({})), ["problem no-snapshot"]);
   assert.deepEqual(rules(status({ m0: "newest \nerror S3: Access Denied\n" })), [
     "problem snapshot-failed m0",
     "problem no-snapshot",

@@ -27,7 +27,7 @@ make_signing_keys() {
 # is_abandoned KUBERNETES: whether the repository of this release is no longer published
 is_abandoned() { [ "$(cut --delimiter=. --fields=2 <<<"$1")" -lt $oldest_published_minor ]; }
 
-quiet_gpg() { gpg --batch --yes --quiet --no-auto-check-trustdb --passphrase '' "$@"; }
+quiet_gpg() { gpg --batch --yes --quiet --no-auto-check-trustdb --passphrase '' "$@" 2> >(grep --invert-match 'faked system time' >&2); }
 has_key() { quiet_gpg --list-keys "=$1" >/dev/null 2>&1; }
 public_key() { quiet_gpg --armor --export "=$1"; }
 fingerprint_of() { public_key "$1" | fingerprint_in; }

@@ -1,4 +1,3 @@
-import { Buffer } from "node:buffer";
 import { dirname, join } from "node:path";
 import {
   createDecrypter,
@@ -9,6 +8,7 @@ import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { ClusterDefinition, Snapshots } from "../../../definition/cluster_definition.ts";
 import { quote } from "../../../definition/quote.ts";
 import { UsageError } from "../../../errors.ts";
+import { listBucket, readPage } from "../../../operate/snapshot/list_bucket.ts";
 import { type OnBytes, SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
 import { s3Download } from "../../../plan/scheduled_snapshots.ts";
 import type { Ports } from "../../../ports.ts";
@@ -49,11 +49,13 @@ export async function fetchSnapshot(
   { json, quiet }: Pick<GlobalOptions, "json" | "quiet">,
   { ports: { files, clock }, terminal }: CommandContext,
 ): Promise<string> {
-  const names = await listBucket(session, clock.now());
+  const { definition } = session.cluster.plan;
+  const { url } = assertBucket(definition).s3;
+  const read = (list: string) => readBucket(session, list, () => {}, readPage);
+  const names = await listBucket(definition, clock.now(), read);
   const wanted = file.slice(bucketPrefix.length);
   const name = wanted === "latest" ? names.at(-1) : names.find((each) => each === wanted);
   if (name === undefined) {
-    const { url } = assertBucket(session.cluster.plan.definition).s3;
     throw new UsageError(
       `${url} has no snapshot ${quote(wanted)}`,
       names.length === 0
@@ -68,7 +70,7 @@ export async function fetchSnapshot(
     if (!json && !quiet) terminal.err(text);
   });
   const onProgress = (bytes: number) => progress.show("downloading", bytes);
-  await readBucket(session, name, onProgress, async (pieces) => {
+  await readBucket(session, `${url}/${name}`, onProgress, async (pieces) => {
     await files.writeChunks(target, pieces, { mode: 0o600, replace: true });
   });
   return target;
@@ -82,34 +84,10 @@ function assertBucket({ snapshots }: Pick<ClusterDefinition, "snapshots">): Snap
   ]);
 }
 
-/**
- * Returns the names of the cluster's snapshots in the bucket. The newest one comes last. Names from the future are left
- * out, because the clock of a master may have been wrong.
- */
-async function listBucket(session: ClusterSession, now: Date): Promise<string[]> {
-  const { clusterName } = session.cluster.plan.definition;
-  const query = `?list-type=2&prefix=${clusterName}-`;
-  const list = await readBucket(session, query, () => {}, async (pieces) => {
-    let text = "";
-    for await (const piece of pieces) {
-      text += Buffer.from(piece).toString("latin1");
-      // S3 lists at most 1000 names. A compromised master could send more than fits into memory.
-      if (text.length > 2 ** 22) break;
-    }
-    return text;
-  });
-  const tomorrow = new Date(now.getTime() + 24 * 3_600_000).toISOString();
-  const end = `${clusterName}-${tomorrow.replaceAll(/[-:]|\.\d+/g, "")}`;
-  const time = "\\d{8}T\\d{6}Z";
-  const name = new RegExp(`<Key>(${clusterName}-${time}-[a-z0-9.-]+\\.db\\.age)</Key>`, "g");
-  return [...list.matchAll(name)].map(([, each = ""]) => each).filter((each) => each < end)
-    .toSorted();
-}
-
 /** Reads from the bucket through a master, because S3 may not be reachable from this machine. */
 async function readBucket<Result>(
   { cluster, masters, userSecrets, files }: ClusterSession,
-  name: string,
+  url: string,
   onProgress: OnBytes,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
 ): Promise<Result> {
@@ -121,7 +99,7 @@ async function readBucket<Result>(
   const { connection, node } = master;
   const program = await readSnapshotScript(files);
   await using remote = await SnapshotSession.open(connection, program, node.nodeName);
-  const configuration = s3Download(definition, credentials, name, "ca.crt");
+  const configuration = s3Download(definition, credentials, url, "ca.crt");
   return await receive(await remote.fetch(configuration, s3.ca ?? "none", onProgress));
 }
 
