@@ -12,6 +12,7 @@ import { checkMirrors } from "./checks/check_mirrors.ts";
 import { checkNetworkProvider } from "./checks/check_network_provider.ts";
 import { checkNetworks } from "./checks/check_networks.ts";
 import { checkNodeMarks } from "./checks/check_node_marks.ts";
+import { checkOverrides } from "./checks/check_overrides.ts";
 import { checkPackageManager } from "./checks/check_package_manager.ts";
 import { checkPlaceholders } from "./checks/check_placeholders.ts";
 import { checkPreflight } from "./checks/check_preflight.ts";
@@ -135,6 +136,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkMirrors(draft, facts),
     ...checkPackageManager(draft),
     ...checkKubeadm(draft, facts),
+    ...checkOverrides(draft),
     ...checkPreflight(draft, facts),
   ];
 }

@@ -1,7 +1,6 @@
 import type {
   ClusterDefinition,
   JsonObject,
-  JsonValue,
   NodeDefinition,
   Taint,
 } from "../definition/cluster_definition.ts";
@@ -9,6 +8,7 @@ import { kubeProxyPhase } from "../definition/checks/check_kubeadm.ts";
 import { apiServerPort } from "../definition/endpoint.ts";
 import { isObject } from "../json.ts";
 import { clusterConfiguration, tlsCiphers } from "./cluster_configuration.ts";
+import { mergeConfiguration } from "./merge_configuration.ts";
 import { criSocket, nodePaths } from "./node_paths.ts";
 import { bundleDirectory } from "./plan.ts";
 import type { Release } from "./release_catalog.ts";
@@ -182,50 +182,3 @@ const kubeProxyConfiguration: JsonObject = {
   kind: "KubeProxyConfiguration",
   metricsBindAddress: "127.0.0.1:10249",
 };
-
-/**
- * Merges a user's document into hakube's. Objects are merged key by key. Lists and scalars are replaced.
- *
- * Arguments (`extraArgs`, `kubeletExtraArgs`) and `extraVolumes` are merged by `name` instead: adding a volume must not
- * remove the API server's volumes for its audit policy and encryption key. An argument may occur more than once, so all
- * entries of a name replace all existing ones. New names are added at the end.
- */
-export function mergeConfiguration(base: JsonObject, override: JsonObject): JsonObject {
-  const merged: Record<string, JsonValue> = { ...base };
-  for (const [key, value] of Object.entries(override)) {
-    merged[key] = mergeValue(key, base[key], value);
-  }
-  return merged;
-}
-
-function mergeValue(key: string, base: JsonValue | undefined, override: JsonValue): JsonValue {
-  if (isObject(base) && isObject(override)) return mergeConfiguration(base, override);
-  if (isNamedList(key) && Array.isArray(base) && Array.isArray(override)) {
-    return mergeByName(base, override);
-  }
-  return override;
-}
-
-function isNamedList(key: string): boolean {
-  return key === "extraArgs" || key.endsWith("ExtraArgs") || key === "extraVolumes";
-}
-
-function mergeByName(base: readonly JsonValue[], override: readonly JsonValue[]): JsonValue[] {
-  const replaced = new Set(override.map(entryName));
-  const known = new Set(base.map(entryName));
-  const merged: JsonValue[] = [];
-  const placed = new Set<JsonValue | undefined>();
-  for (const entry of base) {
-    const name = entryName(entry);
-    if (!replaced.has(name)) merged.push(entry);
-    else if (!placed.has(name)) {
-      merged.push(...override.filter((candidate) => entryName(candidate) === name));
-      placed.add(name);
-    }
-  }
-  return [...merged, ...override.filter((entry) => !known.has(entryName(entry)))];
-}
-
-function entryName(entry: JsonValue): JsonValue | undefined {
-  return isObject(entry) ? entry["name"] : undefined;
-}

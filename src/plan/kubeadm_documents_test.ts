@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition, resolvedNode } from "../../tests/fakes/resolved_definition.ts";
 import type { JsonObject, NodeDefinition } from "../definition/cluster_definition.ts";
-import {
-  initDocuments,
-  joinDocuments,
-  mergeConfiguration,
-  upgradeDocuments,
-} from "./kubeadm_documents.ts";
+import { initDocuments, joinDocuments, upgradeDocuments } from "./kubeadm_documents.ts";
 import { findRelease, type Release } from "./release_catalog.ts";
 
 const release = findRelease("1.37") as Release;
@@ -172,86 +167,4 @@ Deno.test("all documents of masters with dnf have the patches for SELinux", () =
   assert.deepEqual(patches({ ...master, packageManager: "dnf" }), Array(4).fill({ directory }));
   assert.deepEqual(patches({ ...worker, packageManager: "dnf" }), Array(4).fill(undefined));
   assert.deepEqual(patches(master), Array(4).fill(undefined));
-});
-
-Deno.test("mergeConfiguration() merges objects and replaces lists and scalars", () => {
-  assert.deepEqual(
-    mergeConfiguration(
-      { keep: 1, object: { a: 1, b: { c: 2 } }, list: [1, 2], scalar: "x" },
-      { object: { b: { d: 3 } }, list: [3], scalar: null, added: true },
-    ),
-    { keep: 1, object: { a: 1, b: { c: 2, d: 3 } }, list: [3], scalar: null, added: true },
-  );
-});
-
-Deno.test("mergeConfiguration() replaces values of a different type", () => {
-  assert.deepEqual(
-    mergeConfiguration({ a: { b: 1 }, c: [1], extraArgs: [{ name: "x", value: "1" }] }, {
-      a: [1],
-      c: { d: 1 },
-      extraArgs: null,
-    }),
-    { a: [1], c: { d: 1 }, extraArgs: null },
-  );
-});
-
-Deno.test("mergeConfiguration() merges arguments by name and adds new ones at the end", () => {
-  assert.deepEqual(
-    mergeConfiguration(
-      {
-        extraArgs: [
-          { name: "profiling", value: "false" },
-          { name: "audit-log-maxage", value: "30" },
-        ],
-        kubeletExtraArgs: [{ name: "node-ip", value: "10.0.0.1" }],
-      },
-      {
-        extraArgs: [{ name: "event-ttl", value: "2h" }, { name: "profiling", value: "true" }],
-        kubeletExtraArgs: [{ name: "v", value: "4" }],
-      },
-    ),
-    {
-      extraArgs: [
-        { name: "profiling", value: "true" },
-        { name: "audit-log-maxage", value: "30" },
-        { name: "event-ttl", value: "2h" },
-      ],
-      kubeletExtraArgs: [{ name: "node-ip", value: "10.0.0.1" }, { name: "v", value: "4" }],
-    },
-  );
-});
-
-Deno.test("mergeConfiguration() replaces all entries of a repeated argument", () => {
-  assert.deepEqual(
-    mergeConfiguration(
-      {
-        extraArgs: [{ name: "a", value: "1" }, { name: "b", value: "1" }, {
-          name: "a",
-          value: "2",
-        }],
-      },
-      { extraArgs: [{ name: "a", value: "3" }, { name: "a", value: "4" }] },
-    ),
-    {
-      extraArgs: [{ name: "a", value: "3" }, { name: "a", value: "4" }, { name: "b", value: "1" }],
-    },
-  );
-});
-
-Deno.test("mergeConfiguration() keeps hakube's volumes when the user adds one", () => {
-  assert.deepEqual(
-    mergeConfiguration(
-      { apiServer: { extraVolumes: [{ name: "audit-policy", readOnly: true }] } },
-      { apiServer: { extraVolumes: [{ name: "mine" }] } },
-    ),
-    { apiServer: { extraVolumes: [{ name: "audit-policy", readOnly: true }, { name: "mine" }] } },
-  );
-});
-
-Deno.test("mergeConfiguration() does not change its arguments", () => {
-  const base = { object: { a: 1 }, extraArgs: [{ name: "a", value: "1" }] };
-  const override = { object: { a: 2 }, extraArgs: [{ name: "a", value: "2" }] };
-  const before = JSON.stringify([base, override]);
-  mergeConfiguration(base, override);
-  assert.equal(JSON.stringify([base, override]), before);
 });

@@ -1,4 +1,4 @@
-import { Document } from "yaml";
+import { Document, visit } from "yaml";
 import type { JsonObject } from "../definition/cluster_definition.ts";
 
 /**
@@ -14,5 +14,20 @@ export function toYaml(documents: readonly JsonObject[]): string {
 export function toYamlValue(value: unknown): string {
   // Kubernetes reads YAML 1.1, where an unquoted `on`, `yes` or `12:30` is not a string.
   const document = new Document(value, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
+  visit(document, {
+    Scalar(_, scalar) {
+      if (typeof scalar.value === "string" && isNumberInGo(scalar.value)) {
+        scalar.type = "QUOTE_DOUBLE";
+      }
+    },
+  });
   return document.toString({ lineWidth: 0 });
+}
+
+/** Go's YAML library removes underscores, and then also accepts what Go accepts, such as `0X1F`. */
+function isNumberInGo(text: string): boolean {
+  return /^[-+.\d]/.test(text) &&
+    /^[-+]?(0x[\da-f]+|0b[01]+|0o[0-7]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i.test(
+      text.replaceAll("_", ""),
+    );
 }

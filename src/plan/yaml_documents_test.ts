@@ -41,3 +41,10 @@ Deno.test("toYaml() preserves strings with special characters", () => {
 Deno.test("toYamlValue() accepts a list", () => {
   assert.equal(toYamlValue([{ op: "add" }]), "- op: add\n");
 });
+
+Deno.test("toYaml() quotes texts that only Go reads as numbers", () => {
+  for (const value of ["0X1F", "0B1", "0O17", "1e3_0"]) {
+    assert.equal(toYaml([{ value }]), `value: "${value}"\n`);
+  }
+  assert.equal(toYaml([{ value: "10.0.0.1" }]), "value: 10.0.0.1\n");
+});

@@ -97,7 +97,8 @@ function describeKey(key: Buffer, packets: readonly Packet[]): SigningKey {
 /** A signature has two lists of them, each after its length. */
 function readSubpackets(signature: Buffer): Map<number, Buffer> {
   const fields = new Map<number, Buffer>();
-  for (let list = 0, position = 4; list < 2; list++) {
+  let position = 4;
+  for (let list = 0; list < 2; list++) {
     const end = position + 2 + signature.readUInt16BE(position);
     for (position += 2; position < end;) {
       const [start, length] = readLength(signature, position);

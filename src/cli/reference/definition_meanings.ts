@@ -207,7 +207,8 @@ const autoscalingMeanings: Meanings = {
 const kubeadmMeanings: Meanings = {
   "kubeadm": {
     meaning: "Settings for kubeadm, merged into those of hakube: objects are merged, lists are " +
-      "replaced, arguments and volumes are merged by `name`. You cannot change settings that " +
+      "replaced, arguments and volumes are merged by `name`. An empty key changes nothing. Nodes keep their " +
+      "own taints, and API servers the plugin `NodeRestriction`. You cannot change settings that " +
       "hakube controls. hakube checks all keys and types for your version of Kubernetes.",
   },
   "kubeadm.clusterConfiguration": { meaning: "Merged into `ClusterConfiguration`." },

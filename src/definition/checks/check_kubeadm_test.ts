@@ -20,6 +20,8 @@ Deno.test("checkKubeadm() rejects every setting that hakube controls", () => {
   }
 });
 
+const diskLimits = { "nodefs.available": "10%", "imagefs.available": "15%" };
+
 Deno.test("checkKubeadm() accepts the settings of kubeadm", () => {
   const settings = {
     apiServer: { extraEnvs: [{ name: "A", value: "a\n\tb", valueFrom: { fieldRef: {} } }] },
@@ -29,7 +31,7 @@ Deno.test("checkKubeadm() accepts the settings of kubeadm", () => {
   };
   deepEqual(clusterRules(settings), []);
   const kubeletConfiguration = {
-    evictionHard: { "memory.available": "5%" },
+    evictionHard: { "memory.available": "5%", ...diskLimits },
     logging: { flushFrequency: 0 },
     reservedMemory: [{ numaNode: 0, limits: { memory: "1.5Gi", cpu: 1 } }],
     syncFrequency: "1h30.5m",
@@ -57,7 +59,7 @@ Deno.test("checkKubeadm() rejects unknown keys, with a suggestion", () => {
 
 Deno.test("checkKubeadm() rejects values of another type", () => {
   const kubeletConfiguration = {
-    evictionHard: { "memory.available": 5 },
+    evictionHard: { "memory.available": 5, ...diskLimits },
     maxPods: "200",
     nodeStatusUpdateFrequency: "10",
     reservedMemory: [{ limits: { memory: "1 GB" } }],
@@ -81,6 +83,7 @@ Deno.test("checkKubeadm() rejects skipping what hakube needs", () => {
   const skipPhases = ["addon/kube-proxy", "addon"];
   const path = "/kubeadm/initConfiguration/skipPhases";
   deepEqual(brokenRules({ kubeadm: { initConfiguration: { skipPhases } } }), [
+    `warning:harmful-setting ${path}/0`,
     `reserved-setting ${path}/1`,
   ]);
 });

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { isObject, parseJson } from "../../json.ts";
-import { mergeConfiguration } from "../../plan/kubeadm_documents.ts";
+import { mergeConfiguration } from "../../plan/merge_configuration.ts";
 import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { etcdSha256 } from "../../plan/etcd_checksums.ts";

@@ -45,7 +45,8 @@ async function listFiles(
   const names: string[] = [];
   // Older versions of curl sign the parameters as they are, so they must be sorted and encoded.
   const query = `list-type=2&prefix=${encodeURIComponent(folder + prefix)}`;
-  for (let page = 0, continuation = ""; page < maxPages; page++) {
+  let continuation = "";
+  for (let page = 0; page < maxPages; page++) {
     const text = await read(`${url}/?${continuation}${query}`);
     if (!text.includes("</ListBucketResult>")) break;
     names.push(...values(text, "Key").map((key) => key.slice(folder.length)).filter(isWanted));
