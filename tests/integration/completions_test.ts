@@ -55,7 +55,7 @@ async function typeAll(shell: TerminalProcess): Promise<void> {
   }
 }
 
-Deno.test("bash also completes a function, which the README suggests without a binary", async () => {
+Deno.test("bash also completes a function named hakube", async () => {
   await inShellSite("bash", async (directory, env) => {
     const complete = `. ./script
 hakube() { bin/hakube "$@"; }

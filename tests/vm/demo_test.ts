@@ -21,7 +21,7 @@ Deno.test("the demo creates a cluster on a host with cgroup v2, and starts no se
   const settings = { name: "m0", suite: "bookworm", key: admin.key, memory: "6G" };
   await using host = await VirtualMachine.start(settings);
   const asRoot = (commands: string) => host.output(`sudo bash -e <<'END'\n${commands}\nEND`, 3600);
-  const task = `cd /root/clone && /host${Deno.execPath()} task --quiet`;
+  const task = `cd ~/clone && /host${Deno.execPath()} task --quiet`;
   const services = () => asRoot("systemctl list-unit-files --state=enabled --no-legend");
   let before = "";
   await new Timeline().steps(t, [
@@ -41,7 +41,7 @@ Deno.test("the demo creates a cluster on a host with cgroup v2, and starts no se
         print(await asRoot(`${task} demo --from-source --masters 1 --workers 1 2>&1 </dev/null`)),
     ],
     ["the nodes are Ready", async () => {
-      const nodes = await asRoot("/root/clone/demo/kubectl get nodes --no-headers");
+      const nodes = await asRoot("~/clone/demo/kubectl get nodes --no-headers");
       assert.equal(nodes.match(/ Ready /g)?.length, 2, nodes);
     }],
     ["the host keeps its swap, and has no new service", async () => {
@@ -56,13 +56,13 @@ Deno.test("the demo creates a cluster on a host with cgroup v2, and starts no se
 
 /** The machine has no internet access, so it reads what the demo would download or build from this host. */
 function prepareHost(clone: string, packages: string): string {
-  return `mkdir -p /host /root/.cache/hakube-lab
+  return `mkdir -p /host ~/.cache/hakube-lab
 mount -t hostfs -o ro none /host
 echo 'deb [trusted=yes] file:/host${packages} ./' >/etc/apt/sources.list
 echo 'APT::Sandbox::User "root";' >/etc/apt/apt.conf.d/root
-cp -R /host${clone} /root/clone
-mkdir /root/.cache/deno && cp -R /host${cleanEnvironment("")["DENO_DIR"]}/npm /root/.cache/deno/
-cd /root/.cache/hakube-lab
+cp -R /host${clone} ~/clone
+mkdir ~/.cache/deno && cp -R /host${cleanEnvironment("")["DENO_DIR"]}/npm ~/.cache/deno/
+cd ~/.cache/hakube-lab
 cp --archive /host${cache}/base /host${cache}/base.recipe .
 ln --symbolic /host${cache}/bin /host${cache}/mirror .
 head --bytes=64M /dev/zero >/swap && chmod 600 /swap && mkswap /swap && swapon /swap`;
