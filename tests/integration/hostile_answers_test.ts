@@ -34,7 +34,7 @@ Deno.test("preflight does not calculate with text from a download server", async
   await machine.addProgram("curl", `printf '%s\\n' '0 200 ' '1 0+index[${injection}] '`);
   await machine.write("/run/preflight.sh", await readPreflightScript(denoFiles));
   const { stdout } = await machine.node.shell("bash /run/preflight.sh <<<'fetch 2 - IA=='");
-  assert.match(stdout, /"fetch":\[\{"status":200,"message":""\},\{"status":0,/);
+  assert.match(stdout, /"fetch":\[\{"status":200,"server":"","message":""\},\{"status":0,/);
   await assertNotInjected(machine);
 });
 

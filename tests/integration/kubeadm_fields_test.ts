@@ -178,7 +178,10 @@ Deno.test("hakube accepts the same settings as kubeadm config validate", async (
         file,
       ]);
       assert.equal(code === 0, isValid, stderr);
-      assert.equal(brokenRules({ kubeadm }).length === 0, isValid, brokenRules({ kubeadm }).join());
+      const errors = brokenRules({ kubeadm }).filter((rule) =>
+        !rule.startsWith("warning:harmful-")
+      );
+      assert.equal(errors.length === 0, isValid, errors.join());
     });
   }
   await Deno.remove(file);
