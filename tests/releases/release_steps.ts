@@ -57,9 +57,21 @@ async function assertVersions(admin: Administrator, trial: ReleaseTrial, version
     const status = await expectSuccess(etcdctl(master, "endpoint", "status"));
     assert.ok(status.includes(`, ${etcdVersion},`), status);
   }
-  // With one master, the exit code says that the cluster is not highly available.
-  const { stdout, stderr } = await admin.hakube("verify", "cluster.json", "--json");
-  assert.equal(documentsIn(stdout).at(-1)?.["passed"], true, `${stderr}${stdout}`);
+}
+
+/** After the only API server has restarted, CoreDNS needs a moment to learn about new Services. */
+async function assertPodsCanTalk(admin: Administrator) {
+  await until(120, "verify to pass", async () => {
+    const { stdout, stderr } = await admin.hakube("verify", "cluster.json", "--json");
+    const { checks } = documentsIn(stdout).at(-1) as {
+      checks?: { result: string; problems: string[] }[];
+    };
+    // Draining the only worker moves all of CoreDNS to the master.
+    const failed = checks?.filter(({ result, problems }) =>
+      result !== "ok" && !/^CoreDNS answers on one node only: m0$/.test(problems.join())
+    );
+    return failed?.length === 0 ? undefined : `${stderr}${JSON.stringify(failed)}`;
+  });
 }
 
 async function install(admin: Administrator, trial: ReleaseTrial) {
@@ -109,12 +121,14 @@ async function refuseMachine(admin: Administrator) {
   });
 }
 
+/** A single master stays on, because the cluster is down without it. */
 async function reboot(admin: Administrator, trial: ReleaseTrial) {
+  const names = mastersOf(trial).length > 1 ? trial.machines : ["w0"];
   const before = await nodeValues(admin, "status.nodeInfo.bootID");
-  await change(admin, "reboot");
+  await expectSuccess(admin.hakube("reboot", "cluster.json", ...names, "--yes"));
   await assertHealthy(admin, mastersOf(trial), trial.machines.length);
   const after = await nodeValues(admin, "status.nodeInfo.bootID");
-  assert.deepEqual(after.filter((id) => before.includes(id)), []);
+  assert.equal(after.filter((id) => !before.includes(id)).length, names.length);
 }
 
 /** Requires that kubeadm's certificates and hakube's own ones are replaced. */
@@ -149,4 +163,5 @@ async function upgrade(admin: Administrator, trial: ReleaseTrial) {
   await assertVersions(admin, trial, trial.to);
   await assertSettings(admin, trial);
   await untilHealthyStatus(admin, 120);
+  await assertPodsCanTalk(admin);
 }
