@@ -69,3 +69,19 @@ Deno.test("an upgrade renews certificates, except while the CA is being replaced
   }
   assert.deepEqual(renewals, ["Renewal: true\n".repeat(2), "Renewal: false\n".repeat(2)]);
 });
+
+Deno.test("upgrade_cluster tries again only if kubeadm's Job was late", async () => {
+  await using master = await ScriptedNode.make("upgrade_node");
+  const attempts = async (failures: number, message: string) => {
+    await master.write("/run/attempts", "");
+    await master.addProgram(
+      "kubeadm",
+      `echo >>/run/attempts; [ $(wc --lines </run/attempts) -gt ${failures} ] || { echo '${message}'; exit 1; }`,
+    );
+    const { code } = await master.call("upgrade_cluster");
+    return [code === 0, (await master.node.shell("cat /run/attempts")).stdout.length];
+  };
+  assert.deepEqual(await attempts(1, "[ERROR CreateJob]: did not complete in 15s"), [true, 2]);
+  assert.deepEqual(await attempts(9, "[ERROR CreateJob]: did not complete in 15s"), [false, 3]);
+  assert.deepEqual(await attempts(9, "another error"), [false, 1]);
+});
