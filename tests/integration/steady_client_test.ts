@@ -25,7 +25,7 @@ Deno.test("the client of the lab's tests notices lost writes and watch events, a
   ): Promise<ClientReport> => {
     const network = { server: `https://${address}:6443`, enter: [...enter, ...prefix] };
     const client = await SteadyClient.start(kubeconfig, network);
-    await new Promise((resolve) => setTimeout(resolve, 5000));
+    await new Promise((resolve) => setTimeout(resolve, 10_000));
     await work();
     return await client.stop();
   };
