@@ -26,9 +26,14 @@ function checkKey({ repository, key }: RepositoryMeasurement, findings: NodeFind
   else if (key.state === "failed") {
     findings.add("sources", `cannot download ${name} from ${key.reason}`);
   } else if (key.state === "other") {
-    findings.add("signing-keys", `${keyUrl} is not the key with the fingerprint ${fingerprint}`, {
+    findings.add("signing-keys", `${keyUrl} does not contain exactly the key ${fingerprint}`, {
       remedy: `if your mirror signs with its own key, set mirrors.${mirrorKey}.keyFingerprint; ` +
         "otherwise, find out what has replaced the key",
+    });
+  } else if (key.state === "revoked") {
+    findings.add("signing-keys", `the signing key at ${keyUrl} has been revoked`, {
+      remedy:
+        `find out from its owner why, and set mirrors.${mirrorKey}.keyFingerprint to the new key`,
     });
   } else if (key.state === "expired") {
     const measured = `the signing key at ${keyUrl} expired on ${key.date}`;
@@ -49,7 +54,9 @@ function expiredKeyRemedy({ mirror, mirrorKey, newerKeyUrls }: Repository): stri
     (mirror === undefined
       ? `try again when its owner has extended it, or set mirrors.${mirrorKey} to a mirror ` +
         "that signs with its own key"
-      : "put the extended key at this URL, or sign the mirror with a new key and set " +
+      : `put the extended key at ${
+        newerKeyUrls[0] ?? "this URL"
+      }, or sign the mirror with a new key and set ` +
         `mirrors.${mirrorKey}.keyFingerprint`);
 }
 

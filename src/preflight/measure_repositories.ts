@@ -19,7 +19,7 @@ export interface RepositoryMeasurement {
 }
 
 export type KeyState =
-  | { readonly state: "valid" | "other" }
+  | { readonly state: "valid" | "other" | "revoked" }
   | { readonly state: "expired"; readonly date: string; readonly validCopy: string | undefined }
   | Failure;
 
@@ -98,6 +98,7 @@ async function readKey(
   }
   const [key, ...others] = readSigningKeys(Buffer.from(download.content, "base64"));
   if (key?.fingerprint !== fingerprint || others.length > 0) return { state: "other" };
+  if (key.isRevoked) return { state: "revoked" };
   if (key.expires === undefined || key.expires > options.clock.now()) return { state: "valid" };
   return { state: "expired", date: key.expires.toISOString().slice(0, 10), validCopy: undefined };
 }
@@ -124,7 +125,7 @@ async function readList(
     if (download === null) return noCurl;
     if (isDownloaded(download)) {
       return download.listed === 0
-        ? { state: "unknown", reason: `preflight found no package for ${architecture} in ${url}` }
+        ? { state: "unknown", reason: `preflight found no package in ${url}` }
         : { state: "read", versions: groupVersions(packages, download.found) };
     }
     failures.push({ state: "failed", reason: `${url}: ${downloadProblem(url, download)}` });

@@ -106,7 +106,7 @@ const fileDownload = fetchResult.extend({
 export type FileDownload = z.infer<typeof fileDownload>;
 
 const listDownload = fetchResult.extend({
-  /** How many packages the list has for this architecture. */
+  /** How many packages the list has, for all architectures. */
   listed: count,
   /** The requested ones, as `NAME VERSION`. */
   found: z.array(shortText).max(2000),

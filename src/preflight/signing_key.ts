@@ -11,6 +11,7 @@ export interface SigningKey {
   readonly fingerprint: string;
   /** undefined: never. */
   readonly expires: Date | undefined;
+  readonly isRevoked: boolean;
 }
 
 interface Packet {
@@ -22,6 +23,7 @@ const tags = { signature: 2, primaryKey: 6 } as const;
 const subpacketTypes = { created: 2, keyLifetime: 9, issuerId: 16, issuer: 33 } as const;
 /** Signatures of a name, and of the key itself. */
 const certifications = [0x10, 0x11, 0x12, 0x13, 0x1f];
+const keyRevocation = 0x20;
 
 /** Lists the primary keys in a file, which is binary or text. @returns nothing if the file is damaged */
 export function readSigningKeys(file: Uint8Array): SigningKey[] {
@@ -91,7 +93,10 @@ function describeKey(key: Buffer, packets: readonly Packet[]): SigningKey {
     .toSorted((one, other) => one.created - other.created).at(-1);
   const lifetime = newest?.lifetime ?? 0;
   const expires = lifetime === 0 ? undefined : new Date((key.readUInt32BE(1) + lifetime) * 1000);
-  return { fingerprint, expires };
+  const isRevoked = packets.some(({ tag, body }) =>
+    tag === tags.signature && body[1] === keyRevocation
+  );
+  return { fingerprint, expires, isRevoked };
 }
 
 /** A signature has two lists of them, each after its length. */

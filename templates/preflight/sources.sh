@@ -33,8 +33,8 @@ versions() { download_and print_versions "$@"; } # AUTHORITIES CONFIGURATION deb
 
 print_versions() { # deb|rpm ARCHITECTURE PACKAGE…
   local found
-  decompress "$work/body" | "list_$1" "$2" >"$work/packages"
-  mapfile -t found < <(awk -v wanted=" ${*:3} " 'index(wanted, " " $1 " ")' "$work/packages" | sort --unique)
+  decompress "$work/body" | "list_$1" >"$work/packages"
+  mapfile -t found < <(awk -v own="$2" -v wanted=" ${*:3} " '$3 == own && index(wanted, " " $1 " ") { print $1, $2 }' "$work/packages" | sort --unique)
   number listed "$(wc --lines <"$work/packages")"
   max_items=2000 list found "${found[@]}"
 }
@@ -47,10 +47,10 @@ decompress() { # FILE
   cat "$1"
 }
 
-# These two print the name and the version of each package, without the packager's revision.
-list_deb() { # ARCHITECTURE
-  awk -v wanted="$1" '
-    function finish() { if (name != "" && architecture == wanted) print name, version; name = "" }
+# These two print name, version and architecture of each package, without the packager's revision.
+list_deb() {
+  awk '
+    function finish() { if (name != "") print name, version, architecture; name = "" }
     /^Package:/ { name = $2 }
     /^Architecture:/ { architecture = $2 }
     /^Version:/ { version = $2; sub(/-[^-]*$/, "", version) }
@@ -58,11 +58,11 @@ list_deb() { # ARCHITECTURE
     END { finish() }'
 }
 
-list_rpm() { # ARCHITECTURE
-  tr '<' '\n' | awk -F'>' -v wanted="$1" '
+list_rpm() {
+  tr '<' '\n' | awk -F'>' '
     $1 == "name" { name = $2 }
     $1 == "arch" { architecture = $2 }
-    /^version / && architecture == wanted && match($0, / ver="[^"]*"/) { print name, substr($0, RSTART + 6, RLENGTH - 7) }'
+    /^version / && match($0, / ver="[^"]*"/) { print name, substr($0, RSTART + 6, RLENGTH - 7), architecture }'
 }
 
 # download_and FUNCTION AUTHORITIES CONFIGURATION [ARGUMENT…]: the function adds its fields to the answer

@@ -39,6 +39,7 @@ Deno.test("an expired key is named with its date, if no newer repository has a v
     `${path(33)}/Release.key`,
     key.other,
   );
+  server.files.set(`${path(34)}/Release.key`, key.revoked);
   const { code, stderr } = await addRepository(node, server);
   assert.equal(code, 1);
   assert.match(
@@ -82,4 +83,18 @@ Deno.test("apt reads a repository with an expired key, with the copy from a newe
     const containerd = await node.call("assert_available", "containerd.io=2.3.7-*");
     assert.match(containerd.stderr, /no containerd\.io 2\.3\.7; set containerdVersion .*: none\n$/);
   });
+});
+
+Deno.test("a revoked key is refused", async () => {
+  await using server = new FileServer();
+  await using node = await ScriptedNode.make();
+  server.files.set("/key", key.revoked);
+  const { code, stderr } = await node.call(
+    "install_key",
+    "/run/key.gpg",
+    key.fingerprint,
+    `${server.url}/key`,
+  );
+  assert.equal(code, 1);
+  assert.match(stderr, /has been revoked/);
 });

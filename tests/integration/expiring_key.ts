@@ -6,6 +6,7 @@ export interface ExpiringKey {
   /** The two copies, as text. */
   readonly expired: string;
   readonly extended: string;
+  readonly revoked: string;
   /** Another key, which never expires. */
   readonly other: string;
   /** The text, signed while the first copy was valid. */
@@ -23,14 +24,17 @@ gpg --armor --export pinned && printf '\\0'
 gpg --faked-system-time '20240601T000000!' --clearsign <<<"$2" && printf '\\0'
 gpg --quick-set-expire "$fingerprint" 2y
 gpg --armor --export pinned && printf '\\0'
+sed 's/^:-----/-----/' "$GNUPGHOME/openpgp-revocs.d/$fingerprint.rev" | gpg --import
+gpg --armor --export pinned && printf '\\0'
 gpg --quick-generate-key other ed25519 default never
 gpg --armor --export other`;
 
 export async function makeExpiringKey(text = "", algorithm = "ed25519"): Promise<ExpiringKey> {
   const { code, stdout, stderr } = await runProgram(["bash", "-c", program, "-", algorithm, text]);
   if (code !== 0) throw new Error(stderr);
-  const [fingerprint = "", expired = "", signed = "", extended = "", other = ""] = stdout.split(
-    "\0",
-  );
-  return { fingerprint, expired, extended, other, signed };
+  const [fingerprint = "", expired = "", signed = "", extended = "", revoked = "", other = ""] =
+    stdout.split(
+      "\0",
+    );
+  return { fingerprint, expired, extended, revoked, other, signed };
 }

@@ -170,7 +170,7 @@ Deno.test("an expired key is an error, unless a newer repository has a valid cop
   const measured =
     `signing-keys: the signing key at ${kubernetes}/deb/Release.key expired on 2024-12-01`;
   assert.deepEqual(await check(server), [
-    `error ${measured} (no newer repository has a valid copy; put the extended key at this URL, ` +
+    `error ${measured} (no newer repository has a valid copy; put the extended key at /k/core:/stable:/v1.38/deb/Release.key, ` +
     "or sign the mirror with a new key and set mirrors.kubernetesPackages.keyFingerprint)",
   ]);
   server.files.set("/k/core:/stable:/v1.39/deb/Release.key", key.extended);
@@ -185,7 +185,7 @@ Deno.test("preflight refuses another key, and a second one next to the right one
     server.files.set("/d/debian/gpg", text);
     assert.match(
       `${await check(server)}`,
-      /^error signing-keys: \/d\/debian\/gpg is not the key with /,
+      /^error signing-keys: \/d\/debian\/gpg does not contain exactly the key /,
     );
   }
 });
@@ -222,4 +222,21 @@ Deno.test("preflight follows an image to its layers, with an anonymous token", a
   assert.equal(await find(), `${redirect}HTTP status 403`);
   await storage[Symbol.asyncDispose]();
   assert.match(await find() ?? "", new RegExp(`^${redirect}Failed to connect`));
+});
+
+Deno.test("preflight refuses a revoked key, also as the newer copy", async () => {
+  await using server = publicServer();
+  server.files.set("/cdn/key", key.revoked);
+  assert.match(`${await check(server)}`, /^error signing-keys: .* has been revoked /);
+  server.files.set("/cdn/key", key.expired).set(
+    "/k/core:/stable:/v1.38/deb/Release.key",
+    key.revoked,
+  );
+  assert.match(`${await check(server)}`, /^error signing-keys: .* expired on /);
+});
+
+Deno.test("preflight refuses a repository that has only another architecture", async () => {
+  await using server = publicServer();
+  server.files.set(`${kubernetes}/deb/Packages`, deb("kubelet", "1.37.2-1.1", "arm64"));
+  assert.match(`${await check(server)}`, /^error package-versions: .* has no kubelet, /);
 });

@@ -10,7 +10,7 @@ const binary = (text: string) =>
 for (const algorithm of ["rsa2048", "ed25519"]) {
   Deno.test(`readSigningKeys() reads what gpg writes for ${algorithm}`, async () => {
     const { fingerprint, expired, extended, other } = await makeExpiringKey("", algorithm);
-    const old = [{ fingerprint, expires: new Date("2024-12-01T12:00:00Z") }];
+    const old = [{ fingerprint, expires: new Date("2024-12-01T12:00:00Z"), isRevoked: false }];
     assert.deepEqual(read(expired), old);
     assert.deepEqual(read(`\uFEFF${expired.replaceAll("\n", "\r\n")}`), old);
     assert.deepEqual(read(expired.replace("\n\n", "\nVersion: GnuPG v2\n\n")), old);

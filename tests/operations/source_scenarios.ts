@@ -77,7 +77,7 @@ const missing = [
   /has no containerd\.io 2\.3\.7; it has 2\.3\.5, 2\.3\.6, 2\.4\.1, 2\.4\.2/,
   /set containerdVersion in the definition to "2\.3\.6"/,
 ];
-const expired = [/Release\.key expired on 2024-11-02/, /put the extended key at this URL/];
+const expired = [/Release\.key expired on 2024-11-02/, /put the extended key at \S+v1\.38/];
 
 /** @returns how long the command took */
 function assertRefused(admin: Administrator, command: string, messages: readonly RegExp[]) {

@@ -214,6 +214,7 @@ install_key() {
   local expired
   download "$3" "$1.download" "${@:4}"
   accept_key "$1.download" "$1.checked" "$2" || die "the signing key at $3 does not have the expected fingerprint $2"
+  if is_revoked "$1.checked"; then rm "$1.checked" && die "the signing key at $3 has been revoked"; fi
   expired=$(expired_on "$1.checked")
   if [ -n "$expired" ] && ! extend_key "$1.checked" "${@:2}"; then
     rm "$1.checked"
@@ -240,6 +241,8 @@ expired_on() {
   if [ -n "$seconds" ]; then date --utc --date="@$seconds" +%F; fi
 }
 
+is_revoked() { [[ $(gpg_without_home --with-colons --show-keys "$1") == pub:r:* ]]; } # FILE
+
 # extend_key FILE FINGERPRINT URL [CURL-OPTION...]: when Kubernetes extends its key, only the repositories of newer
 # releases get the new copy. Its fingerprint is the same.
 extend_key() {
@@ -248,7 +251,7 @@ extend_key() {
   for step in {1..9}; do
     url=$before$((minor + step))$after
     if download_once "$url" "$1.download" "${@:4}" 2>/dev/null && accept_key "$1.download" "$1.newer" "$2" &&
-      [ -z "$(expired_on "$1.newer")" ]; then
+      [ -z "$(expired_on "$1.newer")" ] && ! is_revoked "$1.newer"; then
       echo "the signing key at $3 expired on $(expired_on "$1"), so the newer copy at $url is used"
       merge_key "$1.newer" "$1"
       return
@@ -1078,7 +1081,7 @@ upgrade_control_plane() {
   fi
   if [ "$(decision apply)" = yes ]; then
     etcd_client $etcd_endpoint put /hakube/upgrading $kubernetes_version
-    if ! run_kubeadm_upgrade apply --yes; then
+    if ! upgrade_cluster; then
       print_job_problems >&2
       exit 1
     fi
@@ -1091,15 +1094,29 @@ upgrade_control_plane() {
   wait_for_admin_access
 }
 
+# kubeadm first gives a Job 15 seconds. If the control plane has just restarted, electing its leaders takes longer.
+upgrade_cluster() {
+  local code
+  for _ in 1 2 3; do
+    code=0
+    run_kubeadm_upgrade apply --yes || code=$?
+    if [ $code != $job_was_late ]; then break; fi
+  done
+  return $code
+}
+
+readonly job_was_late=75
+
 # If the new programs start too late, for example because the disk is slow, kubeadm returns to the old version.
 run_kubeadm_upgrade() { # apply|node [OPTION]
   kubeadm upgrade "$@" --config=/etc/hakube/kubeadm-upgrade.yaml 2>&1 |
-    awk '{ print; fflush() } /did not change after/ { late = 1 }
-      END { if (late) print "the new version started too late; in the definition, set a longer time in" \
+    awk -v job_was_late=$job_was_late '{ print; fflush() } /did not change after/ { late = 1 } /ERROR CreateJob/ { job = 1 }
+      END { if (job) exit job_was_late
+        if (late) print "the new version started too late; in the definition, set a longer time in" \
         " kubeadm.initConfiguration.timeouts.upgradeManifests, render, and upgrade again" }' >&2
 }
 
-# kubeadm first runs a Job as a test. If its pod is refused, for example by a webhook that does not answer, only
+# If the pod of kubeadm's Job is refused, for example by a webhook that does not answer, only
 # the events say so.
 print_job_problems() {
   kubectl_admin --namespace=kube-system get events --field-selector=involvedObject.kind=Job,type=Warning \

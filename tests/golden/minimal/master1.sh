@@ -422,6 +422,7 @@ install_key() {
   local expired
   download "$3" "$1.download" "${@:4}"
   accept_key "$1.download" "$1.checked" "$2" || die "the signing key at $3 does not have the expected fingerprint $2"
+  if is_revoked "$1.checked"; then rm "$1.checked" && die "the signing key at $3 has been revoked"; fi
   expired=$(expired_on "$1.checked")
   if [ -n "$expired" ] && ! extend_key "$1.checked" "${@:2}"; then
     rm "$1.checked"
@@ -448,6 +449,8 @@ expired_on() {
   if [ -n "$seconds" ]; then date --utc --date="@$seconds" +%F; fi
 }
 
+is_revoked() { [[ $(gpg_without_home --with-colons --show-keys "$1") == pub:r:* ]]; } # FILE
+
 # extend_key FILE FINGERPRINT URL [CURL-OPTION...]: when Kubernetes extends its key, only the repositories of newer
 # releases get the new copy. Its fingerprint is the same.
 extend_key() {
@@ -456,7 +459,7 @@ extend_key() {
   for step in {1..9}; do
     url=$before$((minor + step))$after
     if download_once "$url" "$1.download" "${@:4}" 2>/dev/null && accept_key "$1.download" "$1.newer" "$2" &&
-      [ -z "$(expired_on "$1.newer")" ]; then
+      [ -z "$(expired_on "$1.newer")" ] && ! is_revoked "$1.newer"; then
       echo "the signing key at $3 expired on $(expired_on "$1"), so the newer copy at $url is used"
       merge_key "$1.newer" "$1"
       return
