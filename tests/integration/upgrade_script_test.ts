@@ -85,3 +85,12 @@ Deno.test("upgrade_cluster tries again only if kubeadm's Job was late", async ()
   assert.deepEqual(await attempts(9, "[ERROR CreateJob]: did not complete in 15s"), [false, 3]);
   assert.deepEqual(await attempts(9, "another error"), [false, 1]);
 });
+
+Deno.test("new_kubelet_is_registered waits for an API server that restarts", async () => {
+  await using master = await ScriptedNode.make("upgrade_node");
+  const { stdout: version } = await master.call("eval", "echo $kubernetes_version");
+  await master.addProgram("sleep", "touch /run/restarted");
+  await master.addProgram("kubectl", `[ -e /run/restarted ] && echo v${version}`);
+  const { code, stderr } = await master.call("new_kubelet_is_registered");
+  assert.equal(code, 0, stderr);
+});
