@@ -1,4 +1,5 @@
-import { gunzipSync, zstdDecompressSync } from "node:zlib";
+import { gunzipSync } from "node:zlib";
+import { zstdDecompressSync } from "./zstd.ts";
 import { signedText } from "./gpg.ts";
 import { readVerified, type Server, SourceError } from "./server.ts";
 import type { PackagesCheck } from "./source_checks.ts";

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
-import { gzipSync, zstdCompressSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
+import { zstdCompressSync } from "../../scripts/sources/zstd.ts";
 import { repositoryRoot } from "../../scripts/repository_files.ts";
 import { sha256Of } from "../../scripts/sources/server.ts";
 import { flannel } from "../../src/plan/network/flannel.ts";

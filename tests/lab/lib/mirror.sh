@@ -24,7 +24,7 @@ make_mirror() {
   step 'images' with_registry "$site/images" all_images
   mirror_recipe "$@" >"$site/.made-of"
   # Running servers continue with the new mirror, because they look up files by path.
-  rm -rf "$mirror"
+  if [ -e "$mirror" ]; then mv "$mirror" "$work/old"; fi
   mv "$site" "$mirror"
   say "mirror built: $(du -sh "$mirror" | cut -f1) in $((SECONDS - start)) s"
 }

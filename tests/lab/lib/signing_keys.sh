@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034 # what is set here is used by those who source it
 # The keys that sign the repositories. As on the internet, each publisher has its own.
 
 kubernetes_signer='Lab Kubernetes <kubernetes@example.invalid>'
