@@ -59,9 +59,9 @@ async function assertVersions(admin: Administrator, trial: ReleaseTrial, version
   }
 }
 
-/** After the only API server has restarted, CoreDNS needs a moment to learn about new Services. */
+/** While the only API server restarts, CoreDNS tries ever less often to reach it. So it learns about new Services late. */
 async function assertPodsCanTalk(admin: Administrator) {
-  await until(120, "verify to pass", async () => {
+  await until(300, "verify to pass", async () => {
     const { stdout, stderr } = await admin.hakube("verify", "cluster.json", "--json");
     const { checks } = documentsIn(stdout).at(-1) as {
       checks?: { result: string; problems: string[] }[];

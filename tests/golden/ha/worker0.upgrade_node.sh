@@ -515,9 +515,9 @@ kubelet_is_current() {
   new_kubelet_is_registered
 }
 
-# Checks the version that the API server has for this node.
+# Checks the version that the API server has for this node. The new kubelet of a master may be restarting that server.
 new_kubelet_is_registered() {
-  [ "$(kubectl_node get node $node_name --output='jsonpath={.status.nodeInfo.kubeletVersion}')" = v$kubernetes_version ] ||
+  [ "$(retry_for 120 kubectl_node get node $node_name --output='jsonpath={.status.nodeInfo.kubeletVersion}')" = v$kubernetes_version ] ||
     die "the API server does not report kubelet version $kubernetes_version for $node_name"
 }
 
