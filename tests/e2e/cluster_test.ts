@@ -192,7 +192,7 @@ async function checkOtherAssets(expectRefusal: ExpectRefusal): Promise<void> {
 
 async function checkOtherVersion(expectRefusal: ExpectRefusal): Promise<void> {
   const definition = JSON.parse(await read("cluster.json"));
-  const installed: string = definition.kubernetesVersion;
+  const installed: string = JSON.parse(await lab("versions")).kubernetesVersion;
   const other = `${installed}0`;
   definition.kubernetesVersion = other;
   await Deno.writeTextFile(`${directory}/version.json`, JSON.stringify(definition));
