@@ -116,3 +116,19 @@ Deno.test("kubeconfigs get the new address of the API, but a master's own addres
   const shown = await master.node.shell("cat /etc/kubernetes/{admin,kubelet}.conf");
   assert.equal(shown.stdout, server("10.20.0.9:6443") + own);
 });
+
+Deno.test("download_kubelet_settings uses the options of the installed kubeadm, not of the defined one", async () => {
+  await using worker = await ScriptedNode.make("apply_settings", "worker");
+  await worker.writeDecisions({});
+  const argumentsFor = async (version: string) => {
+    await worker.addProgram(
+      "kubeadm",
+      `if [ $1 = version ]; then echo ${version}; else echo "$*"; fi`,
+    );
+    const { code, stdout, stderr } = await worker.call("download_kubelet_settings");
+    assert.equal(code, 0, stderr);
+    return stdout;
+  };
+  assert.equal(await argumentsFor("v1.31.14"), "upgrade node phase kubelet-config\n");
+  assert.match(await argumentsFor("v1.32.3"), /^upgrade node phase kubelet-config --config=/);
+});

@@ -739,8 +739,7 @@ END_OF_FILE
 configure_kubelet() {
   local old=$bundle/kubelet.yaml
   cp --archive $kubelet_settings $old
-  upgrade_files stage
-  kubeadm upgrade node phase kubelet-config --config=$bundle/kubeadm-upgrade.yaml
+  download_kubelet_settings
   if cmp --silent $old $kubelet_settings; then cp --archive $old $kubelet_settings; fi # keeps its time
   if /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
@@ -751,6 +750,17 @@ configure_kubelet() {
   cp --archive $old $kubelet_settings
   systemctl restart kubelet
   die 'the kubelet did not run with its new settings, so it has the old ones again'
+}
+
+# The installed kubeadm counts: settings change before an upgrade to the version in the definition.
+download_kubelet_settings() {
+  if [[ $(kubeadm version --output=short) == v1.31.* ]]; then
+    # This phase has no option --config there.
+    kubeadm upgrade node phase kubelet-config
+  else
+    upgrade_files stage
+    kubeadm upgrade node phase kubelet-config --config=$bundle/kubeadm-upgrade.yaml
+  fi
 }
 
 # A kubelet that rejects its settings exits within seconds, and systemd starts it again.
