@@ -7,10 +7,10 @@ import {
 import { sha256 } from "../../../assets/digest.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../../plan/autoscaling.ts";
+import { isRenewalDue } from "../../../operate/certificates/renewal_due.ts";
 import { parseNodes } from "../../../operate/state/cluster_state.ts";
 import { isEmpty, planUpgrade } from "../../../operate/upgrade/plan_upgrade.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
-import { leafValidityHours } from "../../../plan/plan_certificates.ts";
 import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -22,16 +22,9 @@ import { queryCluster, queryUpgradeState } from "../../session/query_cluster.ts"
 import { runCertsRenew } from "../certs/run_certs_renew.ts";
 import { runInstall } from "../install/run_install.ts";
 import { runReset } from "../reset/run_reset.ts";
-import {
-  hasExpiringCertificates,
-  runUpgradeCommand,
-  targetVersions,
-} from "../upgrade/run_upgrade.ts";
+import { queryCertificates, runUpgradeCommand, targetVersions } from "../upgrade/run_upgrade.ts";
 import { type ApplyPlan, describeApply } from "./apply_view.ts";
 import { assertSettingsCanChange, changeSettings, hasOtherSettings } from "./run_settings.ts";
-
-/** `apply` renews all certificates when one has fewer days left. */
-const halfLifeDays = leafValidityHours / 24 / 2;
 
 /** The options of `hakube apply`. */
 export type ApplyOptions = OperationOptions & {
@@ -163,7 +156,7 @@ async function planApply(
       !nodes.some(({ nodeName }) => nodeName === name) && !hasJoinedItself(definition, name)
     ),
     renewsCertificates: !isEmpty(upgrade) ||
-      await hasExpiringCertificates(session, ports.clock.now(), halfLifeDays),
+      isRenewalDue(await queryCertificates(session, ports.clock.now()), definition),
   };
 }
 

@@ -6,6 +6,7 @@ import { allNodes, type ClusterDefinition } from "../../../definition/cluster_de
 import {
   expiringSoon,
   listAssetCertificates,
+  type ListedCertificate,
   listNodeCertificates,
 } from "../../../operate/certificates/list_certificates.ts";
 import { renewNodes } from "../../../operate/certificates/renew_certificates.ts";
@@ -109,7 +110,7 @@ async function planForCluster(
     clusterName,
     plan,
     snapshot: changesEtcdData(plan) ? snapshotPath(path, definition, now) : "",
-    renewsCertificates: !isEmpty(plan) || await hasExpiringCertificates(session, now, renewalDays),
+    renewsCertificates: !isEmpty(plan) || await hasExpiringCertificates(session, now),
     masters: masters.length,
   };
 }
@@ -126,19 +127,23 @@ function changesEtcdData({ etcd, masters }: UpgradePlan): boolean {
   return etcd.length > 0 || masters.some(({ apply }) => apply);
 }
 
-/** Whether certificates that hakube can renew have fewer days left. */
-export async function hasExpiringCertificates(
+/** Lists the certificates in the assets and on the masters. */
+export async function queryCertificates(
   session: ClusterSession,
   now: Date,
-  days: number,
-): Promise<boolean> {
+): Promise<ListedCertificate[]> {
   const { plan, assets } = session.cluster;
   const names = plan.definition.masters.map(({ nodeName }) => nodeName);
-  const certificates = [
+  return [
     ...await listAssetCertificates(plan, assets, now),
     ...listNodeCertificates(names, await queryCluster(session, "certificates"), now),
-  ].filter(({ renewal }) => renewal === "render" || renewal === "renew");
-  return expiringSoon(certificates, days).length > 0;
+  ];
+}
+
+async function hasExpiringCertificates(session: ClusterSession, now: Date): Promise<boolean> {
+  const renewable = (await queryCertificates(session, now))
+    .filter(({ renewal }) => renewal === "render" || renewal === "renew");
+  return expiringSoon(renewable, renewalDays).length > 0;
 }
 
 function upToDateText(definition: string, hasExpiringCertificates: boolean): SafeText {

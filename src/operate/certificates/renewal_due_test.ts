@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { nodeCertificateUse } from "./list_certificates.ts";
+import { isRenewalDue } from "./renewal_due.ts";
+
+function isDue(daysLeft: number | undefined, { caDays = 3000, clusterConfiguration = {} } = {}) {
+  const listed = (path: string, daysLeft?: number) => ({
+    path,
+    daysLeft,
+    ...nodeCertificateUse(path),
+  });
+  const certificates = [
+    listed("/etc/kubernetes/pki/ca.crt", caDays),
+    listed("/etc/kubernetes/pki/apiserver.crt", daysLeft),
+    listed("/var/lib/kubelet/pki/kubelet-client-current.pem", 1),
+  ];
+  return isRenewalDue(certificates, {
+    kubeadm: { ...resolvedDefinition().kubeadm, clusterConfiguration },
+  });
+}
+
+Deno.test("isRenewalDue() is true after half a year, and for a damaged certificate", () => {
+  assert.deepEqual([364, 182, 181, -1, undefined].map((days) => isDue(days)), [
+    false,
+    false,
+    true,
+    true,
+    true,
+  ]);
+});
+
+Deno.test("isRenewalDue() follows a shorter life that the definition gives to kubeadm's certificates", () => {
+  const clusterConfiguration = { certificateValidityPeriod: "2160h0m0s" };
+  assert.deepEqual([89, 44].map((days) => isDue(days, { clusterConfiguration })), [false, true]);
+  assert.equal(
+    isDue(364, { clusterConfiguration: { certificateValidityPeriod: "87600h" } }),
+    false,
+  );
+});
+
+Deno.test("isRenewalDue() is false if a new certificate would end with the CA again", () => {
+  assert.deepEqual([100, 99].map((days) => isDue(days, { caDays: 100 })), [false, true]);
+});
