@@ -41,6 +41,8 @@ async function readyNodes(): Promise<string[]> {
   return lines.split("\n").filter((line) => line.endsWith("True"));
 }
 
+const swapAreas = () => outputOf(["swapon", "--show=NAME", "--noheadings"]);
+
 /** Nearly every laptop has swap, and containers see it. */
 async function turnOnSwap(): Promise<AsyncDisposable> {
   const file = `${cache}/swap`;
@@ -69,7 +71,7 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
   const built = await runProgram([`${root}tests/lab/lab`, "build"]);
   assert.equal(built.code, 0, built.stderr);
   await using _swap = await turnOnSwap();
-  const swap = await Deno.readTextFile("/proc/swaps");
+  const swap = await swapAreas();
   const before = await hostState();
   let nodes: string[] = [];
   try {
@@ -80,10 +82,7 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
       assert.match(stderr, /cd demo\n/);
       nodes = await readyNodes();
       assert.equal(nodes.length, 5, `${nodes}`);
-      assert.equal(
-        (await Deno.readTextFile("/proc/swaps")).split("\n").length,
-        swap.split("\n").length,
-      );
+      assert.equal(await swapAreas(), swap);
     });
     await t.step("only root can read its files", async () => {
       assert.equal(((await Deno.stat(directory)).mode ?? 0) & 0o777, 0o700);
