@@ -33,6 +33,8 @@ export interface Files {
   read(path: string): Promise<Uint8Array | undefined>;
   /** Reads a file that is too large for memory. Fails if it does not exist. */
   readChunks(path: string): AsyncIterable<Uint8Array>;
+  /** Opens a large file, to read parts of it. Fails if it does not exist. */
+  open(path: string): Promise<FileReader>;
   /** Does not follow symbolic links. @returns undefined if nothing exists at the path */
   stat(path: string): Promise<FileInfo | undefined>;
   /** Resolves symbolic links. @returns undefined if nothing exists at the path */
@@ -64,6 +66,11 @@ export interface Files {
   remove(path: string): Promise<void>;
   /** Takes an exclusive lock on a path. @returns undefined if another process holds it */
   tryLock(path: string): Promise<Lock | undefined>;
+}
+
+export interface FileReader extends Disposable {
+  /** One read at a time. @returns fewer bytes only at the end of the file */
+  read(offset: number, length: number): Promise<Uint8Array>;
 }
 
 export interface Clock {

@@ -14,7 +14,7 @@
 #   launcher   the output of the run. Between its lines are those of the journal, each as an RFC 7464 record:
 #              the byte 0x1e, JSON, a line feed. The last record is {"event":"end",…}.
 #
-# hakube sends launcher/facts.sh, launcher/run.sh and this file as one text.
+# hakube sends shared_keys.sh, launcher/facts.sh, launcher/run.sh and this file as one text.
 set -euo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C

@@ -9,6 +9,8 @@
 #   installer  take                    a snapshot of this node's running etcd member
 #              keep TOKEN              a snapshot of a stopped member's data; a copy stays here
 #              put TOKEN SIZE SHA256   announces a snapshot to restore
+#              try_restore SIZE SHA256 KEY
+#                                      announces a snapshot to restore into a temporary etcd; KEY is in base64
 #              fetch CONFIGURATION CA  downloads a file with this configuration of curl and this CA, both in base64
 #              ask TOKEN               whether the data here is from the restore TOKEN
 #              revision                the newest revision of the data here
@@ -20,6 +22,8 @@
 #              to `fetch`              {"busy":BYTES} from time to time, {"answer":"fetched","size":BYTES}, then the file
 #              to `put`                {"answer":"ready"}, and after the snapshot {"answer":"stored"};
 #                                      {"answer":"present"} if it is here or restored already
+#              to `try_restore`        {"answer":"ready"}, and after the snapshot {"busy":BYTES} from time to time,
+#                                      {"answer":"restored","objects":123,"size":BYTES}, then the value of KEY in base64
 #              to `ask`                {"answer":"present"} or {"answer":"absent"}
 #              to `revision`           {"answer":"revision","revision":"123"}
 #              to `claim`, `release`   {"answer":"done"}
@@ -140,13 +144,63 @@ put() { # TOKEN SIZE SHA256
     return 0
   fi
   require_room "$2"
-  printf '{"answer":"ready"}\n'
-  head --bytes="$2" >"$work/snapshot.db"
-  sha256sum --check --status <<<"$3  $work/snapshot.db" || refuse 'the snapshot arrived incomplete'
+  receive "$2" "$3"
   mv "$work/snapshot.db" "$file"
   sync "$file"
   printf '{"answer":"stored"}\n'
 }
+
+receive() { # SIZE SHA256
+  printf '{"answer":"ready"}\n'
+  head --bytes="$1" >"$work/snapshot.db"
+  sha256sum --check --status <<<"$2  $work/snapshot.db" || refuse 'the snapshot arrived incomplete'
+}
+
+# Restores a snapshot next to the running etcd. That one comes first for processors and disk, and needs free space.
+try_restore() { # SIZE SHA256 KEY
+  local revision objects
+  make_work_directory
+  require_room $((2 * $1 + 1024 ** 3))
+  receive "$1" "$2"
+  cd "$work"
+  renice --priority 10 --pid $$ >/dev/null
+  with_progress snapshot.db etcdutl snapshot status snapshot.db --write-out=json
+  revision=$(sed --quiet 's/.*"revision":\([0-9]*\).*/\1/p' output)
+  with_progress snapshot.db etcdutl snapshot restore snapshot.db --data-dir=data
+  start_temporary_etcd
+  # At the revision of the snapshot, because etcd deletes events when their time is over.
+  with_progress snapshot.db read_temporary_etcd --rev="$revision" --prefix --limit=1 --keys-only /registry/
+  objects=$(sed --quiet 's/.*"count":\([0-9]*\).*/\1/p' output)
+  with_progress snapshot.db read_temporary_etcd --rev="$revision" -- "$(base64 --decode <<<"$3")"
+  sed --quiet 's/.*"value":"\([^"]*\)".*/\1/p' output | tr --delete '\n' >value
+  stop_temporary_etcd
+  rm -r snapshot.db data
+  printf '{"answer":"restored","objects":%s,"size":%s}\n' "${objects:-0}" "$(stat --format=%s value)"
+  cat value
+}
+
+# It has no network, only a socket in a directory that only root can read. It ends with this program, and is the first
+# to go if memory runs out.
+start_temporary_etcd() {
+  local waited=0
+  setpriv --pdeathsig=KILL unshare --net choom --adjust 1000 -- etcd --data-dir=data --log-level=error \
+    --listen-client-urls=unix://client:0 --advertise-client-urls=unix://client:0 --listen-peer-urls=unix://peer:0 \
+    >etcd.log 2>&1 </dev/null &
+  temporary_etcd=$!
+  until [ -S client:0 ] && read_temporary_etcd health >/dev/null 2>&1; do
+    kill -0 $temporary_etcd 2>/dev/null || refuse "etcd does not start with the snapshot: $(tail --lines=1 etcd.log)"
+    [ $((waited += 1)) -lt 1200 ] || refuse 'etcd does not answer with the snapshot'
+    printf '{"busy":0}\n'
+    sleep 0.5
+  done
+}
+
+stop_temporary_etcd() {
+  kill -s KILL "$temporary_etcd"
+  wait "$temporary_etcd" 2>/dev/null || true # it was killed
+}
+
+read_temporary_etcd() { etcdctl --endpoints=unix://client:0 --command-timeout=60s get --write-out=json "$@"; }
 
 ask() { # TOKEN
   if is_restored "$1"; then printf '{"answer":"present"}\n'; else printf '{"answer":"absent"}\n'; fi
@@ -203,7 +257,7 @@ main() {
   printf '{"hakube":"snapshot","protocol":1}\n'
   # After ten minutes without a request, the installer is gone.
   while read -r -t 600 line; do
-    [[ $line =~ ^(take|revision|(ask|keep|release)\ $token|put\ $token\ $number\ [0-9a-f]{64}|fetch\ $base64\ $base64|claim(\ $word){6}|quit)$ ]] ||
+    [[ $line =~ ^(take|revision|(ask|keep|release)\ $token|put\ $token\ $number\ [0-9a-f]{64}|try_restore\ $number\ [0-9a-f]{64}\ $base64|fetch\ $base64\ $base64|claim(\ $word){6}|quit)$ ]] ||
       refuse 'unknown request'
     read -ra words <<<"$line"
     case ${words[0]} in

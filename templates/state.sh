@@ -1,5 +1,5 @@
 # Reads the state of a node in a running cluster. hakube starts this as root, as the command of an SSH
-# session. It changes nothing.
+# session, after shared_keys.sh. It changes nothing.
 #
 # The protocol on standard input and output, one message per line:
 #   node       {"hakube":"state","protocol":1}
@@ -98,7 +98,7 @@ listening_endpoints() { # ENDPOINTS
 master() { # LB:PORT HOST:PORT...
   answer units unit_states -- etcdWaits etcd_waits -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
     -- kubelet cat /var/lib/kubelet/config.yaml -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
-    -- snapshots snapshot_state -- etcdQuota etcd_quota
+    -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests
 }
 
 # Prints the size in bytes at which etcd refuses changes. Before 3.6.6, etcdctl does not know it.

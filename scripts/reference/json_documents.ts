@@ -35,6 +35,7 @@ import {
   etcdSnapshotDocument,
   recoveryPlanDocument,
   restorePlanDocument,
+  snapshotReportDocument,
 } from "../../src/cli/commands/etcd/etcd_documents.ts";
 import { imagesDocument } from "../../src/cli/commands/images/images_documents.ts";
 import { definitionWrittenDocument } from "../../src/cli/commands/init/init_documents.ts";
@@ -89,6 +90,7 @@ export const allDocuments: readonly JsonDocument[] = [
   renewalPlanDocument,
   resetPlanDocument,
   restorePlanDocument,
+  snapshotReportDocument,
   rotationPlanDocument,
   runSummaryDocument,
   timelineDocument,

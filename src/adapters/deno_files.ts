@@ -3,6 +3,7 @@ import { AssetsError } from "../errors.ts";
 import {
   type FileAppender,
   type FileInfo,
+  type FileReader,
   type Files,
   type Lock,
   temporaryNamePrefix,
@@ -12,6 +13,7 @@ import {
 export const denoFiles: Files = {
   read: (path) => withReadableErrors("read", path, () => absentAs(undefined, readFile(path))),
   readChunks: (path) => readChunks(path),
+  open: (path) => withReadableErrors("read", path, () => open(path)),
   stat: (path) =>
     withReadableErrors("read", path, () => absentAs(undefined, asPromise(() => stat(path)))),
   realPath: (path) =>
@@ -180,6 +182,27 @@ async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
     if (length === null) return;
     yield buffer.subarray(0, length);
   }
+}
+
+async function open(path: string): Promise<FileReader> {
+  const file = await Deno.open(path);
+  const read = (offset: number, length: number): Uint8Array => {
+    const buffer = new Uint8Array(length);
+    file.seekSync(offset, Deno.SeekMode.Start);
+    let filled = 0;
+    while (filled < length) {
+      const count = file.readSync(buffer.subarray(filled));
+      if (count === null) break;
+      filled += count;
+    }
+    return buffer.subarray(0, filled);
+  };
+  return {
+    // A snapshot needs a hundred thousand small reads, and asynchronous ones cost more than the disk.
+    read: (offset, length) =>
+      withReadableErrors("read", path, () => asPromise(() => read(offset, length))),
+    [Symbol.dispose]: () => file.close(),
+  };
 }
 
 async function syncDirectory(path: string): Promise<void> {

@@ -27,6 +27,8 @@ const clusterRecordSchema = z.object({
    * do not write them yet. `used`: they encrypt what they write.
    */
   encryption: z.enum(["accepted", "used"]).optional(),
+  /** What has to be updated in the data of a restore, because the cluster has changed since the snapshot. */
+  repairs: z.array(z.string()).optional(),
 });
 
 /** `cluster.json`: records that a cluster was created from these assets, when (ISO 8601), and its etcd cluster ID. */
@@ -176,6 +178,26 @@ export async function replaceSettings(
     unfinished: undefined,
     encryption: undefined,
     ...change,
+  });
+}
+
+/**
+ * Records what has to be updated in restored data.
+ * @param stored the settings that the restore brings back, if `hakube apply` has to replace them
+ */
+export async function recordRepairs(
+  { files, clock }: Pick<Ports, "files" | "clock">,
+  directory: string,
+  repairs: readonly string[],
+  stored?: ClusterSettings,
+): Promise<void> {
+  await using _lock = await waitForAssetsLock(files, directory, clock);
+  const record = await readClusterRecord(files, directory);
+  if (record === undefined) return;
+  await replaceRecord(files, directory, {
+    ...record,
+    repairs: repairs.length === 0 ? undefined : repairs,
+    ...(stored === undefined ? {} : { unfinished: [...record.unfinished ?? [], stored] }),
   });
 }
 

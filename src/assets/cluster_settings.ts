@@ -133,6 +133,12 @@ export function settingChanges(
   });
 }
 
+/** Whether nodes may have other settings than the definition. */
+export function hasOtherSettings(record: RecordedSettings, plan: ClusterPlan): boolean {
+  return !isComplete(record) || record.unfinished !== undefined ||
+    settingChanges(record, plan).length > 0;
+}
+
 /** Whether the record has all settings that `hakube apply` can change. */
 export function isComplete({ settings = {} }: RecordedSettings): boolean {
   return changeable.every((name) => name in settings);

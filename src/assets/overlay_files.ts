@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import type { FileAppender, FileInfo, Files, Lock } from "../ports.ts";
+import type { FileAppender, FileInfo, FileReader, Files, Lock } from "../ports.ts";
 
 interface OverlayFile {
   readonly bytes: Uint8Array;
@@ -63,6 +63,10 @@ export class OverlayFiles implements Files {
 
   readChunks(path: string): AsyncIterable<Uint8Array> {
     throw new Error(`${path}: streaming is not supported in memory`);
+  }
+
+  open(path: string): Promise<FileReader> {
+    return Promise.reject(new Error(`${path}: streaming is not supported in memory`));
   }
 
   writeChunks(path: string): Promise<boolean> {

@@ -4,7 +4,12 @@ import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { Ports } from "../ports.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { changeAssets } from "./change_assets.ts";
-import { formatEncryptionKeys, makeEncryptionKey, parseEncryptionKeys } from "./encryption_keys.ts";
+import {
+  formatEncryptionKeys,
+  hasEncryptionKeys,
+  makeEncryptionKey,
+  parseEncryptionKeys,
+} from "./encryption_keys.ts";
 import { NewSecrets } from "./new_secrets.ts";
 import {
   generateKeyPair,
@@ -66,7 +71,7 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
     const text = await this.#new.read(encryptionKeyPath);
     if (text === undefined) return undefined;
     const [added] = parseEncryptionKeys(text);
-    const keys = await this.#keys();
+    const keys = await this.keys();
     const position = keys.findIndex(({ secret }) => secret === added?.secret);
     if (position < 0) return undefined;
     return position > 0 ? "accepted" : keys.length > 1 ? "used" : "only";
@@ -74,15 +79,12 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
 
   async advance(): Promise<RotationStage> {
     const stage = nextStage(await this.stage());
-    const keys = await this.#keys();
+    const keys = await this.keys();
     const added = await this.newKey();
     const others = keys.filter(({ secret }) => secret !== added.secret);
     if (stage === "only") await this.#keepOldKeys(others);
     const lists = { accepted: [...others, added], used: [added, ...others], only: [added] };
-    const { plan, directory, ports } = this.#options;
-    await changeAssets(plan, directory, ports, async ({ writer }) => {
-      await writer.put(encryptionKeyPath, formatEncryptionKeys(lists[stage]), secretMode);
-    });
+    await this.#replaceKeys(lists[stage]);
     return stage;
   }
 
@@ -92,7 +94,8 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
 
   /** The new key. It is created if there is none. */
   async newKey(): Promise<EncryptionKey> {
-    const numbers = (await this.#keys()).map(({ name }) => Number(name.replace("key", "")));
+    const all = [...await this.keys(), ...await this.oldKeys()];
+    const numbers = all.map(({ name }) => Number(name.replace("key", "")));
     const name = `key${Math.max(...numbers) + 1}`;
     const create = () =>
       formatEncryptionKeys([{ name, secret: makeEncryptionKey(this.#options.ports.random) }]);
@@ -101,8 +104,37 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
     return key;
   }
 
-  async #keys(): Promise<EncryptionKey[]> {
+  /** The keys that masters get. The first one is in use. */
+  async keys(): Promise<EncryptionKey[]> {
     return parseEncryptionKeys(await this.#new.readCurrent(encryptionKeyPath));
+  }
+
+  /** The keys of earlier rotations. */
+  async oldKeys(): Promise<EncryptionKey[]> {
+    const lines = (await this.#new.readCurrent(oldEncryptionKeys)).split("\n");
+    return lines.map((line) => line.trim()).filter(hasEncryptionKeys).flatMap(parseEncryptionKeys);
+  }
+
+  /** Lets masters read, but not write, with these keys too. */
+  async addKeys(added: readonly EncryptionKey[]): Promise<void> {
+    await this.#replaceKeys([...await this.keys(), ...added]);
+  }
+
+  /** Undoes {@link addKeys}. @returns false during a rotation, which removes these keys at its end */
+  async dropOldKeys(): Promise<boolean> {
+    if (await this.stage() !== undefined) return false;
+    const keys = await this.keys();
+    if (keys.length === 1) return true;
+    await this.#keepOldKeys(keys.slice(1));
+    await this.#replaceKeys(keys.slice(0, 1));
+    return true;
+  }
+
+  async #replaceKeys(keys: readonly EncryptionKey[]): Promise<void> {
+    const { plan, directory, ports } = this.#options;
+    await changeAssets(plan, directory, ports, async ({ writer }) => {
+      await writer.put(encryptionKeyPath, formatEncryptionKeys(keys), secretMode);
+    });
   }
 
   /** Snapshots from before the rotation can only be read with the old keys. */
@@ -110,7 +142,10 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
     const { ports: { files }, directory } = this.#options;
     const text = await this.#new.readCurrent(oldEncryptionKeys);
     const added = keys.filter(({ secret }) => !text.includes(secret));
-    const bytes = new TextEncoder().encode(text + formatEncryptionKeys(added));
+    // A person may have added a line without its end.
+    const bytes = new TextEncoder().encode(
+      text.replace(/.$/, "$&\n") + formatEncryptionKeys(added),
+    );
     await files.writeAtomically(join(directory, oldEncryptionKeys), bytes, secretMode);
   }
 }

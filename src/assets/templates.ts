@@ -84,6 +84,7 @@ const names = [
     "report_fact",
     "restart",
     "running",
+    "store_settings",
     "verify_api",
     "verify_lock",
     ...operationNames,
@@ -92,7 +93,7 @@ const names = [
 ];
 
 /** In the order in which bash reads them. */
-const launcherParts = ["launcher/facts.sh", "launcher/run.sh", "launcher.sh"];
+const launcherParts = ["shared_keys.sh", "launcher/facts.sh", "launcher/run.sh", "launcher.sh"];
 
 /** Reads all templates. */
 export async function readTemplates(files: Files): Promise<Templates> {
@@ -120,7 +121,7 @@ export async function readPreflightScript(files: Files): Promise<string> {
 
 /** Reads the script that reports the state of a node and its cluster, `templates/state.sh`. */
 export async function readStateScript(files: Files): Promise<string> {
-  return await readText(files, "state.sh");
+  return await readParts(files, ["shared_keys.sh", "state.sh"]);
 }
 
 /** Reads the script that authorizes an SSH key, `templates/login/authorize_key.sh`. */

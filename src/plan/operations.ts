@@ -48,6 +48,8 @@ const operations = {
   restore_data: noSecrets,
   restore_start: noSecrets,
   restore_undo: noSecrets,
+  restore_settings: noSecrets,
+  upload_snapshot: noSecrets,
   restart_kubelet: noSecrets,
   recover_check: noSecrets,
   recover_stop: noSecrets,

@@ -188,6 +188,8 @@ const nodeFacts = z.object({
   joined: z.boolean(),
   /** SHA-256 of the first certificate in `/etc/kubernetes/pki/ca.crt`, in hex; empty if there is none. */
   caSha256: z.string().regex(/^([0-9a-f]{64})?$/),
+  /** On masters: `KIND:SHA256 ` for each key that they share. */
+  sharedKeys: z.string().max(20_000).regex(/^([a-z-]+:[0-9a-f]{64} )*$/).default(""),
   /** Paths of expired certificates of etcd and the control plane. */
   endedCertificates: z.array(z.string().regex(/^[A-Za-z0-9./_-]{1,200}$/)).max(100),
   kubeadmVersion: version,

@@ -116,6 +116,7 @@ facts() {
   printf ',"controlPlane":' && yes_no has_control_plane
   printf ',"joined":' && yes_no has_joined
   printf ',"caSha256":"' && ca_fingerprint
+  printf '","sharedKeys":"' && shared_key_digests
   printf '","endedCertificates":[' && expired_certificates
   printf '],"kubeadmVersion":"' && installed kubeadm "$packages"
   printf '","kubeletVersion":"' && installed kubelet "$packages"

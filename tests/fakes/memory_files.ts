@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { dirname, join, normalize, resolve } from "node:path/posix";
-import type { FileAppender, FileInfo, Files, Lock } from "../../src/ports.ts";
+import type { FileAppender, FileInfo, FileReader, Files, Lock } from "../../src/ports.ts";
 
 interface MemoryFile {
   bytes: Uint8Array;
@@ -24,6 +24,13 @@ export class MemoryFiles implements Files {
     const bytes = await this.read(path);
     if (bytes === undefined) throw new Error(`no file ${path}`);
     for (let at = 0; at < bytes.length; at += 1000) yield bytes.subarray(at, at + 1000);
+  }
+
+  async open(path: string): Promise<FileReader> {
+    const bytes = await this.read(path);
+    if (bytes === undefined) throw new Error(`no file ${path}`);
+    const read = (at: number, length: number) => Promise.resolve(bytes.slice(at, at + length));
+    return { read, [Symbol.dispose]: () => {} };
   }
 
   stat(path: string): Promise<FileInfo | undefined> {

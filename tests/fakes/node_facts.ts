@@ -19,6 +19,7 @@ export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
     controlPlane: false,
     joined: false,
     caSha256: "",
+    sharedKeys: "",
     endedCertificates: [],
     kubeadmVersion: "",
     kubeletVersion: "",

@@ -64,6 +64,7 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
         masters.map((_, index) => `seen sha256 Fingerprint=A${index}\n`).join(""),
       virtualAddress: "",
       etcdQuota: "2.147483648e+09\n",
+      sharedKeys: "",
       snapshots: "",
     },
     cluster: {

@@ -7,6 +7,7 @@ import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
 import { networkScenarios } from "./network_scenarios.ts";
+import { oldSnapshotScenarios } from "./old_snapshot_scenarios.ts";
 import { packageScenarios } from "./package_scenarios.ts";
 import { problemScenarios } from "./problem_scenarios.ts";
 import { recoveryScenarios } from "./recovery_scenarios.ts";
@@ -32,6 +33,7 @@ export const labScenarios: readonly Scenario[] = [
   ...networkScenarios,
   ...sizeScenarios,
   ...snapshotScenarios,
+  ...oldSnapshotScenarios,
   ...recoveryScenarios,
   ...adoptScenarios,
   ...applyScenarios,

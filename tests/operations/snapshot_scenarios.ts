@@ -29,8 +29,8 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: "restore-s3",
     title: "Restore a scheduled snapshot from S3",
     what:
-      "`hakube apply` schedules snapshots, and a master uploads one to an S3 server. All masters lose their " +
-      "disks, and hakube restores this snapshot to the empty machines",
+      "`hakube apply` schedules snapshots, and a master uploads one to an S3 server. The encryption key is " +
+      "replaced. All masters lose their disks, and hakube restores the first snapshot to the empty machines",
     needs: "tests/lab/lab build --programs",
     run: restoreFromS3,
   },
@@ -137,6 +137,9 @@ async function restoreFromS3(addMetric: AddMetric): Promise<void> {
   await outputOf(["age-keygen", "-o", key]);
   const recipient = (await outputOf(["age-keygen", "-y", key])).trim();
   const definition = await labDefinition(admin.key);
+  await expectSuccess(
+    admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
+  );
   const apply = async (url: string) => {
     const snapshots = { every: "1h", recipient, s3: { ...s3.definition, url } };
     await admin.define({ ...definition, snapshots });
@@ -151,6 +154,12 @@ async function restoreFromS3(addMetric: AddMetric): Promise<void> {
   addMetric("first snapshot after the change", seconds);
   assert.match(`${await s3.objects()}`, /^prod\/lab-\w+-m0\.db\.age$/);
   assert.match((await admin.hakube("status", "cluster.json")).stdout, /^newest snapshot: .*-m0/m);
+  await expectSuccess(admin.hakube("rotate", "encryption-key", "cluster.json"));
+  const [first = "", second] = (await s3.objects()).map((name) => name.replace("prod/", "s3:"));
+  const verify = ["etcd", "verify", "cluster.json", "s3:latest", "--identity-file", key, "--json"];
+  const report = JSON.parse(await expectSuccess(admin.hakube(...verify)));
+  assert.deepEqual([report.snapshot.name, report.secret.keyName], [second, "key2"]);
+  await assert.rejects(Deno.stat(`${admin.directory}/snapshots`), Deno.errors.NotFound);
 
   await wipe(masters);
   await cluster.forgetHostKeys(masters);
@@ -165,10 +174,12 @@ async function restoreFromS3(addMetric: AddMetric): Promise<void> {
     ...options,
   );
   assert.match(missing.stderr, /has no snapshot "lab.db.age"\n.*available: s3:lab-\d{8}T/);
-  const restore = ["etcd", "restore", "cluster.json", "s3:latest", ...options];
+  const restore = ["etcd", "restore", "cluster.json", first, ...options];
   addMetric("restore", await measureSeconds(() => expectSuccess(admin.hakube(...restore))));
   await expectSuccess(admin.hakube("install", "cluster.json"));
   await cluster.assertRestored();
+  assert.match(await onEtcd("etcdctl get /registry/secrets/default/old"), /secretbox:v1:key2:/);
+  await expectSuccess(admin.kubectl("get", "secret", "old"));
 }
 
 async function recoverQuorum(addMetric: AddMetric): Promise<void> {

@@ -26,6 +26,7 @@ import { printDocument, styled } from "../output/terminal.ts";
 import { createRunView } from "../progress/choose_view.ts";
 import { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { resumeHint, type RunView } from "../progress/run_view.ts";
+import { checkSharedKeys } from "./check_shared_keys.ts";
 import type { LoadedCluster } from "./load_cluster.ts";
 import { prepareLogin } from "./prepare_login.ts";
 import { readUserSecrets } from "./user_secrets.ts";
@@ -35,6 +36,8 @@ export interface SessionOptions {
   /** Names of nodes that the user allows to belong to another cluster. */
   readonly allowOtherCluster?: readonly string[];
   readonly warnAboutExpiry?: boolean;
+  /** Whether the command gives keys or CAs to masters. Then old assets are refused; otherwise they get a warning. */
+  readonly installsKeys?: boolean;
   /** Whether the progress view lists all masters (default), or only the given nodes. */
   readonly showsAllMasters?: boolean;
 }
@@ -98,8 +101,9 @@ export class ClusterSession implements AsyncDisposable {
     nodes: readonly NodeDefinition[],
     options: OperationOptions,
     context: CommandContext,
-    { allowOtherCluster = [], warnAboutExpiry = true, showsAllMasters = true }: SessionOptions = {},
+    settings: SessionOptions = {},
   ): Promise<ClusterSession> {
+    const { allowOtherCluster = [], warnAboutExpiry = true, showsAllMasters = true } = settings;
     const definition = clusterArguments(path, options.assetsDir);
     if (!options.json && !options.quiet) {
       reportProblems(path, cluster.warnings, context.terminal);
@@ -136,6 +140,8 @@ export class ClusterSession implements AsyncDisposable {
     );
     const otherClusters = await findNodesOfOtherClusters(runs.nodes, cluster, allowOtherCluster);
     view.pause();
+    const own = [...runs.nodes].filter(([name]) => !otherClusters.has(name));
+    await checkSharedKeys(new Map(own), cluster, { ...options, ...settings, path }, context);
     const shared = { cluster, login, runs, userSecrets, otherClusters, options, context };
     return new ClusterSession({ ...shared, view, interrupts, resources: resources.move() });
   }

@@ -1,9 +1,10 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { readSnapshotScript, readStateScript } from "../../assets/templates.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../../errors.ts";
 import { computeQuorum, quorumHints, quorumProblem } from "../../operate/quorum.ts";
 import {
+  assertPathFree,
   receiveSnapshot,
   type SnapshotOrigin,
   type SnapshotTarget,
@@ -19,9 +20,11 @@ import {
   type ConnectedNode,
   type ConnectedNodes,
 } from "../../runs/connect_nodes.ts";
+import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
 import { safe, type SafeText } from "../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
 import { defaultDirectory } from "../options.ts";
+import type { ClusterSession } from "./cluster_session.ts";
 import type { LoadedCluster } from "./load_cluster.ts";
 
 type Master = Pick<ConnectedNode, "connection" | "node" | "facts">;
@@ -85,7 +88,8 @@ export async function takeSnapshot(
   const remove = context.onInterrupt(() => interrupted.abort());
   try {
     const taking = session.take((bytes) => progress.show("taking a snapshot", bytes));
-    const stream = await unlessAborted(taking, interrupted.signal);
+    const stopped = new InterruptedError("no snapshot was taken");
+    const stream = await unlessAborted(taking, interrupted.signal, stopped);
     return await receiveSnapshot(stream, {
       files,
       target,
@@ -96,6 +100,21 @@ export async function takeSnapshot(
   } finally {
     remove();
   }
+}
+
+/** Saves a snapshot on this machine, because the master that it is taken from could be the one that fails. */
+export async function saveSnapshot(
+  { masters, runs, cluster }: ClusterSession,
+  path: string,
+  options: Pick<GlobalOptions, "json" | "quiet">,
+  context: CommandContext,
+): Promise<void> {
+  const { files } = context.ports;
+  const target = { path, replace: false };
+  await assertPathFree(files, target);
+  const source = await findSnapshotSource({ connected: masters, failures: runs.failures }, files);
+  await makeIgnoredDirectory(files, dirname(path));
+  await takeSnapshot(source, { cluster, target }, options, context);
 }
 
 function snapshotOrigin(
@@ -122,11 +141,14 @@ function snapshotOrigin(
   };
 }
 
-function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
+/** Waits for the work, or throws the error as soon as the signal is aborted. */
+export function unlessAborted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal,
+  error: Error,
+): Promise<Result> {
   const { promise, reject } = Promise.withResolvers<never>();
-  signal.addEventListener("abort", () => reject(new InterruptedError("no snapshot was taken")), {
-    once: true,
-  });
+  signal.addEventListener("abort", () => reject(error), { once: true });
   promise.catch(() => {});
   return Promise.race([work, promise]);
 }

@@ -59,7 +59,7 @@ export function assertNoManualSettings(clusterName: string, options: ManualSetti
 }
 
 /** Returns the arguments, volumes and variables in a ClusterConfiguration, as they look in a manifest. */
-function controlPlaneSettings(configuration: Readonly<Record<string, unknown>>): string[] {
+export function controlPlaneSettings(configuration: Readonly<Record<string, unknown>>): string[] {
   return ["apiServer", "controllerManager", "scheduler"].flatMap((component) => {
     const settings = configuration[component];
     const entries = (key: string): Record<string, unknown>[] => {
@@ -149,7 +149,7 @@ export function ownSettings(
 }
 
 /** Returns the fields of a document that have a value, but none of the known documents has the same. */
-function unknownFields(actual: unknown, known: readonly unknown[], path = ""): string[] {
+export function unknownFields(actual: unknown, known: readonly unknown[], path = ""): string[] {
   if (isObject(actual)) {
     return Object.entries(actual).flatMap(([key, value]) =>
       unknownFields(

@@ -10,6 +10,8 @@ export interface SharedKeyRotation {
   readonly apply: (stage: RotationStage) => Promise<boolean>;
   /** Makes sure that nothing needs the old key. @returns false to keep it for now */
   readonly replaceOldData: () => Promise<boolean>;
+  /** Takes a snapshot that fits the new key. @returns false if that has failed */
+  readonly takeSnapshot: () => Promise<boolean>;
 }
 
 /**
@@ -17,13 +19,16 @@ export interface SharedKeyRotation {
  * stage reaches all nodes before the next one starts.
  */
 export async function rotateSharedKey(
-  { key, apply, replaceOldData }: SharedKeyRotation,
+  { key, apply, replaceOldData, takeSnapshot }: SharedKeyRotation,
 ): Promise<void> {
   let stage = await key.stage() ?? await key.advance();
   for (;;) {
     if (!await apply(stage)) return;
-    if (stage === "only") return await key.finish();
-    if (stage === "used" && !await replaceOldData()) return;
+    if (stage === "only" || stage === "used" && !await replaceOldData()) {
+      // Before the end, so that the same command repeats a failed snapshot, and not the rotation.
+      if (await takeSnapshot() && stage === "only") await key.finish();
+      return;
+    }
     stage = await key.advance();
   }
 }

@@ -9,6 +9,9 @@ const stages: readonly RotationStage[] = ["accepted", "used", "only"];
 /** A key and masters that record what happens to them. */
 class TestRotation {
   readonly events: string[] = [];
+  /** The stage of each snapshot. */
+  readonly snapshots: (RotationStage | undefined)[] = [];
+  snapshotWorks = true;
   #stage: RotationStage | undefined;
 
   /** @param failing the operation that fails, counted from 1 */
@@ -42,6 +45,10 @@ class TestRotation {
       replaceOldData: () => {
         this.events.push("replace old data");
         return Promise.resolve(replacesOldData);
+      },
+      takeSnapshot: () => {
+        this.snapshots.push(this.#stage);
+        return Promise.resolve(this.snapshotWorks);
       },
     });
     return sequence.outcomes;
@@ -82,4 +89,15 @@ Deno.test("rotateSharedKey() keeps the old key while data may need it", async ()
   const rotation = new TestRotation();
   await rotation.run(0, false);
   assert.equal(rotation.events.at(-1), "replace old data");
+});
+
+Deno.test("rotateSharedKey() ends with a snapshot, and repeats a failed one without a new key", async () => {
+  const rotation = new TestRotation();
+  await rotation.run(0, false);
+  rotation.snapshotWorks = false;
+  await rotation.run();
+  rotation.snapshotWorks = true;
+  await rotation.run();
+  assert.deepEqual(rotation.snapshots, ["used", "only", "only"]);
+  assert.equal(rotation.events.filter((event) => event === "m0 use_keys accepted").length, 1);
 });

@@ -27,6 +27,20 @@ export interface SnapshotStream {
   readonly pieces: AsyncIterable<Uint8Array>;
 }
 
+export interface SnapshotUpload {
+  readonly size: number;
+  readonly sha256: string;
+  readonly pieces: AsyncIterable<Uint8Array>;
+}
+
+/** What a temporary etcd has returned. */
+export interface TrialAnswer {
+  /** Number of Kubernetes objects. */
+  readonly objects: number;
+  /** The value of the key, in base64; empty if there is none. */
+  readonly value: string;
+}
+
 /** `templates/snapshot.sh`, running on a master and waiting for a request. */
 export class SnapshotSession implements AsyncDisposable {
   readonly #session: RemoteSession;
@@ -115,23 +129,29 @@ export class SnapshotSession implements AsyncDisposable {
    * Sends a snapshot to restore under this token, unless the node has it already.
    * @throws PreconditionError when the node has no room for it, or received damaged data
    */
-  async put(
-    token: string,
-    snapshot: {
-      readonly size: number;
-      readonly sha256: string;
-      readonly pieces: AsyncIterable<Uint8Array>;
-    },
-    onSent: OnBytes,
-  ): Promise<void> {
+  async put(token: string, snapshot: SnapshotUpload, onSent: OnBytes): Promise<void> {
     await this.#write(`put ${token} ${snapshot.size} ${snapshot.sha256}\n`);
     if ((await this.#answer(silenceSeconds)).answer === "present") return onSent(snapshot.size);
-    let sent = 0;
-    for await (const piece of snapshot.pieces) {
-      await this.#session.channel.write(piece);
-      onSent(sent += piece.length);
-    }
-    await this.#answer(storeSeconds);
+    await this.#send(snapshot, onSent);
+  }
+
+  /**
+   * Restores a snapshot into a temporary etcd, and reads from it. The node keeps nothing.
+   * @param key the key whose value to read
+   * @throws PreconditionError when the node has no room, or etcd refuses the snapshot
+   */
+  async tryRestore(
+    snapshot: SnapshotUpload,
+    key: string | undefined,
+    onSent: OnBytes,
+  ): Promise<TrialAnswer> {
+    const encoded = Buffer.from(key ?? "/none").toString("base64");
+    await this.#write(`try_restore ${snapshot.size} ${snapshot.sha256} ${encoded}\n`);
+    await this.#answer(silenceSeconds);
+    const answer = await this.#send(snapshot, onSent);
+    if (answer.answer !== "restored") throw this.#lost('sent a wrong answer to "try_restore"');
+    const value = Buffer.concat(await Array.fromAsync(this.#pieces(answer.size)));
+    return { objects: answer.objects, value: value.toString() };
   }
 
   /** Stops the script. */
@@ -139,6 +159,15 @@ export class SnapshotSession implements AsyncDisposable {
     this.#session.channel.end();
     const exit = this.#session.channel.exit.catch(() => {});
     await withDeadline(exit, exitSeconds, () => this.#lost("did not exit")).catch(() => {});
+  }
+
+  async #send({ pieces }: SnapshotUpload, onSent: OnBytes): Promise<SnapshotAnswer> {
+    let sent = 0;
+    for await (const piece of pieces) {
+      await this.#session.channel.write(piece);
+      onSent(sent += piece.length);
+    }
+    return await this.#answer(storeSeconds);
   }
 
   async #receive(request: string, onProgress: OnBytes): Promise<SnapshotStream> {
@@ -239,6 +268,7 @@ const answer = z.discriminatedUnion("answer", [
   z.object({ answer: z.literal("done") }),
   // The new etcd cluster continues above it, so it must stay far below the 64 bits that etcd has for revisions.
   z.object({ answer: z.literal("revision"), revision: z.string().regex(/^\d{1,18}$/) }),
+  z.object({ answer: z.literal("restored"), objects: z.int(), size: z.int().min(0).max(2 ** 24) }),
   z.object({ answer: z.literal("refused"), reason: z.string().max(500) }),
 ]);
 

@@ -178,6 +178,8 @@ export interface MasterState {
   readonly etcdWaits: EtcdWaits | undefined;
   /** The size in bytes at which its etcd refuses changes. 0: unknown. */
   readonly etcdQuota: number;
+  /** `KIND:SHA256 ` for each key that masters share. */
+  readonly sharedKeys: string;
   /** Versions of etcd and containerd; empty when not installed. */
   readonly versions: Readonly<Record<string, string>>;
   readonly certificates: readonly NodeCertificate[];
@@ -224,6 +226,7 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
     units: Object.fromEntries(parsePairs(answer.units, " ")),
     etcdWaits: parseEtcdWaits(answer.etcdWaits),
     etcdQuota: Number(answer.etcdQuota) || 0,
+    sharedKeys: answer.sharedKeys,
     versions: Object.fromEntries(parsePairs(answer.versions, " ")),
     certificates: parsePairs(answer.certificates, "\t").map(([path, text]) => ({
       path,

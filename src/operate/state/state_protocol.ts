@@ -33,6 +33,8 @@ const master = z.object({
   /** What etcd has waited for, before and after it answered a read. See `etcd_waits` in `state.sh`. */
   etcdWaits: output,
   etcdQuota: output,
+  /** See `shared_keys.sh`. */
+  sharedKeys: output,
   /** `PROGRAM VERSION`, one per line. */
   versions: output,
   /** `FILE`, a tab, `notAfter=DATE`, one per line. */

@@ -16,6 +16,7 @@ import {
   nodeStatuses,
   versionProblem,
 } from "./check_nodes.ts";
+import { checkKeys, checkRepairs, type KnownAssets } from "./check_keys.ts";
 import { checkSnapshots, newestSnapshot } from "./check_snapshots.ts";
 import {
   type CertificateStatus,
@@ -38,11 +39,12 @@ export function checkCluster(
   plan: ClusterPlan,
   observations: readonly MasterObservation[],
   now: Date,
+  assets: KnownAssets = {},
 ): ClusterStatus {
   const observed = combineObservations(plan, observations, now);
   const { definition } = plan;
   const address = formatEndpoint(definition.masterLoadBalancerAddress);
-  const findings = runChecks(observed).toSorted((one, other) =>
+  const findings = runChecks(observed, assets).toSorted((one, other) =>
     Number(one.severity === "note") - Number(other.severity === "note")
   );
   const mastersWhere = (ready: boolean) =>
@@ -61,7 +63,7 @@ export function checkCluster(
   };
 }
 
-function runChecks(observed: ObservedCluster): StatusFinding[] {
+function runChecks(observed: ObservedCluster, assets: KnownAssets): StatusFinding[] {
   return [
     ...checkMasters(observed),
     ...checkEtcd(observed),
@@ -74,6 +76,8 @@ function runChecks(observed: ObservedCluster): StatusFinding[] {
     ...checkWebhooks(observed),
     ...checkKubelet(observed),
     ...checkCertificates(observed),
+    ...checkKeys(observed, assets),
+    ...checkRepairs(assets),
     ...checkSnapshots(observed),
   ];
 }

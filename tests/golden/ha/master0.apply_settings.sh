@@ -369,25 +369,7 @@ admin_has_access() {
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# cluster-info: this ConfigMap tells programs outside of the cluster its address and its CA
-
-cluster_info() {
-  kubectl_admin --namespace=kube-public get configmap cluster-info --ignore-not-found --output='jsonpath={.data.kubeconfig}'
-}
-
-# Without this ConfigMap, there is nothing to change.
-set_in_cluster_info() { # FIELD VALUE
-  if [ -z "$(cluster_info)" ]; then return 0; fi
-  cluster_info | sed "s|^\( *$1: \).*|\1$2|" |
-    kubectl create configmap cluster-info --namespace=kube-public --dry-run=client --output=yaml --from-file=kubeconfig=/dev/stdin |
-    apply_objects
-}
-
-# ---------------------------------------------------------------------------------------------------------
-# control-plane: kubeadm writes new manifests for the API server, the controller manager and the scheduler. Where one
-# differs, the kubelet restarts the program.
-
-readonly manifests=/etc/kubernetes/manifests old_manifests=/var/lib/hakube/manifests
+# The settings that the cluster stores for kube-proxy, for nodes that join, and for upgrades
 
 control_plane_files() {
   "$1" /etc/kubernetes/audit/policy.yaml 0644 <<'END_OF_FILE'
@@ -597,6 +579,55 @@ spec:
 END_OF_FILE
 }
 
+# Writes kubeadm's configuration into the bundle. If the definition already has another version of Kubernetes, the
+# running one stays: `hakube upgrade` changes it.
+stage_configuration() {
+  local version
+  version=$(sed -n 's/^ *image: .*kube-apiserver://p' /etc/kubernetes/manifests/kube-apiserver.yaml)
+  control_plane_files stage
+  sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $bundle/kubeadm-init.yaml
+}
+
+upload_settings() {
+  stage_configuration
+  kubeadm init phase upload-config all --config=$bundle/kubeadm-init.yaml
+  set_in_cluster_info server https://$control_plane_endpoint
+}
+
+restart_kube_proxy() {
+  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml
+  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
+}
+
+# Pod networks such as Cilium can replace it.
+runs_kube_proxy() {
+  local name
+  name=$(kubectl_admin --namespace=kube-system get daemonset kube-proxy --ignore-not-found --output=name) ||
+    die 'the API server did not say whether kube-proxy runs'
+  [ -n "$name" ]
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# cluster-info: this ConfigMap tells programs outside of the cluster its address and its CA
+
+cluster_info() {
+  kubectl_admin --namespace=kube-public get configmap cluster-info --ignore-not-found --output='jsonpath={.data.kubeconfig}'
+}
+
+# Without this ConfigMap, there is nothing to change.
+set_in_cluster_info() { # FIELD VALUE
+  if [ -z "$(cluster_info)" ]; then return 0; fi
+  cluster_info | sed "s|^\( *$1: \).*|\1$2|" |
+    kubectl create configmap cluster-info --namespace=kube-public --dry-run=client --output=yaml --from-file=kubeconfig=/dev/stdin |
+    apply_objects
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# control-plane: kubeadm writes new manifests for the API server, the controller manager and the scheduler. Where one
+# differs, the kubelet restarts the program.
+
+readonly manifests=/etc/kubernetes/manifests old_manifests=/var/lib/hakube/manifests
+
 control_plane_has_settings() {
   local program
   control_plane_files file_matches
@@ -607,13 +638,9 @@ control_plane_has_settings() {
   done
 }
 
-# Creates the manifests in the bundle. If the definition already has another version of Kubernetes, the running one
-# stays: `hakube upgrade` changes it.
+# Creates the manifests in the bundle.
 create_manifests() {
-  local version
-  version=$(sed -n 's/^ *image: .*kube-apiserver://p' $manifests/kube-apiserver.yaml)
-  control_plane_files stage
-  sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $bundle/kubeadm-init.yaml
+  stage_configuration
   rm -rf $bundle/manifests
   mkdir $bundle/manifests
   KUBEADM_INIT_DRYRUN_DIR=$bundle/manifests kubeadm init phase control-plane all --dry-run \
@@ -701,21 +728,10 @@ print_last_messages() { # PROGRAM
 
 store_settings() {
   if [ "$(decision first)" = no ]; then return 0; fi
-  create_manifests # this also creates kubeadm's configuration
-  kubeadm init phase upload-config all --config=$bundle/kubeadm-init.yaml
-  set_in_cluster_info server https://$control_plane_endpoint
+  upload_settings
   if [ "$(decision kubeProxy)" = no ] || ! runs_kube_proxy; then return 0; fi
-  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml
-  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
+  restart_kube_proxy
   kubectl_admin --request-timeout=0 --namespace=kube-system rollout status daemonset kube-proxy --timeout=3300s
-}
-
-# Pod networks such as Cilium can replace it.
-runs_kube_proxy() {
-  local name
-  name=$(kubectl_admin --namespace=kube-system get daemonset kube-proxy --ignore-not-found --output=name) ||
-    die 'the API server did not say whether kube-proxy runs'
-  [ -n "$name" ]
 }
 
 # ---------------------------------------------------------------------------------------------------------

@@ -61,19 +61,25 @@ stored_tokens_are_new() {
 
 # Writes NAMESPACE/NAME of the Secrets whose tokens were signed by another key than the current one.
 list_old_tokens() {
-  local key_id namespace name token
-  key_id=$(openssl pkey -pubin -in /etc/kubernetes/pki/sa.pub -outform DER | openssl dgst -sha256 -binary | to_base64url)
+  local header namespace name token
+  header=$(token_header)
   kubectl_admin get secrets --all-namespaces --field-selector=type=kubernetes.io/service-account-token \
     --output='jsonpath={range .items[*]}{.metadata.namespace} {.metadata.name} {.data.token}{"\n"}{end}' >$bundle/tokens
   while read -r namespace name token; do
-    if [ "$(base64 --decode <<<"$token" | cut --delimiter=. --fields=1)" != "$(token_header "$key_id")" ]; then
+    if [ "$(base64 --decode <<<"$token" | cut --delimiter=. --fields=1)" != "$header" ]; then
       echo "$namespace/$name"
     fi
   done <$bundle/tokens >$bundle/old-tokens
   rm $bundle/tokens
 }
 
-token_header() { printf '{"alg":"ES256","kid":"%s"}' "$1" | to_base64url; } # KEY-ID
+# The key of an adopted cluster is an RSA key.
+token_header() {
+  local key=/etc/kubernetes/pki/sa.pub algorithm=ES256 id
+  if [[ $(openssl pkey -pubin -in $key -noout -text) == *Modulus* ]]; then algorithm=RS256; fi
+  id=$(openssl pkey -pubin -in $key -outform DER | openssl dgst -sha256 -binary | to_base64url)
+  printf '{"alg":"%s","kid":"%s"}' $algorithm "$id" | to_base64url
+}
 
 to_base64url() { base64 --wrap=0 | tr '+/' '-_' | tr --delete =; }
 

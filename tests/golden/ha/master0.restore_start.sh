@@ -30,7 +30,7 @@ restore_start_steps() {
   step initialised    60 initialized_key_is_right  delete_initialized_key
   report_etcd_cluster
   report_revision
-  step control-plane 300 control_plane_is_up       start_existing_control_plane
+  step control-plane 600 control_plane_is_up       start_existing_control_plane
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -576,6 +576,101 @@ move_data_aside() {
   echo "the old etcd data is now in $(old_data_directory)"
 }
 
+# ---------------------------------------------------------------------------------------------------------
+# Checking that the running program is the installed one, because it may have been started before an update
+
+# latest_mtime FILE...: prints when the newest of these files was written
+latest_mtime() { stat --format=%Y "$@" | sort --numeric-sort | tail --lines=1; }
+
+# host_process PROGRAM: prints its process ID. Other pods may run the same program, but not in the network of this machine.
+host_process() {
+  local pid
+  for pid in $(pidof "$1"); do
+    if [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ]; then
+      echo "$pid"
+      return 0
+    fi
+  done
+  return 1
+}
+
+# runs_since PROGRAM EPOCH-SECONDS: fails the step if the program was started earlier, or is not running
+runs_since() {
+  local pid age
+  pid=$(host_process "$1") || die "$1 is not running"
+  age=$(ps --no-headers --format etimes --pid "$pid")
+  [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# Restarting programs, so that they read their new files
+
+etcd_runs_since() { # EPOCH-SECONDS
+  systemctl is-active --quiet etcd || die 'etcd is not running'
+  runs_since etcd "$1"
+}
+
+# Stops the program of a static pod. The kubelet starts it again.
+restart_static_pod() { # PROGRAM
+  local old
+  old=$(host_process "$1") || true
+  stop_static_pod "$1"
+  if wait_for 20 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"; then return 0; fi
+  # If a program has exited repeatedly, for example because its certificates had expired, the kubelet waits
+  # up to five minutes before the next start. Restarting the kubelet resets that delay.
+  systemctl restart kubelet
+  wait_for 120 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"
+}
+
+# An API server that is asked to stop serves requests until load balancers use another one, and completes
+# the last ones. That takes 13 seconds, or longer if the definition says so. No request takes longer than a
+# minute.
+stop_static_pod() { # PROGRAM [SECONDS]
+  local pid
+  if ! pid=$(host_process "$1"); then return 0; fi
+  kill -s TERM "$pid"
+  wait_for "${2:-120}" "$1 to exit" process_has_exited "$pid" || kill -s KILL "$pid" || true
+}
+
+has_new_process() { # PROGRAM PID
+  local pid
+  pid=$(host_process "$1") && [ "$pid" != "$2" ]
+}
+
+process_has_exited() { ! kill -s 0 "$1" 2>/dev/null; } # PID
+
+# restart_etcd FUNCTION: restarts this node's member and calls the function while the restart is permitted
+# (`true` for nothing). The lock is held through other members, because this one goes down.
+restart_etcd() {
+  if [ -n "$other_endpoints" ]; then
+    with_etcd_lock "$other_endpoints" restart_member "$1"
+  else
+    restart_member "$1"
+  fi
+}
+
+# Called while holding the lock.
+restart_member() { # FUNCTION
+  require_quorum restart $peer_url "${other_endpoints:-$etcd_endpoint}"
+  stop_api_server
+  "$1"
+  systemctl daemon-reload
+  systemctl restart etcd # returns when etcd has quorum
+  wait_for 60 'the etcd member on this machine' members_are_healthy $etcd_endpoint
+}
+
+# Without its etcd, the API server would return errors until the load balancer notices. So it is stopped
+# first. The kubelet starts it again, which takes longer than the restart of etcd.
+stop_api_server() { stop_static_pod kube-apiserver; }
+
+# A new API server denies everything until it has loaded its authorization rules, so test with an
+# administrator's request.
+wait_for_admin_access() { wait_for 290 'the API server on this node to accept administrators' admin_has_access; }
+
+admin_has_access() {
+  kubectl_admin get --raw=/readyz && kubectl_admin get namespace kube-system --output=name
+}
+
 restored_etcd_is_running() {
   data_is_restored
   systemctl is-enabled --quiet etcd || die 'etcd is not enabled, so it would not start at boot'
@@ -618,11 +713,19 @@ control_plane_is_up() {
     return 0
   fi
   systemctl is-active --quiet kubelet || die 'the kubelet is not running'
+  api_server_has_keys
   api_server_is_ready
+}
+
+# If an earlier attempt lacked a key, its API server still runs, and never becomes ready.
+api_server_has_keys() {
+  local keys=/etc/kubernetes/encryption/config.yaml
+  if [ -f $keys ] && host_process kube-apiserver >/dev/null; then runs_since kube-apiserver "$(latest_mtime $keys)"; fi
 }
 
 start_existing_control_plane() {
   systemctl start kubelet
+  if ! /bin/bash "$script" api_server_has_keys; then restart_static_pod kube-apiserver; fi
   wait_for_api_server
 }
 

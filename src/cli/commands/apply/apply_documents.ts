@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { jsonDocument } from "../../output/json_document.ts";
+import { repairsMeaning } from "../etcd/etcd_documents.ts";
 import { upgradeStepFields } from "../upgrade/upgrade_documents.ts";
 
 /** A setting that changes. */
@@ -17,6 +18,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
 }, {
   clusterName: z.string().describe("Name of the cluster."),
   install: z.array(z.string()).describe("Nodes that are not in the cluster yet."),
+  repairs: z.array(z.string()).describe(repairsMeaning),
   settings: z.array(z.object(settingFields)).describe("Kubernetes settings that will change."),
   upgrade: z.object(upgradeStepFields).describe("Versions that will change."),
   update: z.array(z.string()).describe("Nodes whose boot script has changed, and will run again."),

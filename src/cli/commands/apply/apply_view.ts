@@ -24,6 +24,7 @@ export function describeApply(
   const install = section("install", plan.install);
   const lines = [
     ...(installsLast ? [] : install),
+    ...section("finish the restore, and update in its data", plan.repairs),
     ...section(
       "settings, one master after another, then the kubelets; pods keep running",
       changesSettings && plan.settings.length === 0

@@ -1,5 +1,6 @@
 import {
   formatSetting,
+  hasOtherSettings,
   oldAddresses,
   type RecordedSettings,
   settingChanges,
@@ -17,6 +18,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { assertPackagesExist } from "../../session/check_packages.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
+import { finishEarlierRestore, pendingRepairs } from "../../session/finish_restore.ts";
 import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
 import { queryCluster, queryUpgradeState } from "../../session/query_cluster.ts";
 import { runCertsRenew } from "../certs/run_certs_renew.ts";
@@ -24,7 +26,7 @@ import { runInstall } from "../install/run_install.ts";
 import { runReset } from "../reset/run_reset.ts";
 import { queryCertificates, runUpgradeCommand, targetVersions } from "../upgrade/run_upgrade.ts";
 import { type ApplyPlan, describeApply } from "./apply_view.ts";
-import { assertSettingsCanChange, changeSettings, hasOtherSettings } from "./run_settings.ts";
+import { assertSettingsCanChange, changeSettings } from "./run_settings.ts";
 
 /** The options of `hakube apply`. */
 export type ApplyOptions = OperationOptions & {
@@ -60,6 +62,10 @@ export async function runApply(
     : [plan.install, plan.update];
   const phases: readonly (readonly [isNeeded: boolean, run: () => Promise<NodeOutcome[]>])[] = [
     [installFirst.length > 0, install(installFirst)],
+    [
+      plan.repairs.length > 0 && installFirst.length === 0, // otherwise, install has done them
+      () => finishEarlierRestore(path, cluster, agreed, context),
+    ],
     [
       hasOtherSettings(clusterRecord, cluster.plan),
       async () => await changeSettings(path, await load(), agreed, context),
@@ -100,13 +106,16 @@ async function confirmApply(
   context: CommandContext,
 ): Promise<ApplyPlan | undefined> {
   const nodes = cluster.plan.nodes.map(({ node }) => node);
-  await using session = await ClusterSession.open(path, cluster, nodes, options, context);
+  await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
+    installsKeys: true,
+  });
   const plan = await session.check(nodes, () => planApply(session, nodes, options, context));
   const removes = options.removeNodes ?? false;
   const changesSettings = hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
   const choices = { removes, changesSettings, installsLast: installsLast(plan, cluster) };
   const summary = { text: describeApply(plan, choices), document: plan };
-  const isDone = !changesSettings && isEmpty(plan.upgrade) && !plan.renewsCertificates &&
+  const isDone = !changesSettings && plan.repairs.length === 0 && isEmpty(plan.upgrade) &&
+    !plan.renewsCertificates &&
     plan.install.length + plan.update.length + (removes ? plan.remove.length : 0) === 0;
   if (isDone) {
     session.printPlan(summary);
@@ -128,7 +137,9 @@ async function planApply(
     .map(({ nodeName }) => nodeName);
   // A lost master is replaced first, if possible. Then the others are checked again.
   const changesAddress = oldAddresses(assets.clusterRecord ?? {}, plan).length > 0;
-  if (install.length === 0 || changesAddress) await assertSettingsCanChange(session);
+  // The same goes for an unfinished restore.
+  const isWhole = install.length === 0 && pendingRepairs(session.cluster).length === 0;
+  if (isWhole || changesAddress) await assertSettingsCanChange(session);
   const update: string[] = [];
   for (const { nodeName } of nodes) {
     const known = facts.get(nodeName);
@@ -149,6 +160,7 @@ async function planApply(
     kind: "ApplyPlan",
     clusterName: definition.clusterName,
     install,
+    repairs: pendingRepairs(session.cluster),
     settings: describeChanges(assets.clusterRecord ?? {}, plan),
     upgrade,
     update,

@@ -7,8 +7,6 @@ import {
   clusterSettings,
   isComplete,
   oldAddresses,
-  type RecordedSettings,
-  settingChanges,
 } from "../../../assets/cluster_settings.ts";
 import { parseEncryptionKeys } from "../../../assets/encryption_keys.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
@@ -31,12 +29,6 @@ import { targetVersions } from "../upgrade/run_upgrade.ts";
 interface SettingsChange {
   readonly settings: ClusterSettings;
   readonly encryption: ClusterRecord["encryption"];
-}
-
-/** Whether nodes may have other settings than the definition. */
-export function hasOtherSettings(record: RecordedSettings, plan: ClusterPlan): boolean {
-  return !isComplete(record) || record.unfinished !== undefined ||
-    settingChanges(record, plan).length > 0;
 }
 
 /** Until all nodes use the new address of the API, its certificates need the old ones too. They keep them afterwards. */

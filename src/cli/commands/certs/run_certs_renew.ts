@@ -52,6 +52,7 @@ export async function runCertsRenew(
   const assets = changeableAssets(plan, loaded.assets, ports);
   const cluster = { ...loaded, assets };
   await using session = await ClusterSession.open(path, cluster, named, options, context, {
+    installsKeys: true,
     warnAboutExpiry: false,
   });
   await session.waitUntilIdle();

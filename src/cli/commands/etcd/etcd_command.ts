@@ -20,7 +20,7 @@ const spaceHelp = `\
   5. If etcd was full, allow changes again:
        etcdctl alarm disarm`;
 
-/** `hakube etcd snapshot`, `hakube etcd restore` and `hakube etcd recover` */
+/** `hakube etcd snapshot`, `hakube etcd verify`, `hakube etcd restore` and `hakube etcd recover` */
 export function addEtcdCommand(program: Program, context: CommandContext): void {
   const etcd = program
     .command("etcd")
@@ -33,12 +33,14 @@ export function addEtcdCommand(program: Program, context: CommandContext): void 
       "after",
       example(
         "hakube etcd snapshot cluster.json",
+        "hakube etcd verify cluster.json snapshots/prod-20261128T093000Z.db",
         "hakube etcd restore cluster.json snapshots/prod-20261128T093000Z.db",
         "hakube etcd recover cluster.json master1",
       ),
     )
     .addHelpText("after", `\n${styledTitle("Free space in etcd:")}\n${spaceHelp}`);
   addSnapshot(etcd, context);
+  addVerify(etcd, context);
   addRestore(etcd, context);
   addRecover(etcd, context);
 }
@@ -69,6 +71,40 @@ function addSnapshot(etcd: ParentCommand, context: CommandContext): void {
     });
 }
 
+const snapshotFile =
+  "snapshot file; s3:latest or s3:NAME for a snapshot in the bucket of the definition";
+const identityFile = "file with an age identity, mode 0600, to decrypt the snapshot";
+
+function addVerify(etcd: ParentCommand, context: CommandContext): void {
+  withLoginOptions(etcd.command("verify"))
+    .summary("test whether a snapshot can be restored")
+    .description(
+      "Test whether a snapshot can be restored. hakube restores it into a temporary etcd on one " +
+        "master, decrypts its Secrets with the assets, and reports what it contains. The cluster " +
+        "does not change, and all copies are removed.\n\n" +
+        "The exit code is 4 if the file is damaged or belongs to another cluster, and 7 if the " +
+        "test fails.",
+    )
+    .argument("<definition>", "cluster definition, or - for standard input")
+    .argument("<file>", snapshotFile)
+    .addOption(assetsDirOption())
+    .option("--identity-file <file>", identityFile)
+    .option("--other-cluster", "allow a snapshot from another cluster")
+    .option("--allow-two-masters", "allow two masters (less reliable than one)")
+    .addHelpText(
+      "after",
+      example(
+        "hakube etcd verify cluster.json snapshots/prod.db",
+        "hakube etcd verify cluster.json s3:latest --identity-file age.key --json",
+      ),
+    )
+    .action(async (path, file, options, command) => {
+      const { runEtcdVerify } = await import("./run_etcd_verify.ts");
+      const all = { ...options, ...command.optsWithGlobals() };
+      context.setExitCode(await runEtcdVerify(path, file, all, context));
+    });
+}
+
 const takeOver = "take over the masters from an abandoned operation";
 
 function addRestore(etcd: ParentCommand, context: CommandContext): void {
@@ -77,19 +113,14 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
     .description(
       "Replace the etcd data on all masters with a snapshot. The masters can be new machines. " +
         "hakube also reads FILE.json next to the snapshot, if it exists.\n\n" +
+        "If keys or settings have changed since the snapshot, hakube updates the restored data. " +
         "The masters keep a copy of the replaced data. If the command is interrupted, run it " +
         "again to finish. On new machines, run hakube install afterwards to create the control " +
         "plane.",
     )
     .argument("<definition>", "cluster definition, or - for standard input")
-    .argument(
-      "<file>",
-      "snapshot file; s3:latest or s3:NAME for a snapshot in the bucket of the definition",
-    )
-    .option(
-      "--identity-file <file>",
-      "file with an age identity, mode 0600, to decrypt the snapshot",
-    )
+    .argument("<file>", snapshotFile)
+    .option("--identity-file <file>", identityFile)
     .option("--confirm <name>", "name of the cluster, to confirm that it loses newer changes")
     .option("--other-cluster", "allow a snapshot from another cluster")
     .option("--take-over", takeOver)

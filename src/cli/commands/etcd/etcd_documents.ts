@@ -16,6 +16,19 @@ const backupDirectory = z.string().describe(
   "Directory on the masters with a copy of the replaced data.",
 );
 
+/** Describes the field `repairs`. */
+export const repairsMeaning =
+  "What will be updated in the restored data: `settings`, `secrets`, `tokens` or `ca`.";
+
+const differences = z.object({
+  missingKeys: z.array(z.string()).describe("Encryption keys that the assets lack."),
+  oldKeys: z.array(z.string()).describe("Encryption keys that come from `encryption.key.old`."),
+  outdatedSecrets: z.int().describe("Number of Secrets that do not use the current key."),
+  outdatedTokens: z.int().describe("Number of tokens in Secrets that an old key has signed."),
+  otherCA: z.boolean().describe("True if the snapshot has a CA that the cluster does not have."),
+  settings: z.array(z.string()).describe("Names of the settings that differ from the definition."),
+});
+
 export const etcdSnapshotDocument = jsonDocument("EtcdSnapshot", {
   commands: ["etcd snapshot"],
   meaning:
@@ -44,10 +57,39 @@ export const restorePlanDocument = jsonDocument("RestorePlan", {
     sha256,
     record: z.object(origin).optional().describe("Absent if there is no record next to the file."),
   }).describe("The snapshot to restore."),
+  differences: differences.optional()
+    .describe("What has changed since the snapshot. Absent if hakube cannot read it."),
+  repairs: z.array(z.string()).describe(repairsMeaning),
   resumes: z.boolean().describe("True if this completes an interrupted restore of this snapshot."),
   masters: z.array(z.string()).describe("Masters whose data will be replaced."),
   workers: z.array(z.string()).describe("Workers whose kubelets will be restarted."),
   backupDirectory,
+});
+
+export const snapshotReportDocument = jsonDocument("SnapshotReport", {
+  commands: ["etcd verify"],
+  meaning: "The result of restoring a snapshot into a temporary etcd.",
+}, {
+  clusterName,
+  snapshot: z.object({
+    name: z.string().describe("The file, or `s3:NAME`."),
+    size,
+    sha256,
+    takenAt: z.iso.datetime().optional().describe("When it was taken. Absent if unknown."),
+  }).describe("The snapshot. Size and checksum are those of the decrypted file."),
+  node: z.string().describe("Master that ran the temporary etcd."),
+  restorable: z.boolean().describe("Whether there are no problems. Otherwise the exit code is 7."),
+  problems: z.array(z.string()).describe("Why the snapshot cannot be restored with these assets."),
+  hints: z.array(z.string()).describe("What to do about the problems."),
+  objects: z.array(z.object({
+    resource: z.string().describe("For example `pods`."),
+    count: z.int().describe("Number of objects."),
+  })).describe("What the snapshot contains, most frequent first."),
+  secret: z.object({
+    name: z.string().describe("`NAMESPACE/NAME`."),
+    keyName: z.string().optional().describe("Key that decrypts it. Absent if it is not encrypted."),
+  }).optional().describe("The Secret that was read from the temporary etcd. Absent if none was."),
+  differences: differences.describe("What has changed since the snapshot."),
 });
 
 export const recoveryPlanDocument = jsonDocument("RecoveryPlan", {

@@ -1,8 +1,11 @@
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import type { SnapshotRecord } from "../../../operate/snapshot/snapshot_record.ts";
+import type { SnapshotDifferences } from "../../../operate/restore/compare_snapshot.ts";
 import type { Claim } from "../../../runs/launcher.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { DocumentFields } from "../../output/json_document.ts";
+import { limitLines } from "../../output/table.ts";
+import type { RepairPlan } from "./plan_repairs.ts";
 import type { recoveryPlanDocument, restorePlanDocument } from "./etcd_documents.ts";
 
 export interface RestoreSummary {
@@ -13,6 +16,8 @@ export interface RestoreSummary {
     readonly sha256: string;
     /** undefined when there is none next to the file. */
     readonly record: SnapshotRecord | undefined;
+    /** undefined if hakube cannot read the snapshot. */
+    readonly fit: Pick<RepairPlan, "differences" | "repairs" | "leftToApply"> | undefined;
   };
   /** The claim of an interrupted restore of this snapshot, which is completed now. */
   readonly resumed: Claim | undefined;
@@ -44,18 +49,53 @@ export function describeRestore(
     "Containers keep running, except those that are not in the snapshot.",
     `Each master keeps a copy of its current data in ${backupDirectory}`,
     ...(workers.length === 0 ? [] : [`The kubelets of ${workers.length} workers are restarted.`]),
+    ...describeRepairs(snapshot.fit),
   ]);
+}
+
+function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
+  if (fit === undefined) {
+    return ["hakube cannot read this snapshot, so it does not compare its keys and settings."];
+  }
+  const lines = describeDifferences(fit.differences);
+  if (lines.length === 0) return [];
+  return [
+    "The cluster has changed since the snapshot. So hakube will also:",
+    ...limitLines(lines),
+    ...(fit.leftToApply === undefined ? [] : [
+      "The definition has changes that are not applied yet, so the settings need: hakube apply",
+    ]),
+  ];
+}
+
+/** Says what a restore does about each difference. */
+export function describeDifferences(
+  { oldKeys, outdatedSecrets, outdatedTokens, otherCA, settings }: SnapshotDifferences,
+): string[] {
+  const lines: readonly (readonly [isNeeded: boolean, line: string])[] = [
+    [oldKeys.length > 0, `read its Secrets with ${oldKeys.join(", ")} from encryption.key.old`],
+    [outdatedSecrets > 0, `encrypt Secrets with the current key: ${outdatedSecrets}`],
+    [outdatedTokens > 0, `replace tokens in Secrets that an old key has signed: ${outdatedTokens}`],
+    [otherCA, "replace the CA in its ConfigMaps, and restart the pods of Kubernetes itself"],
+    [
+      settings.length > 0,
+      `replace its settings with those of the definition: ${settings.join(", ")}`,
+    ],
+  ];
+  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
 }
 
 /** Describes what a restore will do, as JSON. */
 export function restoreFields(
   { definition, snapshot, resumed, backupDirectory }: RestoreSummary,
 ): DocumentFields<typeof restorePlanDocument> {
-  const { path, size, sha256, record } = snapshot;
+  const { path, size, sha256, record, fit } = snapshot;
   return {
     kind: "RestorePlan",
     clusterName: definition.clusterName,
     snapshot: { path, size, sha256, record: record && originFields(record) },
+    differences: fit?.differences,
+    repairs: fit?.repairs ?? [],
     resumes: resumed !== undefined,
     masters: nodeNames(definition.masters),
     workers: nodeNames(definition.workers),

@@ -1,4 +1,4 @@
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import {
   createDecrypter,
   decryptStream,
@@ -14,10 +14,11 @@ import { s3Download } from "../../../plan/scheduled_snapshots.ts";
 import type { Ports } from "../../../ports.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import { defaultDirectory } from "../../options.ts";
 import type { ClusterSession } from "../../session/cluster_session.ts";
 import { TransferProgress } from "../../session/take_snapshot.ts";
 import { type DecryptionOptions, readDecryptionKey } from "../assets/age_secrets.ts";
+
+type BucketAccess = Pick<ClusterSession, "cluster" | "masters" | "userSecrets" | "files">;
 
 /** `s3:latest` or `s3:NAME` is a snapshot in the bucket of the definition. */
 const bucketPrefix = "s3:";
@@ -37,15 +38,14 @@ export function isInBucket(
 
 /**
  * Downloads a snapshot from the bucket of the definition.
- * @param path of the definition
  * @param file `s3:latest` or `s3:NAME`
- * @returns the path of the encrypted snapshot, in `snapshots/` next to the definition
+ * @returns the path of the encrypted snapshot, in the directory
  * @throws UsageError if it does not exist; PreconditionError if the download fails
  */
 export async function fetchSnapshot(
-  path: string,
+  directory: string,
   file: string,
-  session: ClusterSession,
+  session: BucketAccess,
   { json, quiet }: Pick<GlobalOptions, "json" | "quiet">,
   { ports: { files, clock }, terminal }: CommandContext,
 ): Promise<string> {
@@ -63,9 +63,9 @@ export async function fetchSnapshot(
         : names.slice(-5).map((each) => `available: ${bucketPrefix}${each}`),
     );
   }
-  const target = join(defaultDirectory(path, "snapshots"), name);
+  const target = join(directory, name);
   if (await files.stat(target) !== undefined) return target;
-  await makeIgnoredDirectory(files, dirname(target));
+  await makeIgnoredDirectory(files, directory);
   const progress = new TransferProgress(name, clock, (text) => {
     if (!json && !quiet) terminal.err(text);
   });
@@ -86,7 +86,7 @@ function assertBucket({ snapshots }: Pick<ClusterDefinition, "snapshots">): Snap
 
 /** Reads from the bucket through a master, because S3 may not be reachable from this machine. */
 async function readBucket<Result>(
-  { cluster, masters, userSecrets, files }: ClusterSession,
+  { cluster, masters, userSecrets, files }: BucketAccess,
   url: string,
   onProgress: OnBytes,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
@@ -106,12 +106,12 @@ async function readBucket<Result>(
 /**
  * Decrypts a snapshot.
  * @param file its name ends with `.age`
- * @returns the path of the decrypted file, next to it
+ * @returns the path of the decrypted file: in the directory, or next to it
  * @throws UsageError if the key is missing; AssetsError if it is wrong, or if the file is damaged
  */
 export async function decryptSnapshot(
   file: string,
-  options: DecryptionOptions,
+  options: DecryptionOptions & { readonly directory?: string },
   { files, prompter }: Pick<Ports, "files" | "prompter">,
 ): Promise<string> {
   let kind: ReturnType<typeof encryptionKind>;
@@ -121,7 +121,7 @@ export async function decryptSnapshot(
   }
   const key = await readDecryptionKey(kind ?? "recipients", file, options, { files, prompter });
   const decrypter = createDecrypter(key, "--identity-file");
-  const target = file.replace(/\.age$/, "");
+  const target = join(options.directory ?? dirname(file), basename(file, ".age"));
   const pieces = decryptStream(decrypter, files.readChunks(file), file, kind === "passphrase");
   await files.writeChunks(target, pieces, { mode: 0o600, replace: true });
   return target;

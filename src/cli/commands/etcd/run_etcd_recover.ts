@@ -79,8 +79,8 @@ export async function runEtcdRecover(
     prompter: ports.prompter,
   });
 
-  const { outcomes, isComplete } = await watchRestore(session, recovery.claims, ports, () => {
-    return recover(recovery, context);
+  const { outcomes, isComplete } = await watchRestore(session, recovery.claims, ports, {
+    restore: () => recover(recovery, context),
   });
 
   if (isComplete && !options.json && !options.quiet) {

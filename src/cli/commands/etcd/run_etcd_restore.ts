@@ -1,3 +1,4 @@
+import { type ChangeableAssets, changeableAssets } from "../../../assets/change_assets.ts";
 import {
   type ClusterRecord,
   recordEtcdRevision,
@@ -14,29 +15,23 @@ import {
   restoreEtcd,
   type RestoreInputs,
   type RestoreResult,
-  snapshotViolation,
 } from "../../../operate/restore/restore_etcd.ts";
-import {
-  checkSnapshotFile,
-  type SnapshotChecksums,
-} from "../../../operate/snapshot/receive_snapshot.ts";
-import {
-  readSnapshotRecord,
-  type SnapshotRecord,
-} from "../../../operate/snapshot/snapshot_record.ts";
 import { SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
 import type { Ports } from "../../../ports.ts";
-import type { Claim, NodeFacts } from "../../../runs/launcher.ts";
+import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import type { OperationOptions } from "../../options.ts";
+import { defaultDirectory, type OperationOptions } from "../../options.ts";
 import { styled } from "../../output/terminal.ts";
 import { assertClusterInstalled, ClusterSession } from "../../session/cluster_session.ts";
 import { confirmName } from "../../session/confirm.ts";
+import { finishRestore } from "../../session/finish_restore.ts";
 import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
 import { TransferProgress } from "../../session/take_snapshot.ts";
-import { decryptSnapshot, fetchSnapshot, isInBucket } from "./fetch_snapshot.ts";
+import { fetchSnapshot, isInBucket } from "./fetch_snapshot.ts";
+import { type CheckedSnapshot, openSnapshot } from "./open_snapshot.ts";
+import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
 import { describeRestore, describeResumed, restoreFields } from "./etcd_view.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 
@@ -48,9 +43,9 @@ export interface RestoreOptions extends OperationOptions {
   readonly identityFile?: string | undefined;
 }
 
-interface CheckedSnapshot extends SnapshotChecksums {
-  readonly path: string;
-  readonly record: SnapshotRecord | undefined;
+interface FittedSnapshot extends CheckedSnapshot {
+  /** undefined if hakube cannot read the snapshot. */
+  readonly fit: RepairPlan | undefined;
 }
 
 /**
@@ -64,48 +59,99 @@ export async function runEtcdRestore(
   context: CommandContext,
 ): Promise<NodeOutcome[]> {
   const { ports, terminal } = context;
-  const cluster = await loadCluster(path, { ...options, allowEdited: true }, context);
-  assertClusterInstalled(cluster);
-  await assertNoExpiredCertificates(cluster, ports.clock.now());
+  const loaded = await loadCluster(path, { ...options, allowEdited: true }, context);
+  assertClusterInstalled(loaded);
+  await assertNoExpiredCertificates(loaded, ports.clock.now());
+  const assets = changeableAssets(loaded.plan, loaded.assets, ports);
+  const cluster = { ...loaded, assets };
   const check = (each: string) => checkSnapshot(each, cluster, options, context);
   const local = isInBucket(file, cluster.plan.definition) ? undefined : await check(file);
 
-  const { clusterName, masters, workers } = cluster.plan.definition;
-  await using session = await ClusterSession.open(path, cluster, workers, options, context);
+  const { clusterName, workers } = cluster.plan.definition;
+  await using session = await ClusterSession.open(path, cluster, workers, options, context, {
+    installsKeys: true,
+  });
   assertAllMastersConnected(session);
-  const snapshot = local ?? await check(await fetchSnapshot(path, file, session, options, context));
-
-  // An interrupted restore may still be running. Plan from the state that it leaves.
-  const idle = await session.waitUntilIdle();
-  const bare = masters.every(({ nodeName }) => !idle.get(nodeName)?.controlPlane);
-  const operation = { command: "restore", source: snapshot.sha256 } as const;
-  const claims = await planClaims(session, idle, operation, options.takeOver ?? false, context);
-  const inputs = planRestore(masters, claims.claim, snapshot.sha256, bare);
-  const summary = {
-    definition: cluster.plan.definition,
-    snapshot,
-    resumed: claims.resumed,
-    backupDirectory: backupDirectory(inputs),
-  };
-  session.printPlan({ text: describeRestore(summary), document: restoreFields(summary) });
+  const directory = defaultDirectory(path, "snapshots");
+  const snapshot = local ??
+    await check(await fetchSnapshot(directory, file, session, options, context));
+  const restore = await showPlan(session, snapshot, options, context);
 
   if (options.dryRun) return [];
   await confirmName(clusterName, options.confirm, {
     consequence: `this resets "${clusterName}" to the state in the snapshot`,
     prompter: ports.prompter,
   });
-
-  const names = (nodes: typeof masters) => nodes.map(({ nodeName }) => nodeName);
-  const nodes = { masters: names(masters), workers: names(workers) };
-  const { outcomes, isComplete } = await watchRestore(session, claims, ports, async () => {
-    await uploadSnapshot(session, snapshot, inputs, options, context);
-    return await restoreEtcd(session.runs, nodes, inputs, claims.resumed !== undefined);
+  const { claims, inputs, bare } = restore;
+  const { outcomes, isComplete } = await watchRestore(session, claims, ports, {
+    restore: () => replaceData(restore, assets, options, context),
+    // Without any control plane, `hakube install` does it.
+    repair: async (earlier) =>
+      inputs.bare === "yes"
+        ? earlier
+        : await finishRestore(session, assets, ports, { bare, earlier }),
   });
 
   if (isComplete && !options.json && !options.quiet) {
-    terminal.err(nextSteps({ path, ...options }, session, inputs, claims.resumed));
+    terminal.err(nextSteps(clusterArguments(path, options.assetsDir), restore));
   }
   return outcomes;
+}
+
+interface PlannedRestore {
+  readonly session: ClusterSession;
+  readonly snapshot: FittedSnapshot;
+  readonly claims: MasterClaims;
+  readonly inputs: RestoreInputs;
+  /** Names of the masters without a control plane. */
+  readonly bare: readonly string[];
+}
+
+async function showPlan(
+  session: ClusterSession,
+  snapshot: FittedSnapshot,
+  { takeOver }: RestoreOptions,
+  context: CommandContext,
+): Promise<PlannedRestore> {
+  const { definition } = session.cluster.plan;
+  const { masters } = definition;
+  // An interrupted restore may still be running. Plan from the state that it leaves.
+  const idle = await session.waitUntilIdle();
+  const bare = masters.map(({ nodeName }) => nodeName)
+    .filter((name) => !idle.get(name)?.controlPlane);
+  const operation = { command: "restore", source: snapshot.sha256 } as const;
+  const claims = await planClaims(session, idle, operation, takeOver ?? false, context);
+  const inputs = planRestore(
+    masters,
+    claims.claim,
+    snapshot.sha256,
+    bare.length === masters.length,
+  );
+  const summary = {
+    definition,
+    snapshot,
+    resumed: claims.resumed,
+    backupDirectory: backupDirectory(inputs),
+  };
+  session.printPlan({ text: describeRestore(summary), document: restoreFields(summary) });
+  return { session, snapshot, claims, inputs, bare };
+}
+
+async function replaceData(
+  { session, snapshot, claims, inputs }: PlannedRestore,
+  assets: ChangeableAssets,
+  options: RestoreOptions,
+  context: CommandContext,
+): Promise<RestoreResult> {
+  const { cluster, runs } = session;
+  const { masters, workers } = cluster.plan.definition;
+  const names = (nodes: typeof masters) => nodes.map(({ nodeName }) => nodeName);
+  await uploadSnapshot(session, snapshot, inputs, options, context);
+  if (snapshot.fit !== undefined) {
+    await prepareRepairs(snapshot.fit, cluster, assets, context.ports);
+  }
+  const nodes = { masters: names(masters), workers: names(workers) };
+  return await restoreEtcd(runs, nodes, inputs, claims.resumed !== undefined);
 }
 
 /**
@@ -125,34 +171,23 @@ async function assertNoExpiredCertificates(
   ]);
 }
 
-/** Reads the whole file before anything else happens, because a damaged snapshot would destroy the cluster. */
 async function checkSnapshot(
   path: string,
-  { plan: { definition }, assets }: LoadedCluster,
-  { identityFile, otherCluster, json, quiet }: RestoreOptions,
+  cluster: LoadedCluster,
+  options: RestoreOptions,
   { ports, terminal }: CommandContext,
-): Promise<CheckedSnapshot> {
-  const { files } = ports;
-  const file = path.endsWith(".age") ? await decryptSnapshot(path, { identityFile }, ports) : path;
-  const checksums = await checkSnapshotFile(files, file);
-  const record = await readSnapshotRecord(files, file);
-  const { clusterName, etcdVersion } = definition;
-  const cluster = { clusterName, etcdVersion, clusterId: assets.manifest.clusterId };
-  const violation = record && snapshotViolation(record, checksums.sha256, cluster);
-  if (violation !== undefined && !(violation.forcible && otherCluster)) {
-    throw new AssetsError(`${file} cannot be restored: ${violation.problem}`, [
-      violation.forcible
-        ? "to restore it anyway, add --other-cluster; Secrets encrypted with another key stay unreadable"
-        : "use another snapshot",
-    ]);
-  }
-  if (record === undefined && !json && !quiet) {
+): Promise<FittedSnapshot> {
+  const snapshot = await openSnapshot(path, cluster, options, ports);
+  const fit = await planRepairs(snapshot.path, cluster, ports);
+  // The CA in a snapshot shows whose it is.
+  const isOurs = snapshot.record !== undefined || fit?.differences.otherCA === false;
+  if (!isOurs && !options.json && !options.quiet) {
     const label = styled(terminal, "yellow", "warning");
     terminal.err(
-      safe`${label}: ${file}.json does not exist, so hakube cannot check which cluster the snapshot belongs to\n`,
+      safe`${label}: ${snapshot.path}.json does not exist, so hakube cannot check which cluster the snapshot belongs to\n`,
     );
   }
-  return { ...checksums, path: file, record };
+  return { ...snapshot, fit };
 }
 
 /** @throws PreconditionError when the assets have no record of an installed cluster */
@@ -214,6 +249,12 @@ export async function planClaims(
   });
 }
 
+interface RestoreWork {
+  readonly restore: () => Promise<RestoreResult>;
+  /** Runs once the cluster is back. @returns the outcomes, with its own work */
+  readonly repair?: (outcomes: NodeOutcome[]) => Promise<NodeOutcome[]>;
+}
+
 /**
  * Claims the masters, shows the progress of a restore or recovery, and records the result in the assets. If the masters
  * are left in between, they keep their claims, so that only the same command can continue.
@@ -222,49 +263,64 @@ export async function watchRestore(
   session: ClusterSession,
   claims: MasterClaims,
   ports: Ports,
-  restore: () => Promise<RestoreResult>,
+  { restore, repair = (outcomes) => Promise.resolve(outcomes) }: RestoreWork,
 ): Promise<{ readonly outcomes: NodeOutcome[]; readonly isComplete: boolean }> {
   await claims.take();
-  let result: RestoreResult | undefined;
+  let isComplete = false;
+  let isUnchanged = false;
   const outcomes = await session.watch(async () => {
-    result = await restore();
-    return result.outcomes;
+    const result = await restore();
+    isUnchanged = result.isUnchanged;
+    if (!await recordRestore(session.cluster, result, ports)) return result.outcomes;
+    const repaired = await repair(result.outcomes);
+    isComplete = repaired.every(({ node, state }) =>
+      result.outcomes.some((before) => before.node === node && before.state === state)
+    );
+    return repaired;
   });
-  const isComplete = await recordRestore(session.cluster, result, ports);
-  if (isComplete || result?.isUnchanged) await claims.release();
+  if (isComplete || isUnchanged) await claims.release();
   return { outcomes, isComplete };
 }
 
 /** @returns whether the restore is complete */
 async function recordRestore(
   cluster: LoadedCluster,
-  result: RestoreResult | undefined,
+  result: RestoreResult,
   ports: Ports,
 ): Promise<boolean> {
   const { directory } = cluster.assets;
   const before = installedClusterRecord(cluster);
-  if (result?.restored !== undefined) {
+  if (result.restored !== undefined) {
     await replaceEtcdCluster(ports, directory, before, result.restored);
-  } else if (result?.revision !== undefined) {
+  } else if (result.revision !== undefined) {
     await recordEtcdRevision(ports, directory, before, result.revision);
   }
-  return result?.restored !== undefined;
+  return result.restored !== undefined;
 }
 
 function nextSteps(
-  { path, assetsDir }: { readonly path: string; readonly assetsDir: string },
-  { masters }: ClusterSession,
-  inputs: RestoreInputs,
-  resumed: Claim | undefined,
+  definition: string,
+  { snapshot: { fit }, claims: { resumed }, inputs, bare }: PlannedRestore,
 ): SafeText {
-  const bare = masters.filter(({ facts }) => !facts.controlPlane).map(({ node }) => node.nodeName);
-  const install = `To create the control plane on ${bare.join(", ")}: hakube install ` +
-    clusterArguments(path, assetsDir);
+  const steps: readonly (readonly [isNeeded: boolean, line: string])[] = [
+    [
+      bare.length > 0,
+      `To create the control plane on ${bare.join(", ")}: hakube install ${definition}`,
+    ],
+    [
+      fit?.leftToApply !== undefined,
+      `To replace the settings of the snapshot: hakube apply ${definition}`,
+    ],
+    [
+      fit?.differences.otherCA === true,
+      "Restart your pods. Some may have started with the CA of the snapshot.",
+    ],
+  ];
   return safeLines([
     ...(resumed === undefined ? [] : ["", describeResumed(resumed)]),
     "",
     `Each master keeps a copy of its old etcd data in ${backupDirectory(inputs)}`,
     "Delete it once the cluster works as expected.",
-    ...(bare.length === 0 ? [] : [install]),
+    ...steps.filter(([isNeeded]) => isNeeded).map(([, line]) => line),
   ]);
 }

@@ -1,18 +1,14 @@
 import { dirname } from "node:path";
-import { readTemplates } from "../../../assets/templates.ts";
 import { assertPathFree } from "../../../operate/snapshot/receive_snapshot.ts";
 import { recordPath, type SnapshotRecord } from "../../../operate/snapshot/snapshot_record.ts";
-import { connectNodes } from "../../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
-import { runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { findNodesOfOtherClusters } from "../../session/cluster_session.ts";
+import { connectMasters } from "../../session/connect_masters.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
 import { findSnapshotSource, snapshotPath, takeSnapshot } from "../../session/take_snapshot.ts";
 import type { etcdSnapshotDocument } from "./etcd_documents.ts";
 
@@ -44,20 +40,8 @@ export async function runEtcdSnapshot(
   };
   await assertPathFree(ports.files, target);
 
-  const { masters } = definition;
-  const login = await prepareLogin(cluster, masters, { ...options, concurrency: 10 }, context);
-  await using nodes = await connectNodes(definition, [], {
-    connect: (node) => login.connect(node),
-    launcher: (await readTemplates(ports.files)).launcher,
-    runner: runnerFromEnvironment(context.environment),
-    concurrency: 10,
-    onEvent: () => {},
-  });
-  await findNodesOfOtherClusters(nodes.nodes, cluster);
-
-  const connected = masters.flatMap(({ nodeName }) => nodes.nodes.get(nodeName) ?? []);
-  const { failures } = nodes;
-  const source = await findSnapshotSource({ connected, failures }, ports.files);
+  await using masters = await connectMasters(path, cluster, options, context);
+  const source = await findSnapshotSource(masters, ports.files);
   if (file === undefined) await makeIgnoredDirectory(ports.files, dirname(target.path));
   const record = await takeSnapshot(source, { cluster, target }, options, context);
 

@@ -8,8 +8,10 @@ import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
+import { finishEarlierRestore, pendingRepairs } from "../../session/finish_restore.ts";
 import { loadCluster, selectNodes } from "../../session/load_cluster.ts";
 import { findOutsideFiles } from "../../session/outside_files.ts";
+import { findReadyMasters } from "../../session/query_cluster.ts";
 import { updateLoadBalancers } from "../../session/update_load_balancers.ts";
 import { openFirewalls, parseIgnoredChecks, quickPreflight } from "../preflight/run_preflight.ts";
 import { describeInstallation, installPlanFields } from "./install_view.ts";
@@ -49,6 +51,7 @@ export async function runInstall(
 
   await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
     showsAllMasters: false,
+    installsKeys: true,
   });
   const installation = await planInstallation(session, nodes, options, context);
   const paths = { ...options, definition: path };
@@ -71,11 +74,20 @@ export async function runInstall(
       "run the same command again to finish",
     ]);
   }
+  if (pendingRepairs(cluster).length > 0 && await areAllMastersReady(session)) {
+    const repaired = await finishEarlierRestore(path, cluster, options, context);
+    return [...outcomes, ...repaired];
+  }
   const isFirst = assets.clusterRecord === undefined;
   if (isFirst && !options.json && !options.quiet) {
     context.terminal.err(nextSteps(path, options.assetsDir));
   }
   return outcomes;
+}
+
+async function areAllMastersReady(session: ClusterSession): Promise<boolean> {
+  return (await findReadyMasters(session)).length ===
+    session.cluster.plan.definition.masters.length;
 }
 
 /**

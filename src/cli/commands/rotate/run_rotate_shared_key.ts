@@ -23,8 +23,9 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import type { DocumentFields } from "../../output/json_document.ts";
 import { assertClusterInstalled, ClusterSession } from "../../session/cluster_session.ts";
-import { loadCluster } from "../../session/load_cluster.ts";
+import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
 import { findReadyMasters } from "../../session/query_cluster.ts";
+import { saveSnapshot, snapshotPath } from "../../session/take_snapshot.ts";
 import type { rotationPlanDocument } from "./rotate_documents.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 
@@ -85,7 +86,7 @@ export async function runRotateEncryptionKey(
       action: await key.stage() === undefined ? "start" : "continue",
       lines: [
         "All Secrets will be encrypted with a new key. The API servers restart one by one, three times.",
-        `To restore older snapshots you need the old key. It stays in ${options.assetsDir}/${oldEncryptionKeys}`,
+        `The old key stays in ${options.assetsDir}/${oldEncryptionKeys}, because older snapshots need it.`,
       ],
     }),
     replaceOldData: async (key, run) => {
@@ -177,23 +178,26 @@ export async function rotate<Key extends SharedKeyAssets>(
   rotation: Rotation<Key>,
 ): Promise<NodeOutcome[]> {
   const { ports } = context;
-  const loaded = await loadCluster(path, { ...options, allowEdited: true }, context);
-  assertClusterInstalled(loaded);
+  const loaded = await loadInstalled(path, rotation.name, options, context);
   const { plan } = loaded;
-  if (rotation.name === "encryption-key") {
-    assertEncrypted(plan.definition, loaded.assets.clusterRecord);
-  }
   const assets = changeableAssets(plan, loaded.assets, ports);
   const key = rotation.open({ plan, directory: options.assetsDir, ports });
   const cluster = { ...loaded, assets };
   const nodes = rotation.nodes(plan.definition);
-  await using session = await ClusterSession.open(path, cluster, nodes, options, context);
+  await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
+    installsKeys: true,
+  });
   await session.waitUntilIdle();
   const masters = plan.definition.masters.map(({ nodeName }) => nodeName);
   assertAllReachable(session.runs.failures);
   assertAllReady(masters, (await findReadyMasters(session)).map(({ node }) => node.nodeName));
   if (!await confirm(session, rotation, await rotation.describe(key, plan.definition))) return [];
 
+  const definition = clusterArguments(path, options.assetsDir);
+  const say = (lines: readonly string[]): void => {
+    if (options.json || options.quiet) return;
+    context.terminal.err(safeLines(withDefinition(lines, definition)));
+  };
   return await session.watch(async () => {
     const sequence = new OperationSequence(session.runs);
     const [coordinator = ""] = masters;
@@ -210,15 +214,47 @@ export async function rotate<Key extends SharedKeyAssets>(
       },
       replaceOldData: async () => {
         const reasons = await rotation.replaceOldData(key, run);
-        if (!options.json && !options.quiet) {
-          const definition = clusterArguments(path, options.assetsDir);
-          context.terminal.err(safeLines(withDefinition(reasons, definition)));
-        }
+        say(reasons);
         return reasons.length === 0 && sequence.failed === undefined;
+      },
+      takeSnapshot: async () => {
+        if (sequence.failed === undefined) say(await takeLastSnapshot(path, session, run, context));
+        return sequence.failed === undefined;
       },
     });
     return sequence.outcomes;
   });
+}
+
+async function loadInstalled(
+  path: string,
+  name: RotationPlan["key"],
+  options: OperationOptions,
+  context: CommandContext,
+): Promise<LoadedCluster> {
+  const loaded = await loadCluster(path, { ...options, allowEdited: true }, context);
+  assertClusterInstalled(loaded);
+  if (name === "encryption-key") {
+    assertEncrypted(loaded.plan.definition, loaded.assets.clusterRecord);
+  }
+  return loaded;
+}
+
+/** Takes a snapshot where the user keeps them: in S3, or on this machine. @returns what to tell the user */
+async function takeLastSnapshot(
+  path: string,
+  session: ClusterSession,
+  run: RunOperation,
+  context: CommandContext,
+): Promise<string[]> {
+  const { definition } = session.cluster.plan;
+  if (definition.snapshots !== undefined) {
+    await run("upload_snapshot");
+    return [];
+  }
+  const file = snapshotPath(path, definition, context.ports.clock.now());
+  await saveSnapshot(session, file, { quiet: true }, context);
+  return [`saved a new snapshot of etcd: ${file}`];
 }
 
 async function confirm(
@@ -237,5 +273,8 @@ async function confirm(
   };
   const what = name === "ca" ? "CAs" : "key";
   const question = action === "finish" ? `Remove the old ${what}?` : `Replace the ${what}?`;
-  return await session.confirmPlan({ text: safeLines(lines), document }, question);
+  return await session.confirmPlan({
+    text: safeLines([...lines, "At the end, hakube takes a snapshot of etcd."]),
+    document,
+  }, question);
 }

@@ -1,3 +1,4 @@
+import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
 import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readStateScript } from "../../../assets/templates.ts";
@@ -49,8 +50,9 @@ export async function runStatus(
     program: await readStateScript(ports.files),
   });
   assertMasterReached(observations);
+  const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
   const status = withDefinitionPath(
-    checkCluster(plan, observations, ports.clock.now()),
+    checkCluster(plan, observations, ports.clock.now(), { keys, record: assets?.clusterRecord }),
     clusterArguments(path, options.assetsDir),
   );
   if (options.json) {

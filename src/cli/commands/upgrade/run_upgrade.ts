@@ -1,4 +1,3 @@
-import { dirname } from "node:path";
 import { changeableAssets } from "../../../assets/change_assets.ts";
 import { renewalDays } from "../../../assets/pki/certificate_facts.ts";
 import { renewLeaves } from "../../../assets/renew_leaves.ts";
@@ -10,7 +9,6 @@ import {
   listNodeCertificates,
 } from "../../../operate/certificates/list_certificates.ts";
 import { renewNodes } from "../../../operate/certificates/renew_certificates.ts";
-import { assertPathFree } from "../../../operate/snapshot/receive_snapshot.ts";
 import {
   assertUpgradable,
   isEmpty,
@@ -20,7 +18,6 @@ import {
 import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
 import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
 import type { Ports } from "../../../ports.ts";
-import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -29,7 +26,7 @@ import { assertPackagesExist } from "../../session/check_packages.ts";
 import { ClusterSession, noApiServerError } from "../../session/cluster_session.ts";
 import { findReadyMasters, queryCluster, queryUpgradeState } from "../../session/query_cluster.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
-import { findSnapshotSource, snapshotPath, takeSnapshot } from "../../session/take_snapshot.ts";
+import { saveSnapshot, snapshotPath } from "../../session/take_snapshot.ts";
 import { describeUpgrade, upgradeFields, type UpgradeSummary } from "./upgrade_view.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 
@@ -57,7 +54,9 @@ export async function runUpgradeCommand(
   const { definition } = cluster.plan;
 
   const nodes = allNodes(definition);
-  await using session = await ClusterSession.open(path, cluster, nodes, options, context);
+  await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
+    installsKeys: true,
+  });
   const summary = await session.check(
     nodes,
     () => planForCluster(path, session, options, ports),
@@ -151,19 +150,4 @@ function upToDateText(definition: string, hasExpiringCertificates: boolean): Saf
   return safe`all nodes already have the versions in the definition\n${
     hasExpiringCertificates ? hint : ""
   }`;
-}
-
-/** Saves a snapshot on this machine, because the master that it is taken from could be the one that fails. */
-async function saveSnapshot(
-  { masters, runs, cluster }: ClusterSession,
-  path: string,
-  options: UpgradeCommandOptions,
-  context: CommandContext,
-): Promise<void> {
-  const { files } = context.ports;
-  const target = { path, replace: false };
-  await assertPathFree(files, target);
-  const source = await findSnapshotSource({ connected: masters, failures: runs.failures }, files);
-  await makeIgnoredDirectory(files, dirname(path));
-  await takeSnapshot(source, { cluster, target }, options, context);
 }

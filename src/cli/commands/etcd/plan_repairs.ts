@@ -1,0 +1,65 @@
+import type { ChangeableAssets } from "../../../assets/change_assets.ts";
+import { recordRepairs } from "../../../assets/cluster_record.ts";
+import { type ClusterSettings, hasOtherSettings } from "../../../assets/cluster_settings.ts";
+import { EncryptionKeyAssets } from "../../../assets/rotate_shared_keys.ts";
+import { AssetsError } from "../../../errors.ts";
+import {
+  type SnapshotDifferences,
+  storedSettings,
+} from "../../../operate/restore/compare_snapshot.ts";
+import { neededRepairs } from "../../../operate/restore/repair_restored.ts";
+import type { Ports } from "../../../ports.ts";
+import { describeMissingKeys, examineSnapshot } from "../../session/examine_snapshot.ts";
+import type { LoadedCluster } from "../../session/load_cluster.ts";
+
+/** How a restore makes a snapshot fit the cluster. */
+export interface RepairPlan {
+  readonly differences: SnapshotDifferences;
+  readonly repairs: readonly string[];
+  /** The settings of the snapshot, if the nodes do not have those of the definition yet. Then only `apply` can store these. */
+  readonly leftToApply: ClusterSettings | undefined;
+}
+
+/**
+ * Compares a snapshot with the cluster that it returns to.
+ * @returns undefined if hakube cannot read it. Then etcd decides, because a restore must stay possible
+ * @throws AssetsError if the API servers could not read its Secrets
+ */
+export async function planRepairs(
+  file: string,
+  cluster: LoadedCluster,
+  ports: Ports,
+): Promise<RepairPlan | undefined> {
+  const examined = await examineSnapshot(file, cluster, ports);
+  if (examined === undefined) return undefined;
+  const { differences, contents } = examined;
+  const missing = describeMissingKeys(differences, cluster);
+  if (missing !== undefined) {
+    throw new AssetsError(`${file} cannot be restored: ${missing.problem}`, missing.hints);
+  }
+  const needsApply = differences.settings.length > 0 &&
+    hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
+  return {
+    differences,
+    repairs: neededRepairs(needsApply ? { ...differences, settings: [] } : differences),
+    leftToApply: needsApply ? storedSettings(contents) : undefined,
+  };
+}
+
+/** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
+export async function prepareRepairs(
+  { differences: { oldKeys }, repairs, leftToApply }: RepairPlan,
+  { plan }: LoadedCluster,
+  assets: ChangeableAssets,
+  ports: Ports,
+): Promise<void> {
+  const { directory, clusterRecord } = assets;
+  const all = [...new Set([...clusterRecord?.repairs ?? [], ...repairs])];
+  await assets.change(async () => {
+    await recordRepairs(ports, directory, all, leftToApply);
+    if (oldKeys.length === 0) return;
+    const encryption = new EncryptionKeyAssets({ plan, directory, ports });
+    const old = await encryption.oldKeys();
+    await encryption.addKeys(old.filter(({ name }) => oldKeys.includes(name)));
+  });
+}

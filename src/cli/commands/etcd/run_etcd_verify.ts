@@ -1,0 +1,147 @@
+import { basename, join } from "node:path";
+import { readSnapshotScript } from "../../../assets/templates.ts";
+import { exitCodes, InterruptedError, PreconditionError } from "../../../errors.ts";
+import { checkTrial, trialSecret } from "../../../operate/restore/restore_trial.ts";
+import { countObjects } from "../../../operate/snapshot/snapshot_contents.ts";
+import { SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
+import type { Files } from "../../../ports.ts";
+import type { ConnectedNode } from "../../../runs/connect_nodes.ts";
+import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
+import { runIdPrefix } from "../../../runs/script_runs.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { defaultDirectory, type LoginFlags } from "../../options.ts";
+import { clusterArguments, withDefinition } from "../../output/error_report.ts";
+import { printDocument } from "../../output/terminal.ts";
+import { connectMasters, type MasterConnections } from "../../session/connect_masters.ts";
+import {
+  describeMissingKeys,
+  type ExaminedSnapshot,
+  examineSnapshot,
+} from "../../session/examine_snapshot.ts";
+import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
+import { TransferProgress, unlessAborted } from "../../session/take_snapshot.ts";
+import { readUserSecrets } from "../../session/user_secrets.ts";
+import type { snapshotReportDocument } from "./etcd_documents.ts";
+import { fetchSnapshot, isInBucket } from "./fetch_snapshot.ts";
+import { type CheckedSnapshot, type OpenOptions, openSnapshot } from "./open_snapshot.ts";
+import type { SnapshotOptions } from "./run_etcd_snapshot.ts";
+import { describeReport, type SnapshotReport } from "./verify_view.ts";
+
+/** The options of `hakube etcd verify`. */
+export type VerifyOptions = Omit<SnapshotOptions, "force"> & LoginFlags & OpenOptions;
+
+/**
+ * `hakube etcd verify`: restores a snapshot into a temporary etcd on one master, and reports what is in it.
+ * @returns the exit code
+ */
+export async function runEtcdVerify(
+  path: string,
+  file: string,
+  options: VerifyOptions,
+  context: CommandContext,
+): Promise<number> {
+  const { ports, terminal } = context;
+  const cluster = await loadCluster(path, { ...options, allowEdited: true }, context);
+  const snapshots = defaultDirectory(path, "snapshots");
+  const directory = join(snapshots, `verify-${runIdPrefix(ports)}`);
+  const interrupted = new AbortController();
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(context.onInterrupt(() => interrupted.abort()));
+  if (isInBucket(file, cluster.plan.definition) || file.endsWith(".age")) {
+    const isNew = await ports.files.stat(snapshots) === undefined;
+    await makeIgnoredDirectory(ports.files, directory);
+    cleanup.defer(() => removeDirectory(ports.files, directory, isNew ? snapshots : undefined));
+  }
+  const work = verifySnapshot(path, file, cluster, { ...options, directory }, context);
+  const stopped = new InterruptedError("the snapshot was not verified");
+  const report = await unlessAborted(work, interrupted.signal, stopped);
+
+  if (options.json) printDocument<typeof snapshotReportDocument>(terminal, report);
+  else if (!options.quiet || !report.restorable) terminal.out(describeReport(report));
+  return report.restorable ? 0 : exitCodes["check-failed"];
+}
+
+async function verifySnapshot(
+  path: string,
+  file: string,
+  cluster: LoadedCluster,
+  options: VerifyOptions & { readonly directory: string },
+  context: CommandContext,
+): Promise<SnapshotReport> {
+  const { ports } = context;
+  const { definition } = cluster.plan;
+  const open = (each: string) => openSnapshot(each, cluster, options, ports);
+  const local = isInBucket(file, definition) ? undefined : await open(file);
+  await using nodes = await connectMasters(path, cluster, options, context);
+  const master = pickMaster(nodes);
+  const download = async (): Promise<string> => {
+    const userSecrets = await readUserSecrets(definition, path, context);
+    const access = { cluster, masters: [master], userSecrets, files: ports.files };
+    return await fetchSnapshot(options.directory, file, access, options, context);
+  };
+  const snapshot = local ?? await open(await download());
+  const name = local === undefined ? `s3:${basename(snapshot.path)}.age` : file;
+  const examined = await examineSnapshot(snapshot.path, cluster, ports);
+  if (examined === undefined || examined.contents.objects.size === 0) {
+    throw new PreconditionError(`${name} contains no Kubernetes objects`, ["use another snapshot"]);
+  }
+  const missing = describeMissingKeys(examined.differences, cluster);
+  const trial = await runTrial(master, snapshot, examined, options, context);
+  const problems = [...missing === undefined ? [] : [missing.problem], ...trial.problems];
+  const { size, sha256, record } = snapshot;
+  return {
+    kind: "SnapshotReport",
+    clusterName: definition.clusterName,
+    snapshot: { name, size, sha256, takenAt: record?.takenAt ?? timeInName(name) },
+    node: master.node.nodeName,
+    restorable: problems.length === 0,
+    problems,
+    hints: withDefinition(missing?.hints ?? [], clusterArguments(path, options.assetsDir)),
+    objects: countObjects(examined.contents).map(([resource, count]) => ({ resource, count })),
+    secret: trial.secret,
+    differences: examined.differences,
+  };
+}
+
+/** The first master is busy with most other commands. @throws ConnectionError, PreconditionError */
+function pickMaster({ connected, failures }: MasterConnections): ConnectedNode {
+  const master = connected.findLast(({ facts }) => facts.etcdVersion !== "");
+  if (master !== undefined) return master;
+  const [failure] = failures.values();
+  throw failure ?? new PreconditionError("no master has the programs of etcd", [
+    "on empty machines, check the snapshot with: hakube etcd restore DEFINITION FILE --dry-run",
+  ]);
+}
+
+async function runTrial(
+  { connection, node: { nodeName } }: ConnectedNode,
+  { path, size, sha256 }: CheckedSnapshot,
+  { contents, keys }: ExaminedSnapshot,
+  { json, quiet }: VerifyOptions,
+  { ports: { files, clock }, terminal }: CommandContext,
+): Promise<ReturnType<typeof checkTrial>> {
+  const progress = new TransferProgress(nodeName, clock, (text) => {
+    if (!json && !quiet) terminal.err(text);
+  });
+  const program = await readSnapshotScript(files);
+  await using session = await SnapshotSession.open(connection, program, nodeName);
+  const upload = { size, sha256, pieces: files.readChunks(path) };
+  const answer = await session.tryRestore(upload, trialSecret(contents), (sent) => {
+    progress.show("uploading the snapshot", sent, size);
+  });
+  return checkTrial(answer, contents, keys);
+}
+
+/** Snapshots in S3 have no record, but their time in the name. */
+function timeInName(name: string): string | undefined {
+  const [, ...parts] = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z[-.]/.exec(basename(name)) ?? [];
+  const time = new Date(`${parts.slice(0, 3).join("-")}T${parts.slice(3).join(":")}Z`);
+  return Number.isNaN(time.getTime()) ? undefined : time.toISOString();
+}
+
+/** @param parent is removed too, if it is empty then */
+async function removeDirectory(files: Files, path: string, parent?: string): Promise<void> {
+  for (const name of await files.list(path)) await files.remove(join(path, name));
+  await files.remove(path);
+  if (parent !== undefined && (await files.list(parent)).length === 0) await files.remove(parent);
+}

@@ -1,0 +1,41 @@
+import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
+import { compareWithAssets, keyMismatchError } from "../../operate/compare_keys.ts";
+import type { NodeFacts } from "../../runs/launcher.ts";
+import { safe, safeLines } from "../../safe_text.ts";
+import type { CommandContext } from "../cli_context.ts";
+import { clusterArguments, withDefinition } from "../output/error_report.ts";
+import { styled } from "../output/terminal.ts";
+import type { LoadedCluster } from "./load_cluster.ts";
+
+export interface SharedKeyCheck {
+  /** Of the definition. */
+  readonly path: string;
+  readonly assetsDir: string;
+  readonly json?: boolean | undefined;
+  readonly installsKeys?: boolean | undefined;
+}
+
+/**
+ * Compares the assets with the keys on all masters. An empty machine cannot tell that the assets are old, but the other
+ * masters can.
+ * @param nodes by name; what workers report is ignored
+ * @throws AssetsError if they differ, and the command would install keys. Other commands only warn
+ */
+export async function checkSharedKeys(
+  nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "sharedKeys"> }>,
+  { plan, assets: { directory } }: LoadedCluster,
+  { path, assetsDir, json, installsKeys }: SharedKeyCheck,
+  { ports, terminal }: CommandContext,
+): Promise<void> {
+  const reported = plan.definition.masters
+    .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.facts.sharedKeys ?? ""] as const);
+  const keys = await readAcceptedKeys({ plan, directory, ports });
+  const error = keyMismatchError(compareWithAssets(keys, new Map(reported)));
+  if (error === undefined) return;
+  if (installsKeys) throw error;
+  if (json) return;
+  // Also with --quiet: a nightly backup is useless if its assets cannot decrypt it.
+  const hints = withDefinition(error.hints, clusterArguments(path, assetsDir));
+  terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${error.message}\n`);
+  terminal.err(safeLines(hints.map((hint) => `  hint: ${hint}`)));
+}

@@ -1,0 +1,46 @@
+import { readTemplates } from "../../assets/templates.ts";
+import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
+import { runnerFromEnvironment } from "../../runs/launcher.ts";
+import type { CommandContext, GlobalOptions } from "../cli_context.ts";
+import type { LoginFlags } from "../options.ts";
+import { checkSharedKeys } from "./check_shared_keys.ts";
+import { findNodesOfOtherClusters } from "./cluster_session.ts";
+import type { LoadedCluster } from "./load_cluster.ts";
+import { prepareLogin } from "./prepare_login.ts";
+
+export interface MasterConnections extends Pick<ConnectedNodes, "failures">, AsyncDisposable {
+  /** In the definition's order. */
+  readonly connected: readonly ConnectedNode[];
+}
+
+/**
+ * Logs in to all masters, for a command that runs no steps and keeps no logs.
+ * @throws AssetsError when a master belongs to another cluster
+ */
+export async function connectMasters(
+  path: string,
+  cluster: LoadedCluster,
+  options: GlobalOptions & LoginFlags & { readonly assetsDir: string },
+  context: CommandContext,
+): Promise<MasterConnections> {
+  const { definition } = cluster.plan;
+  const { masters } = definition;
+  await using resources = new AsyncDisposableStack();
+  const login = resources.use(
+    await prepareLogin(cluster, masters, { ...options, concurrency: 10 }, context),
+  );
+  const { nodes, failures } = resources.use(
+    await connectNodes(definition, [], {
+      connect: (node) => login.connect(node),
+      launcher: (await readTemplates(context.ports.files)).launcher,
+      runner: runnerFromEnvironment(context.environment),
+      concurrency: 10,
+      onEvent: () => {},
+    }),
+  );
+  await findNodesOfOtherClusters(nodes, cluster);
+  await checkSharedKeys(nodes, cluster, { ...options, path }, context);
+  const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);
+  const open = resources.move();
+  return { connected, failures, [Symbol.asyncDispose]: () => open.disposeAsync() };
+}

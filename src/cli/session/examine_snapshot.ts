@@ -1,0 +1,61 @@
+import { join } from "node:path";
+import { encryptsSecrets } from "../../assets/cluster_record.ts";
+import { EncryptionKeyAssets, oldEncryptionKeys } from "../../assets/rotate_shared_keys.ts";
+import {
+  compareSnapshot,
+  type SnapshotDifferences,
+} from "../../operate/restore/compare_snapshot.ts";
+import {
+  readSnapshotContents,
+  type SnapshotContents,
+} from "../../operate/snapshot/snapshot_contents.ts";
+import { assetPaths } from "../../plan/plan.ts";
+import type { EncryptionKey } from "../../plan/secret_documents.ts";
+import type { Ports } from "../../ports.ts";
+import type { LoadedCluster } from "./load_cluster.ts";
+
+export interface ExaminedSnapshot {
+  readonly contents: SnapshotContents;
+  readonly differences: SnapshotDifferences;
+  /** All encryption keys of the assets, the old ones too. */
+  readonly keys: readonly EncryptionKey[];
+}
+
+/** Reads a snapshot, and compares it with the assets. @returns undefined if it is no database of etcd */
+export async function examineSnapshot(
+  file: string,
+  { plan, assets }: LoadedCluster,
+  ports: Ports,
+): Promise<ExaminedSnapshot | undefined> {
+  const encryption = new EncryptionKeyAssets({ plan, directory: assets.directory, ports });
+  const current = await encryption.keys();
+  const keys = [...current, ...await encryption.oldKeys()];
+  const contents = await readSnapshotContents(ports.files, file, keys);
+  if (contents === undefined) return undefined;
+  const differences = compareSnapshot(contents, {
+    plan,
+    keyNames: current.map(({ name }) => name),
+    encrypts: encryptsSecrets(assets.clusterRecord),
+    ca: await assets.readLine(assetPaths.kubernetesCA),
+    serviceAccountKeys: await assets.readLine(assetPaths.serviceAccountPublicKey),
+  });
+  return { contents, differences, keys };
+}
+
+/** Says which keys are missing, and where to get them. An API server does not start with a Secret that it cannot read. */
+export function describeMissingKeys(
+  { missingKeys }: SnapshotDifferences,
+  { plan, assets }: LoadedCluster,
+): { readonly problem: string; readonly hints: readonly string[] } | undefined {
+  if (missingKeys.length === 0) return undefined;
+  const old = join(assets.directory, oldEncryptionKeys);
+  return {
+    problem: `its Secrets need an encryption key that is missing: ${missingKeys.join(", ")}`,
+    hints: [
+      ...(plan.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
+      "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
+      `otherwise, add the line "NAME KEY" to ${old}; an export from the time of the snapshot has it`,
+      "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
+    ],
+  };
+}
