@@ -9,9 +9,9 @@ Deno.test("each release that validate accepts has a trial", () => {
   assert.deepEqual(releaseTrials.map(({ id }) => id), releases.map(({ minor }) => minor));
 });
 
-Deno.test("each release that validate accepts has run all steps, and the docs show the results", async () => {
+Deno.test("each release that validate accepts has passed all steps, and the docs say so", async () => {
   const table = releaseTable(await readResults());
-  assert.doesNotMatch(table, /not run/);
+  assert.doesNotMatch(table, /failed|not run/);
   assert.ok(withoutPadding(await Deno.readTextFile(releasePage)).includes(table), table);
 });
 
