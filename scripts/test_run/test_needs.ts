@@ -124,6 +124,15 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/etcd_full_test.ts": [...node, "ip", "etcd", "etcdctl", "etcdutl"],
   "tests/integration/etcd_quorum_test.ts": [...node, "ip", "etcd", "etcdctl", "etcdutl"],
   "tests/integration/etcd_snapshot_test.ts": [...node, "ip", "etcd", "etcdctl", "etcdutl"],
+  "tests/integration/etcd_verify_test.ts": [
+    ...node,
+    ...sshServer,
+    "age",
+    "etcd",
+    "etcdctl",
+    "etcdutl",
+    "etcd 3.5",
+  ],
   "tests/integration/etcd_versions_test.ts": [
     ...node,
     "ip",

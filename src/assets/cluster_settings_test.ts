@@ -15,6 +15,7 @@ import { planCluster } from "../plan/plan_cluster.ts";
 import {
   assertSameAddress,
   clusterSettings,
+  hasOtherSettings,
   oldAddresses,
   settingChanges,
 } from "./cluster_settings.ts";
@@ -214,4 +215,16 @@ Deno.test("recordSettings() does not create a record", async () => {
     clusterSettings(planCluster(resolvedDefinition())),
   );
   assert.equal(await readClusterRecord(rendering.files, rendering.directory), undefined);
+});
+
+Deno.test("hasOtherSettings() does not trust a record from before an interrupted change", () => {
+  const plan = planCluster(resolvedDefinition());
+  const settings = clusterSettings(plan);
+  const other = clusterSettings(planCluster(resolvedDefinition({ audit: false })));
+  assert.equal(hasOtherSettings({ settings }, plan), false);
+  assert.equal(hasOtherSettings({ settings: other }, plan), true);
+  // The definition was changed back, but some nodes may have the other settings.
+  assert.equal(hasOtherSettings({ settings, unfinished: [other] }, plan), true);
+  // Earlier versions of hakube recorded less.
+  assert.equal(hasOtherSettings({ settings: { dnsDomain: "cluster.local" } }, plan), true);
 });

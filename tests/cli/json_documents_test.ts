@@ -53,6 +53,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   RunSummary: "below",
   PreflightReport: "tests/integration/preflight_sshd_test.ts",
   LogEvent: "tests/integration/logs_test.ts",
+  SnapshotReport: "tests/integration/etcd_verify_test.ts",
   Timeline: "tests/integration/logs_test.ts",
 };
 

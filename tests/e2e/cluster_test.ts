@@ -39,6 +39,7 @@ Deno.test("hakube installs a cluster that survives the loss of a master", async 
       ["kubeconfig and kubectl through the load balancer", checkNodesAndPods],
       ["a deployment can be reached through its service", checkWorkload],
       ["etcd is healthy, and Secrets in it are encrypted", checkEtcd],
+      ["a new snapshot passes the restore test, and needs no update", checkSnapshot],
       ["weak ciphers are refused, and tokens of pods expire after an hour", checkHardening],
       ["the CIS benchmark finds only what SECURITY.md lists", () => assertCisBenchmark("m0", "w0")],
       ["secrets are only where they belong", () => assertSecretsInPlace(directory)],
@@ -259,6 +260,12 @@ async function replaceFirstMaster(): Promise<void> {
   const members = await expectSuccess(etcdctl("m1", "member", "list"));
   assert.equal(members.match(/, started, .*, false$/gm)?.length, 3, members);
   assert.notEqual(await etcdMemberId("m0"), before, "the lost member is gone");
+}
+
+async function checkSnapshot(): Promise<void> {
+  await expectSuccess(hakube("etcd", "snapshot", "cluster.json", "new.db"));
+  const report = await expectSuccess(hakube("etcd", "verify", "cluster.json", "new.db"));
+  assert.match(report, /^ +5 nodes$.*was decrypted with key1\.\nThis snapshot can be/ms);
 }
 
 /** The ID of a master's etcd member. */

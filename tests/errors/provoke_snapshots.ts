@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { confirmLost } from "../../src/cli/commands/etcd/run_etcd_recover.ts";
+import { compareWithAssets, keyMismatchError } from "../../src/operate/compare_keys.ts";
 import { MasterClaims } from "../../src/operate/restore/master_claims.ts";
 import {
   receiveSnapshot,
@@ -11,7 +12,7 @@ import { makeIgnoredDirectory } from "../../src/runs/follow_run.ts";
 import { ProgramFiles } from "../fakes/cli_context.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
+import { sealedSnapshot, snapshotWith } from "../fakes/sealed_snapshot.ts";
 import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { byCall, byCommand, type Provocation } from "./provocation.ts";
 
@@ -95,6 +96,12 @@ async function planOtherRecovery(): Promise<unknown> {
   });
 }
 
+function compareKeys(...masters: string[]): never {
+  const reported = new Map(masters.map((key, index) => [`m${index}`, `encryption:${key}`]));
+  const assets = [{ kind: "encryption", digests: ["own"], hasSwitched: false }];
+  throw keyMismatchError(compareWithAssets(assets, reported));
+}
+
 /** Snapshots that cannot be created or restored. */
 export const snapshotErrors: readonly Provocation[] = [
   byCommand("snapshot to an existing file", [
@@ -131,6 +138,17 @@ export const snapshotErrors: readonly Provocation[] = [
   byCommand("restore from S3 without a bucket", [
     ...["etcd", "restore", cluster, "s3:latest"],
   ], site()),
+  byCommand(
+    "restore of a snapshot with an unknown encryption key",
+    [...restore, "--other-cluster"],
+    site((files) => {
+      files.files.delete(`${snapshot}.json`);
+      const bytes = snapshotWith("/registry/secrets/default/a", "k8s:enc:secretbox:v1:key7:");
+      files.files.set(snapshot, { bytes, mode: 0o600 });
+    }),
+  ),
+  byCall("keys of a master that are newer than the assets", () => compareKeys("new", "new")),
+  byCall("one master with other keys", () => compareKeys("own", "own", "old")),
   byCommand("recover from a worker", [
     ...["etcd", "recover", cluster, "worker0"],
   ], site()),

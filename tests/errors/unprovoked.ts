@@ -40,6 +40,10 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "a cluster with an etcd member that is not in the definition",
   ],
+  "src/cli/commands/etcd/run_etcd_verify.ts": [
+    3,
+    "masters that answer: tests/integration/etcd_verify_test.ts",
+  ],
   "src/cli/commands/images/images_command.ts": [
     1,
     "only in JSON output: tests/cli/images_test.ts",

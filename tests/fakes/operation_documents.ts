@@ -168,7 +168,16 @@ async function snapshotRecord(): Promise<SnapshotRecord> {
 
 function restore(record: SnapshotRecord | undefined) {
   const { size = 544, sha256 = "0".repeat(64) } = record ?? {};
-  const snapshot = { path: "snapshots/lab.db", size, sha256, record };
+  const differences = {
+    missingKeys: [],
+    oldKeys: ["key1"],
+    outdatedSecrets: 2,
+    outdatedTokens: 0,
+    otherCA: false,
+    settings: [],
+  };
+  const fit = record && { differences, repairs: ["secrets"], leftToApply: undefined };
+  const snapshot = { path: "snapshots/lab.db", size, sha256, record, fit };
   return {
     definition,
     snapshot,

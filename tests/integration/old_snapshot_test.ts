@@ -112,6 +112,8 @@ Deno.test("a snapshot is compared with the keys and settings of today", async (t
       await key.finish();
     }
     assert.equal(compareWithAssets(await readAcceptedKeys(options), reported).length, 5);
+    const old = `${directory}/pki/kubernetes/encryption.key.old`;
+    await Deno.writeTextFile(old, `${btoa("x".repeat(32))}\n${await Deno.readTextFile(old)}`);
     const cluster = await load();
     const fit = await planRepairs(file, cluster, ports);
     assert.ok(fit);

@@ -29,7 +29,10 @@ export async function examineSnapshot(
 ): Promise<ExaminedSnapshot | undefined> {
   const encryption = new EncryptionKeyAssets({ plan, directory: assets.directory, ports });
   const current = await encryption.keys();
-  const keys = [...current, ...await encryption.oldKeys()];
+  // With two keys of the same name, hakube could not tell which Secrets still use the old one.
+  const old = (await encryption.oldKeys())
+    .filter(({ name }) => !current.some((key) => key.name === name));
+  const keys = [...current, ...old];
   const contents = await readSnapshotContents(ports.files, file, keys);
   if (contents === undefined) return undefined;
   const differences = compareSnapshot(contents, {
@@ -54,7 +57,7 @@ export function describeMissingKeys(
     hints: [
       ...(plan.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
       "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
-      `otherwise, add the line "NAME KEY" to ${old}; an export from the time of the snapshot has it`,
+      `otherwise, take encryption.key from an export of that time, and add its lines to ${old}`,
       "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
     ],
   };

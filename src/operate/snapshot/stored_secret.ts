@@ -8,6 +8,8 @@ import { isPlainObject, objectData, secretType } from "./protobuf.ts";
 export interface StoredSecret {
   /** The name of its key; empty if it is not encrypted. Other providers come first, as in `aescbc:key1`. */
   readonly keyName: string;
+  /** The key that decrypts it. */
+  readonly key?: EncryptionKey;
   readonly isReadable: boolean;
   /** If it holds the token of a service account: the ID of the key that has signed it. */
   readonly tokenKeyId: string | undefined;
@@ -23,10 +25,13 @@ export function examineSecret(stored: Buffer, keys: readonly EncryptionKey[]): S
   const [prefix, provider, name] =
     /^k8s:enc:([a-z]+):v\d:([^:]+):/.exec(stored.toString("latin1", 0, 300)) ?? [];
   const keyName = [provider === "secretbox" ? undefined : provider, name].filter(Boolean).join(":");
-  const key = keys.find((each) => each.name === keyName);
-  const plain = prefix === undefined ? stored : key && decrypt(stored.subarray(prefix.length), key);
-  const tokenKeyId = plain !== undefined && isPlainObject(plain) ? tokenKey(plain) : undefined;
-  return { keyName, isReadable: plain !== undefined, tokenKeyId };
+  if (prefix === undefined) return { keyName, isReadable: true, tokenKeyId: tokenKey(stored) };
+  // Every cluster calls its first key key1.
+  for (const key of keys.filter((each) => each.name === keyName)) {
+    const plain = decrypt(stored.subarray(prefix.length), key);
+    if (plain !== undefined) return { keyName, key, isReadable: true, tokenKeyId: tokenKey(plain) };
+  }
+  return { keyName, isReadable: false, tokenKeyId: undefined };
 }
 
 function decrypt(box: Buffer, { secret }: EncryptionKey): Buffer | undefined {
@@ -41,7 +46,9 @@ function decrypt(box: Buffer, { secret }: EncryptionKey): Buffer | undefined {
 }
 
 function tokenKey(secret: Buffer): string | undefined {
-  if (secretType(secret) !== "kubernetes.io/service-account-token") return undefined;
+  if (!isPlainObject(secret) || secretType(secret) !== "kubernetes.io/service-account-token") {
+    return undefined;
+  }
   const [encoded = ""] = objectData(secret).get("token")?.split(".") ?? [];
   const header = parseJson(Buffer.from(encoded, "base64url"));
   return isObject(header) && typeof header["kid"] === "string" ? header["kid"] : undefined;

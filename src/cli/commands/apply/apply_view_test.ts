@@ -5,6 +5,7 @@ const same: ApplyPlan = {
   kind: "ApplyPlan",
   clusterName: "lab",
   install: [],
+  repairs: [],
   settings: [],
   upgrade: { etcd: [], masters: [], workers: [] },
   update: [],

@@ -8,6 +8,7 @@ import {
   storedSettings,
 } from "../../../operate/restore/compare_snapshot.ts";
 import { neededRepairs } from "../../../operate/restore/repair_restored.ts";
+import type { EncryptionKey } from "../../../plan/secret_documents.ts";
 import type { Ports } from "../../../ports.ts";
 import { describeMissingKeys, examineSnapshot } from "../../session/examine_snapshot.ts";
 import type { LoadedCluster } from "../../session/load_cluster.ts";
@@ -16,6 +17,8 @@ import type { LoadedCluster } from "../../session/load_cluster.ts";
 export interface RepairPlan {
   readonly differences: SnapshotDifferences;
   readonly repairs: readonly string[];
+  /** The encryption keys that the masters need in addition to theirs. */
+  readonly oldKeys: readonly EncryptionKey[];
   /** The settings of the snapshot, if the nodes do not have those of the definition yet. Then only `apply` can store these. */
   readonly leftToApply: ClusterSettings | undefined;
 }
@@ -39,8 +42,10 @@ export async function planRepairs(
   }
   const needsApply = differences.settings.length > 0 &&
     hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
+  const used = new Set([...contents.secrets.values()].flatMap(({ key }) => key ?? []));
   return {
     differences,
+    oldKeys: [...used].filter(({ name }) => differences.oldKeys.includes(name)),
     repairs: neededRepairs(needsApply ? { ...differences, settings: [] } : differences),
     leftToApply: needsApply ? storedSettings(contents) : undefined,
   };
@@ -48,7 +53,7 @@ export async function planRepairs(
 
 /** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
 export async function prepareRepairs(
-  { differences: { oldKeys }, repairs, leftToApply }: RepairPlan,
+  { oldKeys, repairs, leftToApply }: RepairPlan,
   { plan }: LoadedCluster,
   assets: ChangeableAssets,
   ports: Ports,
@@ -58,8 +63,6 @@ export async function prepareRepairs(
   await assets.change(async () => {
     await recordRepairs(ports, directory, all, leftToApply);
     if (oldKeys.length === 0) return;
-    const encryption = new EncryptionKeyAssets({ plan, directory, ports });
-    const old = await encryption.oldKeys();
-    await encryption.addKeys(old.filter(({ name }) => oldKeys.includes(name)));
+    await new EncryptionKeyAssets({ plan, directory, ports }).addKeys(oldKeys);
   });
 }
