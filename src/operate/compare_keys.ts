@@ -102,7 +102,7 @@ export function keyMismatchError(mismatches: readonly AssetsMismatch[]): AssetsE
   return new AssetsError(
     `these assets are an old copy; what has been replaced on ${quoteAll(masters)}: ${keys}`,
     [
-      "ask whoever ran hakube rotate for a new copy, and import it: hakube assets import FILE",
+      "after hakube rotate, you need a new copy: hakube assets import FILE",
       "to see whether the masters agree with each other: hakube status DEFINITION",
     ],
   );

@@ -31,7 +31,7 @@ import { ApiSite } from "./api_site.ts";
 
 const ports = { files: denoFiles, clock: denoClock, random: denoRandom } as Ports;
 
-Deno.test("a snapshot is compared with the keys and settings of today", async (t) => {
+Deno.test("a snapshot is compared with the current keys and settings", async (t) => {
   await using api = await ApiSite.start();
   const { plan, member } = api.site;
   const directory = `${api.site.directory}/assets`;

@@ -40,7 +40,7 @@ export interface SnapshotDifferences {
   readonly settings: readonly string[];
 }
 
-/** Compares a snapshot with the keys, the CA and the settings of today. */
+/** Compares a snapshot with the current keys, CA and settings. */
 export function compareSnapshot(
   contents: SnapshotContents,
   current: CurrentCluster,

@@ -27,7 +27,7 @@ export async function* readBucket(file: FileReader, name: string): AsyncGenerato
     const tree = new Tree(file, pageSize);
     for await (const [key, bucket] of tree.entries(await tree.page(root))) {
       if (key.toString() !== name) continue;
-      // A small bucket has no page of its own. Its only page follows its header.
+      // A small bucket has one page, which follows its header.
       const id = pageId(bucket, 0);
       return yield* tree.entries(id === 0 ? bucket.subarray(16) : await tree.page(id));
     }

@@ -37,12 +37,7 @@ export async function runInstall(
 ): Promise<NodeOutcome[]> {
   // Report wrong names before logging in anywhere.
   const ignored = parseIgnoredChecks(options.ignorePreflight);
-  if (options.openFirewall && names.length > 0) {
-    throw new UsageError("--open-firewall does not work for single nodes", [
-      "use it for all nodes, because each node has rules for the others: " +
-      "hakube install --open-firewall DEFINITION",
-    ]);
-  }
+  assertFirewallOption(options, names);
   const load = { ...options, allowEdited: options.allowEdited ?? false };
   const cluster = await loadCluster(path, load, context);
   const { plan, assets } = cluster;
@@ -83,6 +78,14 @@ export async function runInstall(
     context.terminal.err(nextSteps(path, options.assetsDir));
   }
   return outcomes;
+}
+
+function assertFirewallOption({ openFirewall }: InstallOptions, names: readonly string[]): void {
+  if (!openFirewall || names.length === 0) return;
+  throw new UsageError("--open-firewall does not work for single nodes", [
+    "use it for all nodes, because each node has rules for the others: " +
+    "hakube install --open-firewall DEFINITION",
+  ]);
 }
 
 async function areAllMastersReady(session: ClusterSession): Promise<boolean> {

@@ -187,16 +187,12 @@ export async function rotate<Key extends SharedKeyAssets>(
   await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
     installsKeys: true,
   });
-  await session.waitUntilIdle();
-  const masters = plan.definition.masters.map(({ nodeName }) => nodeName);
-  assertAllReachable(session.runs.failures);
-  assertAllReady(masters, (await findReadyMasters(session)).map(({ node }) => node.nodeName));
+  const masters = await assertMastersCanChange(session);
   if (!await confirm(session, rotation, await rotation.describe(key, plan.definition))) return [];
 
-  const definition = clusterArguments(path, options.assetsDir);
   const say = (lines: readonly string[]): void => {
-    if (options.json || options.quiet) return;
-    context.terminal.err(safeLines(withDefinition(lines, definition)));
+    const text = safeLines(withDefinition(lines, clusterArguments(path, options.assetsDir)));
+    if (!options.json && !options.quiet) context.terminal.err(text);
   };
   return await session.watch(async () => {
     const sequence = new OperationSequence(session.runs);
@@ -224,6 +220,15 @@ export async function rotate<Key extends SharedKeyAssets>(
     });
     return sequence.outcomes;
   });
+}
+
+/** @returns their names */
+async function assertMastersCanChange(session: ClusterSession): Promise<string[]> {
+  await session.waitUntilIdle();
+  const masters = session.cluster.plan.definition.masters.map(({ nodeName }) => nodeName);
+  assertAllReachable(session.runs.failures);
+  assertAllReady(masters, (await findReadyMasters(session)).map(({ node }) => node.nodeName));
+  return masters;
 }
 
 async function loadInstalled(
