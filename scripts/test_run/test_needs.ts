@@ -73,7 +73,9 @@ export const needs = {
   "kube-apiserver": labProgram("kube-apiserver"),
   versitygw: labProgram("versitygw"),
   "kube-controller-manager": labProgram("kube-controller-manager"),
+  "kube-scheduler": labProgram("kube-scheduler"),
   kubeadm: labProgram("kubeadm"),
+  kubelet: labProgram("kubelet"),
   kubectl: labProgram("kubectl"),
 } as const satisfies Readonly<Record<string, Need>>;
 
@@ -221,6 +223,14 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/kubeadm_fields_test.ts": ["go", "kubeadm"],
   "tests/integration/kubeadm_images_test.ts": ["kubeadm"],
   "tests/integration/kubeconfig_merge_test.ts": ["kubectl"],
+  "tests/integration/kubernetes_names_test.ts": [
+    "curl",
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-scheduler",
+    "kubeadm",
+    "kubelet",
+  ],
   "tests/integration/launcher_ends_test.ts": node,
   "tests/integration/launcher_run_test.ts": node,
   "tests/integration/launcher_test.ts": [...node, "openssl"],

@@ -1,0 +1,430 @@
+// Written by `deno task names`.
+
+/** Flags, admission plugins and feature gates, by the releases of Kubernetes that have them. */
+export const namesTable = {
+  "kube-apiserver": {
+    "1.31 1.32": `
+      cloud-config cloud-provider
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      admission-control admission-control-config-file advertise-address
+      aggregator-reject-forwarding-redirect allow-metric-labels allow-metric-labels-manifest
+      allow-privileged anonymous-auth api-audiences apiserver-count audit-log-batch-buffer-size
+      audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst
+      audit-log-batch-throttle-enable audit-log-batch-throttle-qps audit-log-compress
+      audit-log-format audit-log-maxage audit-log-maxbackup audit-log-maxsize audit-log-mode
+      audit-log-path audit-log-truncate-enabled audit-log-truncate-max-batch-size
+      audit-log-truncate-max-event-size audit-log-version audit-policy-file
+      audit-webhook-batch-buffer-size audit-webhook-batch-initial-backoff
+      audit-webhook-batch-max-size audit-webhook-batch-max-wait audit-webhook-batch-throttle-burst
+      audit-webhook-batch-throttle-enable audit-webhook-batch-throttle-qps
+      audit-webhook-config-file audit-webhook-initial-backoff audit-webhook-mode
+      audit-webhook-truncate-enabled audit-webhook-truncate-max-batch-size
+      audit-webhook-truncate-max-event-size audit-webhook-version authentication-config
+      authentication-token-webhook-cache-ttl authentication-token-webhook-config-file
+      authentication-token-webhook-version authorization-config authorization-mode
+      authorization-policy-file authorization-webhook-cache-authorized-ttl
+      authorization-webhook-cache-unauthorized-ttl authorization-webhook-config-file
+      authorization-webhook-version bind-address cert-dir client-ca-file contention-profiling
+      cors-allowed-origins debug-socket-path default-not-ready-toleration-seconds
+      default-unreachable-toleration-seconds default-watch-cache-size delete-collection-workers
+      disable-admission-plugins disable-http2-serving disabled-metrics egress-selector-config-file
+      emulated-version enable-admission-plugins enable-aggregator-routing
+      enable-bootstrap-token-auth enable-garbage-collector enable-logs-handler
+      enable-priority-and-fairness encryption-provider-config
+      encryption-provider-config-automatic-reload endpoint-reconciler-type etcd-cafile
+      etcd-certfile etcd-compaction-interval etcd-count-metric-poll-period
+      etcd-db-metric-poll-interval etcd-healthcheck-timeout etcd-keyfile etcd-prefix
+      etcd-readycheck-timeout etcd-servers etcd-servers-overrides event-ttl external-hostname
+      feature-gates goaway-chance help http2-max-streams-per-connection
+      kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-port
+      kubelet-preferred-address-types kubelet-read-only-port kubelet-timeout
+      kubernetes-service-node-port lease-reuse-duration-seconds livez-grace-period
+      log-flush-frequency log-json-info-buffer-size log-json-split-stream log-text-info-buffer-size
+      log-text-split-stream logging-format max-connection-bytes-per-sec
+      max-mutating-requests-inflight max-requests-inflight min-request-timeout oidc-ca-file
+      oidc-client-id oidc-groups-claim oidc-groups-prefix oidc-issuer-url oidc-required-claim
+      oidc-signing-algs oidc-username-claim oidc-username-prefix peer-advertise-ip
+      peer-advertise-port peer-ca-file permit-address-sharing permit-port-sharing profiling
+      proxy-client-cert-file proxy-client-key-file request-timeout requestheader-allowed-names
+      requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
+      requestheader-username-headers runtime-config secure-port
+      service-account-extend-token-expiration service-account-issuer service-account-jwks-uri
+      service-account-key-file service-account-lookup service-account-max-token-expiration
+      service-account-signing-key-file service-cluster-ip-range service-node-port-range
+      show-hidden-metrics-for-version shutdown-delay-duration shutdown-send-retry-after
+      shutdown-watch-termination-grace-period storage-backend storage-initialization-timeout
+      storage-media-type strict-transport-security-directives tls-cert-file tls-cipher-suites
+      tls-min-version tls-private-key-file tls-sni-cert-key token-auth-file tracing-config-file v
+      version vmodule watch-cache watch-cache-sizes
+    `,
+    "1.32 1.33 1.34 1.35 1.36 1.37": `
+      requestheader-uid-headers service-account-signing-endpoint
+    `,
+    "1.33 1.34 1.35 1.36 1.37": `
+      emulation-forward-compatible runtime-config-emulation-forward-compatible
+    `,
+    "1.34 1.35 1.36 1.37": `
+      coordinated-leadership-lease-duration coordinated-leadership-renew-deadline
+      coordinated-leadership-retry-period
+    `,
+    "1.35 1.36 1.37": `
+      min-compatibility-version
+    `,
+    "1.36 1.37": `
+      tls-curve-preferences
+    `,
+  },
+  "kube-controller-manager": {
+    "1.31 1.32 1.33 1.34 1.35 1.36": `
+      concurrent-service-syncs
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      allocate-node-cidrs allow-metric-labels allow-metric-labels-manifest allow-untagged-cloud
+      attach-detach-reconcile-sync-period authentication-kubeconfig authentication-skip-lookup
+      authentication-token-webhook-cache-ttl authentication-tolerate-lookup-failure
+      authorization-always-allow-paths authorization-kubeconfig
+      authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl
+      bind-address cert-dir cidr-allocator-type client-ca-file cloud-config cloud-provider
+      cluster-cidr cluster-name cluster-signing-cert-file cluster-signing-duration
+      cluster-signing-key-file cluster-signing-kube-apiserver-client-cert-file
+      cluster-signing-kube-apiserver-client-key-file cluster-signing-kubelet-client-cert-file
+      cluster-signing-kubelet-client-key-file cluster-signing-kubelet-serving-cert-file
+      cluster-signing-kubelet-serving-key-file cluster-signing-legacy-unknown-cert-file
+      cluster-signing-legacy-unknown-key-file concurrent-cron-job-syncs concurrent-deployment-syncs
+      concurrent-endpoint-syncs concurrent-ephemeralvolume-syncs concurrent-gc-syncs
+      concurrent-horizontal-pod-autoscaler-syncs concurrent-job-syncs concurrent-namespace-syncs
+      concurrent-rc-syncs concurrent-replicaset-syncs concurrent-resource-quota-syncs
+      concurrent-service-endpoint-syncs concurrent-serviceaccount-token-syncs
+      concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs
+      concurrent-validating-admission-policy-status-syncs configure-cloud-routes
+      contention-profiling controller-start-interval controllers
+      disable-attach-detach-reconcile-sync disable-force-detach-on-timeout disable-http2-serving
+      disabled-metrics emulated-version enable-dynamic-provisioning enable-garbage-collector
+      enable-hostpath-provisioner enable-leader-migration endpoint-updates-batch-period
+      endpointslice-updates-batch-period external-cloud-volume-plugin feature-gates
+      flex-volume-plugin-dir help horizontal-pod-autoscaler-cpu-initialization-period
+      horizontal-pod-autoscaler-downscale-stabilization
+      horizontal-pod-autoscaler-initial-readiness-delay horizontal-pod-autoscaler-sync-period
+      horizontal-pod-autoscaler-tolerance http2-max-streams-per-connection kube-api-burst
+      kube-api-content-type kube-api-qps kubeconfig large-cluster-size-threshold leader-elect
+      leader-elect-lease-duration leader-elect-renew-deadline leader-elect-resource-lock
+      leader-elect-resource-name leader-elect-resource-namespace leader-elect-retry-period
+      leader-migration-config legacy-service-account-token-clean-up-period log-flush-frequency
+      log-json-info-buffer-size log-json-split-stream log-text-info-buffer-size
+      log-text-split-stream logging-format master max-endpoints-per-slice min-resync-period
+      mirroring-concurrent-service-endpoint-syncs mirroring-endpointslice-updates-batch-period
+      mirroring-max-endpoints-per-subset namespace-sync-period node-cidr-mask-size
+      node-cidr-mask-size-ipv4 node-cidr-mask-size-ipv6 node-eviction-rate
+      node-monitor-grace-period node-monitor-period node-startup-grace-period node-sync-period
+      permit-address-sharing permit-port-sharing profiling pv-recycler-increment-timeout-nfs
+      pv-recycler-minimum-timeout-hostpath pv-recycler-minimum-timeout-nfs
+      pv-recycler-pod-template-filepath-hostpath pv-recycler-pod-template-filepath-nfs
+      pv-recycler-timeout-increment-hostpath pvclaimbinder-sync-period requestheader-allowed-names
+      requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
+      requestheader-username-headers resource-quota-sync-period root-ca-file
+      route-reconciliation-period secondary-node-eviction-rate secure-port
+      service-account-private-key-file service-cluster-ip-range show-hidden-metrics-for-version
+      terminated-pod-gc-threshold tls-cert-file tls-cipher-suites tls-min-version
+      tls-private-key-file tls-sni-cert-key unhealthy-zone-threshold
+      use-service-account-credentials v version vmodule
+    `,
+    "1.32 1.33 1.34 1.35 1.36 1.37": `
+      concurrent-daemonset-syncs requestheader-uid-headers
+    `,
+    "1.35 1.36 1.37": `
+      concurrent-device-taint-eviction-syncs controller-shutdown-timeout min-compatibility-version
+    `,
+    "1.36 1.37": `
+      concurrent-resourceclaim-syncs tls-curve-preferences
+    `,
+    "1.37": `
+      concurrent-disruption-syncs
+    `,
+  },
+  "kube-scheduler": {
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      allow-metric-labels allow-metric-labels-manifest authentication-kubeconfig
+      authentication-skip-lookup authentication-token-webhook-cache-ttl
+      authentication-tolerate-lookup-failure authorization-always-allow-paths
+      authorization-kubeconfig authorization-webhook-cache-authorized-ttl
+      authorization-webhook-cache-unauthorized-ttl bind-address cert-dir client-ca-file config
+      contention-profiling disable-http2-serving disabled-metrics emulated-version feature-gates
+      help http2-max-streams-per-connection kube-api-burst kube-api-content-type kube-api-qps
+      kubeconfig leader-elect leader-elect-lease-duration leader-elect-renew-deadline
+      leader-elect-resource-lock leader-elect-resource-name leader-elect-resource-namespace
+      leader-elect-retry-period log-flush-frequency log-json-info-buffer-size log-json-split-stream
+      log-text-info-buffer-size log-text-split-stream logging-format master permit-address-sharing
+      permit-port-sharing pod-max-in-unschedulable-pods-duration profiling
+      requestheader-allowed-names requestheader-client-ca-file requestheader-extra-headers-prefix
+      requestheader-group-headers requestheader-username-headers secure-port
+      show-hidden-metrics-for-version tls-cert-file tls-cipher-suites tls-min-version
+      tls-private-key-file tls-sni-cert-key v version vmodule write-config-to
+    `,
+    "1.32 1.33 1.34 1.35 1.36 1.37": `
+      requestheader-uid-headers
+    `,
+    "1.35 1.36 1.37": `
+      min-compatibility-version
+    `,
+    "1.36 1.37": `
+      tls-curve-preferences
+    `,
+  },
+  kubelet: {
+    "1.31 1.32 1.33": `
+      cloud-config register-schedulable
+    `,
+    "1.31 1.32 1.33 1.34": `
+      pod-infra-container-image
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36": `
+      application-metrics-count-limit boot-id-file container-hints containerd containerd-namespace
+      enable-load-reader event-storage-age-limit event-storage-event-limit
+      global-housekeeping-interval log-cadvisor-usage machine-id-file
+      storage-driver-buffer-duration storage-driver-db storage-driver-host storage-driver-password
+      storage-driver-secure storage-driver-table storage-driver-user
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      address allowed-unsafe-sysctls anonymous-auth authentication-token-webhook
+      authentication-token-webhook-cache-ttl authorization-mode
+      authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl
+      bootstrap-kubeconfig cert-dir cgroup-driver cgroup-root cgroups-per-qos client-ca-file
+      cloud-provider cluster-dns cluster-domain config config-dir container-log-max-files
+      container-log-max-size container-runtime-endpoint contention-profiling cpu-cfs-quota
+      cpu-cfs-quota-period cpu-manager-policy cpu-manager-policy-options
+      cpu-manager-reconcile-period enable-controller-attach-detach enable-debugging-handlers
+      enable-server enforce-node-allocatable event-burst event-qps eviction-hard
+      eviction-max-pod-grace-period eviction-minimum-reclaim eviction-pressure-transition-period
+      eviction-soft eviction-soft-grace-period exit-on-lock-contention
+      experimental-allocatable-ignore-eviction experimental-mounter-path fail-cgroupv1 fail-swap-on
+      feature-gates file-check-frequency hairpin-mode healthz-bind-address healthz-port help
+      hostname-override housekeeping-interval http-check-frequency
+      image-credential-provider-bin-dir image-credential-provider-config image-gc-high-threshold
+      image-gc-low-threshold image-service-endpoint kernel-memcg-notification kube-api-burst
+      kube-api-content-type kube-api-qps kube-reserved kube-reserved-cgroup kubeconfig
+      kubelet-cgroups local-storage-capacity-isolation lock-file log-flush-frequency
+      log-json-info-buffer-size log-json-split-stream log-text-info-buffer-size
+      log-text-split-stream logging-format make-iptables-util-chains manifest-url
+      manifest-url-header max-open-files max-pods maximum-dead-containers
+      maximum-dead-containers-per-container memory-manager-policy minimum-container-ttl-duration
+      minimum-image-ttl-duration node-ip node-labels node-status-max-images
+      node-status-update-frequency oom-score-adj pod-cidr pod-manifest-path pod-max-pids
+      pods-per-core port protect-kernel-defaults provider-id qos-reserved read-only-port
+      register-node register-with-taints registry-burst registry-qps reserved-cpus reserved-memory
+      resolv-conf root-dir rotate-certificates rotate-server-certificates runonce runtime-cgroups
+      runtime-request-timeout seccomp-default serialize-image-pulls
+      streaming-connection-idle-timeout sync-frequency system-cgroups system-reserved
+      system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file
+      topology-manager-policy topology-manager-policy-options topology-manager-scope v version
+      vmodule volume-plugin-dir volume-stats-agg-period
+    `,
+  },
+  admissionPlugins: {
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      AlwaysAdmit AlwaysDeny AlwaysPullImages CertificateApproval CertificateSigning
+      CertificateSubjectRestriction ClusterTrustBundleAttest DefaultIngressClass
+      DefaultStorageClass DefaultTolerationSeconds DenyServiceExternalIPs EventRateLimit
+      ExtendedResourceToleration ImagePolicyWebhook LimitPodHardAntiAffinityTopology LimitRanger
+      MutatingAdmissionWebhook NamespaceAutoProvision NamespaceExists NamespaceLifecycle
+      NodeRestriction OwnerReferencesPermissionEnforcement PersistentVolumeClaimResize
+      PodNodeSelector PodSecurity PodTolerationRestriction Priority ResourceQuota RuntimeClass
+      ServiceAccount StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionPolicy
+      ValidatingAdmissionWebhook
+    `,
+    "1.32 1.33 1.34 1.35 1.36 1.37": `
+      MutatingAdmissionPolicy
+    `,
+    "1.33 1.34 1.35 1.36 1.37": `
+      PodTopologyLabels
+    `,
+    "1.35 1.36 1.37": `
+      NodeDeclaredFeatureValidator
+    `,
+    "1.36": `
+      JobValidation PodGroupWorkloadExists
+    `,
+    "1.36 1.37": `
+      PodGroupProtection PodResizeValidator
+    `,
+  },
+  featureGates: {
+    "1.31": `
+      CloudDualStackNodeIPs DRAControlPlaneController HPAContainerMetrics KMSv2 KMSv2KDF
+      LegacyServiceAccountTokenCleanUp MinDomainsInPodTopologySpread NewVolumeManagerReconstruction
+      NodeOutOfServiceVolumeDetach PodHostIPs ServerSideApply ServerSideFieldValidation
+      StableLoadBalancerNodeSet ValidatingAdmissionPolicy ZeroLimitedNominalConcurrencyShares
+    `,
+    "1.31 1.32": `
+      APIListChunking AdmissionWebhookMatchConditions AggregatedDiscoveryEndpoint AppArmor
+      AppArmorFields CPUManager DisableCloudProviders DisableKubeletCloudCredentialProviders
+      EfficientWatchResumption JobPodFailurePolicy KubeProxyDrainingTerminatingNodes
+      PDBUnhealthyPodEvictionPolicy PersistentVolumeLastPhaseTransitionTime RemainingItemCount
+      VolumeCapacityPriority WatchBookmark
+    `,
+    "1.31 1.32 1.33": `
+      DevicePluginCDIDevices ElasticIndexedJob PodDisruptionConditions StatefulSetStartOrdinal
+    `,
+    "1.31 1.32 1.33 1.34": `
+      AllowServiceLBStatusOnNonLB ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode
+      PodIndexLabel SizeMemoryBackedVolumes StatefulSetAutoDeletePVC StrictCostEnforcementForVAP
+      StrictCostEnforcementForWebhooks UserNamespacesPodSecurityStandards
+    `,
+    "1.31 1.32 1.33 1.34 1.35": `
+      CSIMigrationPortworx HonorPVReclaimPolicy InTreePluginPortworxUnregister MemoryManager
+      ServiceTrafficDistribution StructuredAuthorizationConfiguration TopologyAwareHints
+      WatchFromStorageWithoutResourceVersion
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36": `
+      APIServerTracing AnonymousAuthConfigurableEndpoints AnyVolumeDataSource
+      AuthorizeNodeWithSelectors AuthorizeWithSelectors ConsistentListFromCache
+      JobBackoffLimitPerIndex JobPodReplacementPolicy JobSuccessPolicy LogarithmicScaleDown
+      OrderedNamespaceDeletion PodLifecycleSleepAction ResilientWatchCacheInitialization
+      RetryGenerateName SchedulerQueueingHints SidecarContainers
+      StructuredAuthenticationConfiguration
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      APIResponseCompression APIServerIdentity APIServingWithRoutine AllAlpha AllBeta
+      AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests
+      CPUManagerPolicyAlphaOptions CPUManagerPolicyBetaOptions CPUManagerPolicyOptions
+      CRDValidationRatcheting CSIVolumeHealth CloudControllerManagerWebhook ClusterTrustBundle
+      ClusterTrustBundleProjection ConcurrentWatchObjectDecode ContainerCheckpoint
+      ContextualLogging CoordinatedLeaderElection CrossNamespaceVolumeDataSource
+      CustomCPUCFSQuotaPeriod CustomResourceFieldSelectors DisableAllocatorDualWrite
+      DisableNodeKubeProxyVersion DynamicResourceAllocation EventedPLEG ExecProbeTimeout
+      GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority HPAScaleToZero ImageMaximumGCAge
+      ImageVolume InPlacePodVerticalScaling InformerResourceVersion JobManagedBy KMSv1
+      KubeletCgroupDriverFromCRI KubeletInUserNamespace KubeletPodResourcesDynamicResources
+      KubeletPodResourcesGet KubeletSeparateDiskGC KubeletTracing
+      LocalStorageCapacityIsolationFSQuotaMonitoring LoggingAlphaOptions LoggingBetaOptions
+      MatchLabelKeysInPodAffinity MatchLabelKeysInPodTopologySpread MaxUnavailableStatefulSet
+      MemoryQoS MultiCIDRServiceAllocator MutatingAdmissionPolicy NFTablesProxyMode
+      NodeInclusionPolicyInPodTopologySpread NodeLogQuery NodeSwap OpenAPIEnums
+      PodAndContainerStatsFromCRI PodDeletionCost PodReadyToStartContainersCondition
+      PodSchedulingReadiness PortForwardWebsockets ProcMountType QOSReserved
+      RecoverVolumeExpansionFailure RecursiveReadOnlyMounts RelaxedEnvironmentVariableValidation
+      ReloadKubeletServerCertificateFile ResourceHealthStatus RotateKubeletServerCertificate
+      RuntimeClassInImageCriApi SELinuxMount SELinuxMountReadWriteOncePod SeparateCacheWatchRPC
+      SeparateTaintEvictionController ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
+      ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo StorageNamespaceIndex
+      StorageVersionAPI StorageVersionHash StorageVersionMigrator SupplementalGroupsPolicy
+      TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions
+      TopologyManagerPolicyOptions TranslateStreamCloseWebsocketRequests
+      UnauthenticatedHTTP2DOSMitigation UnknownVersionInteroperabilityProxy UserNamespacesSupport
+      VolumeAttributesClass WatchCacheInitializationPostStartHook WatchList WatchListClient WinDSR
+      WinOverlay WindowsHostNetwork all alpha beta ga v1
+    `,
+    "1.32 1.33 1.34 1.35": `
+      InPlacePodVerticalScalingAllocatedStatus
+    `,
+    "1.32 1.33 1.34 1.35 1.36": `
+      BtreeWatchCache PodLifecycleSleepActionAllowZero RelaxedDNSSearchValidation
+    `,
+    "1.32 1.33 1.34 1.35 1.36 1.37": `
+      AllowOverwriteTerminationGracePeriodSeconds AllowUnsafeMalformedObjectDeletion
+      CBORServingAndStorage ClientsAllowCBOR ClientsPreferCBOR ComponentFlagz ComponentStatusz
+      DRAAdminAccess DRAResourceClaimDeviceStatus ExternalServiceAccountTokenSigner
+      InPlacePodVerticalScalingExclusiveCPUs KubeletCrashLoopBackOffMax KubeletFineGrainedAuthz
+      KubeletRegistrationGetOnExistsOnly PodLevelResources PodLogsQuerySplitStreams
+      RemoteRequestHeaderUID SELinuxChangePolicy SchedulerAsyncPreemption
+      ServiceAccountNodeAudienceRestriction SystemdWatchdog WindowsCPUAndMemoryAffinity
+      WindowsGracefulNodeShutdown
+    `,
+    "1.33": `
+      LegacySidecarContainers
+    `,
+    "1.33 1.34 1.35 1.36": `
+      StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
+    `,
+    "1.33 1.34 1.35 1.36 1.37": `
+      AggregatedDiscoveryRemoveBetaType AllowParsingUserUIDFromCertAuth ContainerStopSignals
+      DRADeviceTaints DRAPartitionableDevices DRAPrioritizedList DeclarativeValidation
+      DeclarativeValidationTakeover DeploymentReplicaSetTerminatingReplicas
+      DisableCPUQuotaWithExclusiveCPUs GitRepoVolumeDriver HPAConfigurableTolerance
+      InOrderInformers KubeletEnsureSecretPulledImages KubeletPSI
+      KubeletServiceAccountTokenForCredentialProviders ListFromCacheSnapshot
+      MutableCSINodeAllocatableCount PodObservedGenerationTracking PodTopologyLabelsAdmission
+      PreferSameTrafficDistribution ReduceDefaultCrashLoopBackOffDecay SchedulerPopFromBackoffQ
+      StorageCapacityScoring StrictIPCIDRValidation
+    `,
+    "1.34": `
+      ProbeHostPodSecurityStandards
+    `,
+    "1.34 1.35 1.36": `
+      PreventStaticPodAPIReferences
+    `,
+    "1.34 1.35 1.36 1.37": `
+      ClearingNominatedNodeNameAfterBinding ContainerRestartRules DRAConsumableCapacity
+      DRADeviceBindingConditions DRAExtendedResource DRASchedulerFilterTimeout
+      DetectCacheInconsistency EnvFiles HostnameOverride InPlacePodVerticalScalingExclusiveMemory
+      KubeletPodResourcesListUseActivePods MatchLabelKeysInPodTopologySpreadSelectorMerge
+      NominatedNodeNameForExpectation PodCertificateRequest RelaxedServiceNameValidation
+      SchedulerAsyncAPICalls SizeBasedListCostEstimate StatefulSetSemanticRevisionComparison
+      StructuredAuthenticationConfigurationEgressSelector TokenRequestServiceAccountUIDValidation
+    `,
+    "1.35 1.36": `
+      GangScheduling
+    `,
+    "1.35 1.36 1.37": `
+      AuthorizePodWebsocketUpgradeCreatePermission CRDObservedGenerationTracking
+      CSIServiceAccountTokenSecrets ChangeContainerStatusOnKubeletRestart
+      CloudControllerManagerWatchBasedRoutesReconciliation ConstrainedImpersonation
+      DRADeviceTaintRules GenericWorkload InOrderInformersBatchProcess
+      InPlacePodLevelResourcesVerticalScaling MutablePVNodeAffinity
+      MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs
+      NodeDeclaredFeatures OpportunisticBatching RestartAllContainersOnContainerExits
+      StructuredAuthenticationConfigurationJWKSMetrics TaintTolerationComparisonOperators
+      UserNamespacesHostNetworkSupport VolumeLimitScaling
+    `,
+    "1.36": `
+      WorkloadAwarePreemption
+    `,
+    "1.36 1.37": `
+      AllowServiceExternalIPs AtomicFIFO CRIListStreaming ClientsAllowCARotation
+      ClientsAllowTLSCacheGC ControllerManagerReleaseLeaderElectionLockOnExit DRAListTypeAttributes
+      DRANodeAllocatableResources DRAResourceClaimGranularStatusAuthorization DRAResourcePoolStatus
+      DRAWorkloadResourceClaims DeclarativeValidationBeta ExtendWebSocketsToKubelet
+      ImageVolumeWithDigest InPlacePodVerticalScalingInitContainers
+      ManifestBasedAdmissionControlConfig NativeHistograms PLEGOnDemandRelist
+      PersistentVolumeClaimUnusedSinceTime PodLevelResourceManagers PodsAPI
+      ReloadKubeletClientCAFile ResourceHealthStatusMessage ServiceCIDRStatusFieldWiping
+      ShardedListAndWatch StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
+      StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet
+      TopologyAwareWorkloadScheduling UnlockWhileProcessingFIFO WorkloadWithJob
+    `,
+    "1.37": `
+      APIServerWebhookAuthenticationToken AtomicWriteVolumeUserFields CompositePodGroup
+      ConsistentListFromCacheSkipTimeoutFallback DRADerivedAttributes DRADeviceCompatibilityGroups
+      DRAFractionalCapacityRange DRAOptionalNodeOperations DRAPartitionableDevicesType
+      DefaultPodSysctls EmptyDirVolumeMode EtcdRangeStream EvictionRequestAPI
+      ExcludeAdmissionWebhookVirtualResources GRPCContainerProbeTLS H2CContainerProbe HPAGeneration
+      HPAOptimizedSelectorStore HugepageAwareEviction InPlacePodVerticalScalingMemoryBackedVolumes
+      InPlacePodVerticalScalingSchedulerPreemption InterPodAffinityHostnameFastPath KubeProxyIPVS
+      KubeProxyNFTablesLocalhostNodePorts KubeletAllocatedPodsEndpoint NFTablesNetlink
+      NodeControllerLeaseCircuitBreaker NodeLifecycleConditions PodGroupPreemptionPolicy
+      PodLevelResourcesFixDefaulting PodLevelResourcesFixKubeletQOSClass SchedulerPreQueueingHints
+      StaleControllerConsistencyHPA StatefulSetRecreateStrategy VolumeBindMountOptions
+      WatchListCompression WebhookRoundTripLoadBalancing
+    `,
+  },
+  kubeadmGates: {
+    "1.31 1.32": `
+      EtcdLearnerMode
+    `,
+    "1.31 1.32 1.33 1.34": `
+      WaitForAllControlPlaneComponents
+    `,
+    "1.31 1.32 1.33 1.34 1.35": `
+      ControlPlaneKubeletLocalMode
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36": `
+      PublicKeysECDSA
+    `,
+    "1.31 1.32 1.33 1.34 1.35 1.36 1.37": `
+      RootlessControlPlane
+    `,
+    "1.32 1.33 1.34 1.35 1.36": `
+      NodeLocalCRISocket
+    `,
+  },
+};

@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { dirname } from "node:path";
+import { readNames } from "../../scripts/releases/read_names.ts";
+import { nameKinds, releasesByName } from "../../src/definition/checks/kubernetes_names.ts";
+import { labProgram } from "./lab_program.ts";
+
+Deno.test("hakube knows the flags, feature gates and admission plugins of the lab's Kubernetes", async () => {
+  const { release, names } = await readNames(dirname(await labProgram("kubeadm")));
+  for (const kind of nameKinds) {
+    const known = [...releasesByName(kind)].filter(([, releases]) => releases.includes(release))
+      .map(([name]) => name);
+    assert.deepEqual(new Set(known), new Set(names[kind]), `${kind}: run deno task names`);
+  }
+});
