@@ -1,9 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { JsonObject, JsonValue } from "../definition/cluster_definition.ts";
 import { formatEndpoint, localEndpoint } from "../definition/endpoint.ts";
+import { valueAt } from "../definition/json_path.ts";
 import { AssetsError } from "../errors.ts";
 import { isObject } from "../json.ts";
-import { initDocuments } from "../plan/kubeadm_documents.ts";
+import { initDocuments, usesKubeProxy } from "../plan/kubeadm_documents.ts";
+import { argumentValues } from "../plan/merged_settings.ts";
+import { nodePaths } from "../plan/node_paths.ts";
 import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 
 /** Settings that all nodes of a running cluster share, by their path in the definition. */
@@ -71,9 +74,30 @@ function without(value: JsonValue | undefined, ...keys: readonly string[]): Json
   );
 }
 
-function isChangeable({ name, to }: SettingChange): boolean {
+const encryptionFlag = "encryption-provider-config";
+
+/** Whether the API servers get the keys for Secrets from a file of the user. */
+function hasOwnKeys(settings: ClusterSettings | undefined): boolean {
+  const files = argumentValues(valueAt(settings, ["apiServer", "extraArgs"]), encryptionFlag);
+  const isHakubes = (file: string) =>
+    file === nodePaths.encryptionConfig && settings?.["encryptionAtRest"] !== false;
+  return files.some((file) => file !== "" && !isHakubes(file));
+}
+
+function isChangeable(
+  { name, to }: SettingChange,
+  { settings }: RecordedSettings,
+  plan: ClusterPlan,
+): boolean {
   // Without their key, API servers could not read the Secrets any more.
-  if (name === "encryptionAtRest") return to !== false;
+  if (name === "encryptionAtRest") {
+    return hasOwnKeys(settings) ? to === false : to !== false;
+  }
+  if (name === `apiServer.extraArgs.${encryptionFlag}` && hasOwnKeys(settings)) {
+    return hasOwnKeys(clusterSettings(plan));
+  }
+  // A network that replaces kube-proxy is the user's own, even if hakube has one with its name.
+  if (name === "hooks.networkProvider") return to === "none" && !usesKubeProxy(plan.definition);
   return name === apiAddress || changeable.some((path) => name.startsWith(`${path}.`));
 }
 
@@ -154,7 +178,7 @@ export function assertFixedSettings(
   directory: string,
 ): void {
   const changes = cluster === undefined ? [] : settingChanges(cluster, plan)
-    .filter((change) => !isChangeable(change));
+    .filter((change) => !isChangeable(change, cluster, plan));
   if (changes.length === 0) return;
   const path = `${directory}/${assetPaths.cluster}`;
   throw new AssetsError(
@@ -183,7 +207,8 @@ function compareSetting(
     const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
     return [...keys].flatMap((key) => compareSetting(`${name}.${key}`, before[key], after[key]));
   }
-  return isDeepStrictEqual(from, to) ? [] : [{ name, from, to }];
+  // An empty key is the same as none.
+  return isDeepStrictEqual(from ?? null, to ?? null) ? [] : [{ name, from, to }];
 }
 
 /** Turns `[{ name: "v", value: "2" }]` into `{ v: "2" }`. An argument may occur more than once. */

@@ -13,6 +13,7 @@ import {
 } from "./cluster_record.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import {
+  assertFixedSettings,
   assertSameAddress,
   clusterSettings,
   hasOtherSettings,
@@ -227,4 +228,42 @@ Deno.test("hasOtherSettings() does not trust a record from before an interrupted
   assert.equal(hasOtherSettings({ settings, unfinished: [other] }, plan), true);
   // Earlier versions of hakube recorded less.
   assert.equal(hasOtherSettings({ settings: { dnsDomain: "cluster.local" } }, plan), true);
+});
+
+function canChange(from: Partial<ClusterDefinition>, to: Partial<ClusterDefinition>): boolean {
+  const settings = clusterSettings(planCluster(resolvedDefinition(from)));
+  try {
+    assertFixedSettings({ clusterName: "lab", settings }, planCluster(resolvedDefinition(to)), "a");
+    return true;
+  } catch (error) {
+    if (error instanceof AssetsError) return false;
+    throw error;
+  }
+}
+
+Deno.test("assertFixedSettings() does not let API servers lose the user's own keys", () => {
+  const own = (path: string, encryptionAtRest = false) => ({
+    ...extraArgs(["encryption-provider-config", path]),
+    encryptionAtRest,
+  });
+  assert.ok(!canChange(own("/own"), { encryptionAtRest: false }));
+  assert.ok(!canChange(own("/own"), own("")));
+  assert.ok(!canChange(own("/own"), { encryptionAtRest: true }));
+  assert.ok(!canChange(own("/own", true), { encryptionAtRest: true }));
+  assert.ok(!canChange({ encryptionAtRest: true }, own("/own")));
+  assert.ok(canChange(own("/own"), own("/moved")));
+  assert.ok(canChange(own("/own", true), own("/own")));
+});
+
+Deno.test("assertFixedSettings() lets a cluster without kube-proxy call its pod network its own", () => {
+  const networkProvider = { reference: "none", source: "bundled", text: "" } as const;
+  const none = { hooks: { ...hooks, networkProvider } };
+  const noProxy = { kubeadm: { ...kubeadm, clusterConfiguration: { proxy: { disabled: true } } } };
+  assert.ok(canChange(noProxy, { ...noProxy, ...none }));
+  assert.ok(!canChange({}, none));
+});
+
+Deno.test("assertFixedSettings() ignores empty keys", () => {
+  const empty = { kubeadm: { ...kubeadm, clusterConfiguration: { networking: null } } };
+  assert.ok(canChange({}, empty) && canChange(empty, {}));
 });

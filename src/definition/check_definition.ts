@@ -9,6 +9,7 @@ import { checkLoadBalancer } from "./checks/check_load_balancer.ts";
 import { checkLogin } from "./checks/check_login.ts";
 import { checkMasters } from "./checks/check_masters.ts";
 import { checkMirrors } from "./checks/check_mirrors.ts";
+import { checkNames } from "./checks/check_names.ts";
 import { checkNetworkProvider } from "./checks/check_network_provider.ts";
 import { checkNetworks } from "./checks/check_networks.ts";
 import { checkNodeMarks } from "./checks/check_node_marks.ts";
@@ -61,19 +62,45 @@ export function checkDefinition(
   const value = expandDefinition(parsed.value);
   const shape = checkShape(value);
   const isComplete = !parsed.problems.some(({ rule }) => rule === "syntax");
-  const findings = withPlaceholders(value, [
+  const basic = withPlaceholders(value, [
     ...shape.findings,
     ...checkValues(shape.draft, facts),
   ]).filter(({ rule }) => isComplete || !completeTextRules.has(rule));
+  const { input } = shape;
+  const definition = input === undefined || [...parsed.problems, ...basic].some(isError)
+    ? undefined
+    : completeDefinition(input, facts);
+  const findings = [...basic, ...checkSettings(shape.draft, definition, facts)];
   const located = findings.slice(0, maxProblems)
     .map((finding) => toProblem(finding, parsed));
   const omitted = shape.omitted + findings.length - located.length;
   const problems = limitProblems([...parsed.problems, ...located], omitted);
-  if (shape.input === undefined || problems.some(({ severity }) => severity === "error")) {
+  if (input === undefined || definition === undefined || problems.some(isError)) {
     throw new DefinitionError(parsed.file, problems);
   }
-  const { input } = shape;
-  return { definition: completeDefinition(input, facts), input, warnings: problems };
+  return { definition, input, warnings: problems };
+}
+
+function isError({ severity }: Pick<Finding, "severity">): boolean {
+  return severity === "error";
+}
+
+/**
+ * Finds settings below `kubeadm` that are harmful, but that do not keep hakube from operating a cluster.
+ * @param definition undefined if it has other errors
+ */
+function checkSettings(
+  draft: DefinitionDraft,
+  definition: ClusterDefinition | undefined,
+  facts: DefinitionFacts,
+): Finding[] {
+  const findings = [
+    ...checkNames(draft, facts),
+    ...checkOverrides(draft),
+    ...(definition === undefined ? [] : facts.checkMergedSettings(definition)),
+  ];
+  if (facts.changesSettings) return findings;
+  return findings.map((finding) => ({ ...finding, severity: "warning" }));
 }
 
 const otherHint =
@@ -136,7 +163,6 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkMirrors(draft, facts),
     ...checkPackageManager(draft),
     ...checkKubeadm(draft, facts),
-    ...checkOverrides(draft),
     ...checkPreflight(draft, facts),
   ];
 }

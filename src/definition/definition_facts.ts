@@ -1,3 +1,5 @@
+import type { ClusterDefinition } from "./cluster_definition.ts";
+import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 
 /** Everything outside the definition that it is checked against. */
@@ -7,6 +9,13 @@ export interface DefinitionFacts {
   readonly today: string;
   /** `--allow-two-masters`: report two masters as a warning instead of an error. */
   readonly allowTwoMasters: boolean;
+  /**
+   * Whether the command creates or changes the settings of a cluster. If not, harmful settings below `kubeadm` are only
+   * warnings: a running cluster that has them still needs backups, restores and new certificates.
+   */
+  readonly changesSettings: boolean;
+  /** Checks the result of merging the settings below `kubeadm` into hakube's own. */
+  checkMergedSettings(definition: ClusterDefinition): Finding[];
   /** Names of the hooks that come with hakube. */
   readonly bundledHooks: Readonly<Record<HookKind, readonly string[]>>;
   /** The pod networks that come with hakube, by name. `none` is not included. */

@@ -8,6 +8,7 @@ import { isObject } from "../json.ts";
  * - Nodes without a name get the next free one: master0, master1 and so on.
  * - The API of a single master has the address of this master.
  * - Several masters without an address for the API have a local load balancer on each node.
+ * - An empty `kubeadm`, or an empty document in it, is left out.
  *
  * @param value any value; what is invalid stays as it is
  */
@@ -23,7 +24,7 @@ export function expandDefinition(value: unknown): unknown {
     isObject(loadBalancer) && loadBalancer["type"] === "local";
   const isSingle = lacksBoth && others.length === 0;
   return {
-    ...value,
+    ...withoutEmptyKubeadm(value),
     ...(isSingle && { masterLoadBalancerAddress: addressOf(onlyMaster) }),
     ...(lacksBoth && others.length > 0 && { loadBalancer: { type: "local" } }),
     ...(isLocal && masterLoadBalancerAddress === undefined &&
@@ -31,6 +32,14 @@ export function expandDefinition(value: unknown): unknown {
     ...(masters !== undefined && { masters }),
     ...(workers !== undefined && { workers }),
   };
+}
+
+/** In YAML, an empty key remains when all lines below it are commented out. */
+function withoutEmptyKubeadm(value: Record<string, unknown>): Record<string, unknown> {
+  const { kubeadm, ...others } = value;
+  if (!isObject(kubeadm)) return kubeadm === null ? others : value;
+  const entries = Object.entries(kubeadm).filter(([, document]) => document !== null);
+  return { ...value, kubeadm: Object.fromEntries(entries) };
 }
 
 /** A missing master, or an invalid address, is only reported at the masters. */

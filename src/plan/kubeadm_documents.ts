@@ -75,7 +75,7 @@ export function upgradeDocuments(
   node: NodeDefinition,
 ): JsonObject[] {
   const { ignorePreflightErrors, initConfiguration } = definition.kubeadm;
-  const { patches, timeouts } = { ...selinuxPatches(node), ...initConfiguration };
+  const { patches, timeouts } = mergeConfiguration(selinuxPatches(node), initConfiguration);
   const common = {
     // kubeadm's default. Masters turn it off while the CA is being replaced.
     certificateRenewal: true,
@@ -105,7 +105,7 @@ export function patchDirectory(
   { kubeadm }: ClusterDefinition,
   node: NodeDefinition,
 ): string | undefined {
-  const { patches } = { ...selinuxPatches(node), ...kubeadm.initConfiguration };
+  const { patches } = mergeConfiguration(selinuxPatches(node), kubeadm.initConfiguration);
   const directory = isObject(patches) ? patches["directory"] : undefined;
   return typeof directory === "string" ? directory : undefined;
 }

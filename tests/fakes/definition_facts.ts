@@ -1,5 +1,6 @@
 import type { DefinitionFacts, KnownNetwork } from "../../src/definition/definition_facts.ts";
 import { isHookPath } from "../../src/definition/hook_references.ts";
+import { checkMergedSettings } from "../../src/plan/check_merged_settings.ts";
 import { knownReleases } from "./known_releases.ts";
 
 /**
@@ -12,6 +13,8 @@ export function definitionFacts(overrides: Partial<DefinitionFacts> = {}): Defin
     releases: knownReleases,
     today: "2026-11-23",
     allowTwoMasters: false,
+    changesSettings: true,
+    checkMergedSettings,
     bundledHooks: {
       preinstall: ["aws"],
       networkProvider: ["flannel", "none"],

@@ -32,7 +32,7 @@ export async function planSample(name: string): Promise<ClusterPlan> {
     `${samplesDirectory}/${file}`,
     { files: denoFiles, clock: new FixedClock() },
     () => Promise.reject(new Error("a sample is a file")),
-    { allowTwoMasters: false },
+    { allowTwoMasters: false, changesSettings: true },
   );
   return planCluster(definition);
 }

@@ -178,9 +178,8 @@ Deno.test("hakube accepts the same settings as kubeadm config validate", async (
         file,
       ]);
       assert.equal(code === 0, isValid, stderr);
-      const errors = brokenRules({ kubeadm }).filter((rule) =>
-        !rule.startsWith("warning:harmful-")
-      );
+      const errors = brokenRules({ kubeadm, hooks: { networkProvider: "none" } })
+        .filter((rule) => !/^warning:(harmful|unchecked)-setting/.test(rule));
       assert.equal(errors.length === 0, isValid, errors.join());
     });
   }

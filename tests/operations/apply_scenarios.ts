@@ -130,7 +130,7 @@ async function rejectSettings(addMetric: AddMetric): Promise<void> {
   assert.deepEqual(await mastersWith("--event-ttl=2h"), []);
 
   await changeDefinition(admin, {
-    arguments: { "max-requests-inflight": "500", "no-such-flag": "1" },
+    arguments: { "max-requests-inflight": "500", "request-timeout": "no duration" },
   });
   let failed = { code: 0, stderr: "" };
   const seconds = await measureSeconds(async () => failed = await admin.hakube(...apply));

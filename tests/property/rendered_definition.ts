@@ -7,6 +7,7 @@ import { parseDefinition } from "../../src/definition/parse_definition.ts";
 import { DefinitionError } from "../../src/errors.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 import { checkIds } from "../../src/preflight/preflight_checks.ts";
+import { checkMergedSettings } from "../../src/plan/check_merged_settings.ts";
 import { knownNetworks } from "../../src/plan/network/network_providers.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { releaseCatalog } from "../../src/plan/release_catalog.ts";
@@ -19,6 +20,8 @@ const facts: DefinitionFacts = {
   releases: releaseCatalog,
   today: "2026-11-23",
   allowTwoMasters: false,
+  changesSettings: true,
+  checkMergedSettings,
   bundledHooks,
   networks: knownNetworks,
   preflightChecks: checkIds,

@@ -69,7 +69,8 @@ Deno.test("a boot script writes planned files unchanged, whatever they contain",
 
 Deno.test("kubeadm installs kube-proxy unless the definition says otherwise", () => {
   const installsKubeProxy = (kubeadm: object) => {
-    const [script = ""] = renderScripts(createPlan({ masters: ["192.0.2.1"], kubeadm })).values();
+    const definition = { masters: ["192.0.2.1"], hooks: { networkProvider: "none" }, kubeadm };
+    const [script = ""] = renderScripts(createPlan(definition)).values();
     return /^ {2}kubeadm init phase addon kube-proxy /m.test(script);
   };
   assert.ok(installsKubeProxy({}));

@@ -154,7 +154,10 @@ function mirrors(): fc.Arbitrary<WrittenDefinition> {
 }
 
 function kubeadm(): fc.Arbitrary<WrittenDefinition> {
-  const argument = fc.record({ name: fc.stringMatching(/^x-[a-z]{1,9}$/), value: hostileText });
+  const argument = fc.record({
+    name: fc.constantFrom("v", "vmodule", "logging-format"),
+    value: hostileText,
+  });
   const extraArgs = fc.array(argument, { minLength: 1, maxLength: 3 });
   const extraEnvs = fc.array(fc.record({ name: hostileText, value: hostileText }), {
     maxLength: 3,

@@ -114,7 +114,7 @@ export const definitionExamples: Readonly<Record<string, unknown>> = {
   "kubeadm.clusterConfiguration": {
     "apiServer": { "extraArgs": [{ "name": "event-ttl", "value": "24h0m0s" }] },
   },
-  "kubeadm.initConfiguration": { "skipPhases": ["addon/kube-proxy"] },
+  "kubeadm.initConfiguration": { "timeouts": { "controlPlaneComponentHealthCheck": "8m0s" } },
   "kubeadm.joinConfiguration": { "timeouts": { "kubernetesAPICall": "2m0s" } },
   "kubeadm.kubeletConfiguration": { "maxPods": 200 },
   "kubeadm.kubeProxyConfiguration": { "mode": "nftables" },

@@ -209,7 +209,8 @@ const kubeadmMeanings: Meanings = {
     meaning: "Settings for kubeadm, merged into those of hakube: objects are merged, lists are " +
       "replaced, arguments and volumes are merged by `name`. An empty key changes nothing. Nodes keep their " +
       "own taints, and API servers the plugin `NodeRestriction`. You cannot change settings that " +
-      "hakube controls. hakube checks all keys and types for your version of Kubernetes.",
+      "hakube controls. hakube checks keys, types, flags, feature gates and admission plugins for your version of " +
+      "Kubernetes. See [kubeadm-settings.md](../kubeadm-settings.md).",
   },
   "kubeadm.clusterConfiguration": { meaning: "Merged into `ClusterConfiguration`." },
   "kubeadm.initConfiguration": {

@@ -14,6 +14,7 @@ import { parseDefinition } from "../../definition/parse_definition.ts";
 import { quote } from "../../definition/quote.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { AssetsError, UsageError } from "../../errors.ts";
+import { checkMergedSettings } from "../../plan/check_merged_settings.ts";
 import { knownNetworks } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
@@ -37,6 +38,8 @@ export interface LoadOptions {
   readonly allowTwoMasters?: true | undefined;
   /** Accept scripts that were edited by hand. */
   readonly allowEdited: boolean;
+  /** As in {@link DefinitionOptions}. */
+  readonly changesSettings?: boolean;
 }
 
 /** Loads a definition and its assets. @throws DefinitionError, AssetsError */
@@ -47,6 +50,7 @@ export async function loadCluster(
 ): Promise<LoadedCluster> {
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    changesSettings: options.changesSettings ?? false,
     releases: await catalogFor({ directory: options.assetsDir, rendersAgain: false }, ports.files),
   });
   const plan = planCluster(definition);
@@ -90,6 +94,8 @@ interface ReadingPorts {
 
 export interface DefinitionOptions {
   readonly allowTwoMasters: boolean;
+  /** The command creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
+  readonly changesSettings?: boolean;
   /** Has the default versions. Without it, they are those for a new cluster. */
   readonly releases?: KnownReleases;
 }
@@ -147,6 +153,8 @@ export async function checkDefinitionText(
     releases: options.releases ?? releaseCatalog,
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
+    changesSettings: options.changesSettings ?? false,
+    checkMergedSettings,
     bundledHooks,
     networks: knownNetworks,
     preflightChecks: checkIds,

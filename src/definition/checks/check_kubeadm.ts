@@ -78,6 +78,7 @@ function checkField(
   const key = `${setting.at(-1)}`;
   const reason = valueOf(reservedSettings[name], setting.join("."));
   if (reason !== undefined) {
+    if (value === null) return [];
     const message = `${name}.${setting.join(".")} cannot be set: ${reason}`;
     return [errorAtKey(path, "reserved-setting", message)];
   }
@@ -86,7 +87,7 @@ function checkField(
     const hint = suggests ? unknownKeyHint(setting, parentType, name) : undefined;
     return [errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, hint)];
   }
-  const since = setting.length === 1 ? valueOf(newFields, key) : undefined;
+  const since = setting.length === 1 && value !== null ? valueOf(newFields, key) : undefined;
   if (since !== undefined && release !== undefined && compareVersions(release, since) < 0) {
     const message = `${key} needs Kubernetes ${since} or newer`;
     return [errorAtKey(path, "unknown-key", message, "remove it, or change kubernetesVersion")];

@@ -27,7 +27,7 @@ Deno.test("checkKubeadm() accepts the settings of kubeadm", () => {
     apiServer: { extraEnvs: [{ name: "A", value: "a\n\tb", valueFrom: { fieldRef: {} } }] },
     certificateValidityPeriod: "8760h0m0s",
     proxy: { disabled: null },
-    featureGates: { A: true },
+    featureGates: { RootlessControlPlane: true },
   };
   deepEqual(clusterRules(settings), []);
   const kubeletConfiguration = {
@@ -83,7 +83,6 @@ Deno.test("checkKubeadm() rejects skipping what hakube needs", () => {
   const skipPhases = ["addon/kube-proxy", "addon"];
   const path = "/kubeadm/initConfiguration/skipPhases";
   deepEqual(brokenRules({ kubeadm: { initConfiguration: { skipPhases } } }), [
-    `warning:harmful-setting ${path}/0`,
     `reserved-setting ${path}/1`,
   ]);
 });
@@ -136,6 +135,7 @@ Deno.test("checkKubeadm() rejects invisible characters, also in keys", () => {
   ]);
   deepEqual(clusterRules({ featureGates: { "a\n": true } }), [
     `control-character ${path}/featureGates/a\n`,
+    `unknown-name ${path}/featureGates/a\n`,
   ]);
 });
 

@@ -1,98 +1,50 @@
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { type Finding, warningAt } from "../finding.ts";
-import { type JsonPath, valueAt } from "../json_path.ts";
+import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { valueAt } from "../json_path.ts";
 import { quote } from "../quote.ts";
-import { kubeProxyPhase } from "./check_kubeadm.ts";
 
-/**
- * Warns about settings of kubeadm that take away something that the rest of the definition promises. An error would also
- * stop backups and logins for a cluster that has them.
- */
+/** Finds settings of kubeadm that do more than they seem to, whatever hakube's own settings are. */
 export function checkOverrides(draft: DefinitionDraft): Finding[] {
   return [
-    ...argumentLists.flatMap((list) => checkArguments(draft, list)),
-    ...checkServices(draft),
+    ...runDocuments.flatMap((name) => checkRun(draft, name)),
+    ...checkJoinPhases(draft),
     ...checkPauseImage(draft),
     ...checkEviction(draft),
   ];
 }
 
-const argumentLists: readonly JsonPath[] = [
-  ["clusterConfiguration", "apiServer", "extraArgs"],
-  ["clusterConfiguration", "controllerManager", "extraArgs"],
-  ["clusterConfiguration", "scheduler", "extraArgs"],
-  ["initConfiguration", "nodeRegistration", "kubeletExtraArgs"],
-  ["joinConfiguration", "nodeRegistration", "kubeletExtraArgs"],
-];
+/** The documents that control one run of kubeadm. */
+const runDocuments = ["initConfiguration", "joinConfiguration"] as const;
 
-const keepsNodesApart = "root on one worker could then take over the cluster";
-
-/** Patterns for `OWNER.NAME=VALUE`, what the argument does, and what to do. */
-const harmfulArguments: readonly (readonly [RegExp, string, string])[] = [
-  [/^\w+\.-/, "starts with a dash, so the program does not start", "remove the dashes"],
-  [/^\w+\.service-cluster-ip-range=/, "overrules serviceCIDR", "use serviceCIDR"],
-  [/^controllerManager\.cluster-cidr=/, "overrules podNetworkCIDR", "use podNetworkCIDR"],
-  [
-    /^apiServer\.advertise-address=/,
-    "gives all masters the same address",
-    "use privateIP of each master",
-  ],
-  [
-    /^apiServer\.secure-port=(?!6443$)/,
-    "moves the API servers away from the port that nodes use",
-    "for another port, set it in masterLoadBalancerAddress",
-  ],
-  [
-    /^apiServer\.disable-admission-plugins=.*\bNodeRestriction\b/,
-    "turns off NodeRestriction",
-    `remove that plugin from the list: ${keepsNodesApart}`,
-  ],
-  [
-    /^apiServer\.authorization-mode=(?!.*\bNode\b)|^apiServer\.authorization-mode=.*AlwaysAllow/,
-    "does not leave the rights of nodes to the authorizer Node",
-    `write "Node,RBAC": ${keepsNodesApart}`,
-  ],
-  [
-    /^apiServer\.enable-admission-plugins=.*\bPodSecurityPolicy\b/,
-    "names PodSecurityPolicy, which Kubernetes 1.25 removed, so the API server does not start",
-    "remove it; PodSecurity replaces it, and is on by default",
-  ],
-  [
-    /^apiServer\.(audit-log-path|audit-policy-file)=(\/dev\/null)?$/,
-    "turns off the audit log",
-    "remove it; if you want no audit log, set audit to false",
-  ],
-  [
-    /^apiServer\.encryption-provider-config=/,
-    "replaces hakube's encryption of Secrets, and the assets do not have its key",
-    "remove it, unless you keep that file on all masters and back it up yourself",
-  ],
-];
-
-function checkArguments(draft: DefinitionDraft, list: JsonPath): Finding[] {
-  const entries = valueAt(draft, ["kubeadm", ...list]);
-  return (Array.isArray(entries) ? entries : []).flatMap((entry: unknown, index) => {
-    if (!isObject(entry) || typeof entry["name"] !== "string") return [];
-    const text = `${list[1]}.${entry["name"]}=${entry["value"]}`;
-    const found = harmfulArguments.find(([pattern]) => pattern.test(text));
-    if (found === undefined) return [];
-    const message = `argument ${quote(entry["name"])} ${found[1]}`;
-    return [warningAt(["kubeadm", ...list, index], "harmful-setting", message, found[2])];
-  });
+function checkRun({ kubeadm }: DefinitionDraft, name: typeof runDocuments[number]): Finding[] {
+  const dryRun = kubeadm?.[name]?.["dryRun"] !== true ? [] : [errorAt(
+    ["kubeadm", name, "dryRun"],
+    "harmful-setting",
+    "with dryRun, kubeadm installs nothing",
+    "remove it; for a preview, run: hakube install --dry-run DEFINITION",
+  )];
+  const directory = valueAt(kubeadm, [name, "patches", "directory"]);
+  const patches = typeof directory !== "string" || directory === "" ? [] : [warningAt(
+    ["kubeadm", name, "patches", "directory"],
+    "unchecked-setting",
+    `hakube cannot check the patches in ${quote(directory)}, which can change every setting`,
+    "make sure that they keep the flags and volumes of the API server",
+  )];
+  return [...dryRun, ...patches];
 }
 
-/** hakube does not set up any of its pod networks to replace kube-proxy. */
-function checkServices({ kubeadm, hooks }: DefinitionDraft): Finding[] {
-  const phases = kubeadm?.initConfiguration?.["skipPhases"];
-  const network = hooks?.networkProvider;
-  const isOwnNetwork = network === null || network?.includes("/");
-  if (!Array.isArray(phases) || !phases.includes(kubeProxyPhase) || isOwnNetwork) return [];
-  return [warningAt(
-    ["kubeadm", "initConfiguration", "skipPhases", phases.indexOf(kubeProxyPhase)],
+/** For example, a master gets its taints in the phase `control-plane-join`. */
+function checkJoinPhases({ kubeadm }: DefinitionDraft): Finding[] {
+  const written = kubeadm?.joinConfiguration?.["skipPhases"];
+  const phases: readonly unknown[] = Array.isArray(written) ? written : [];
+  const index = phases.findIndex((one) => typeof one === "string" && one !== "preflight");
+  if (index < 0) return [];
+  return [errorAt(
+    ["kubeadm", "joinConfiguration", "skipPhases", index],
     "harmful-setting",
-    "without kube-proxy, nothing implements Services",
-    "remove it, or install a pod network that replaces kube-proxy with your own hooks.networkProvider",
+    `kubeadm join cannot skip the phase ${quote(phases[index])}`,
+    "remove it; only preflight can be skipped",
   )];
 }
 
@@ -113,8 +65,10 @@ function checkPauseImage({ kubeadm, mirrors }: DefinitionDraft): Finding[] {
 function checkEviction({ kubeadm }: DefinitionDraft): Finding[] {
   const { evictionHard, mergeDefaultEvictionSettings } = kubeadm?.kubeletConfiguration ?? {};
   if (!isObject(evictionHard) || mergeDefaultEvictionSettings === true) return [];
+  const isSet = (signal: string) => (evictionHard[signal] ?? null) !== null;
+  if (!Object.keys(evictionHard).some(isSet)) return [];
   const missing = ["memory.available", "nodefs.available", "imagefs.available"]
-    .filter((signal) => !Object.hasOwn(evictionHard, signal));
+    .filter((signal) => !isSet(signal));
   if (missing.length === 0) return [];
   return [warningAt(
     ["kubeadm", "kubeletConfiguration", "evictionHard"],

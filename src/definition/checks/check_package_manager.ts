@@ -1,5 +1,6 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import { errorAt, type Finding } from "../finding.ts";
+import { valueAt } from "../json_path.ts";
 
 /** Finds settings that hakube does not support on masters with dnf. */
 export function checkPackageManager(draft: DefinitionDraft): Finding[] {
@@ -14,7 +15,7 @@ export function checkPackageManager(draft: DefinitionDraft): Finding[] {
   )];
   // kubeadm reads only one directory with patches.
   const patches = (["initConfiguration", "joinConfiguration"] as const)
-    .filter((document) => kubeadm?.[document]?.["patches"] !== undefined)
+    .filter((document) => (valueAt(kubeadm, [document, "patches", "directory"]) ?? null) !== null)
     .map((document) =>
       errorAt(
         ["kubeadm", document, "patches"],

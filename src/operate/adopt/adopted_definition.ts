@@ -121,9 +121,12 @@ export function runningEtcd({ etcdVersion }: StateAnswer<"adoption">): string {
 }
 
 /** `none` stands for a network that hakube does not know, and leaves alone. */
-function networkProvider(written: WrittenDefinition, { adoption }: KubeadmCluster): string {
-  const running = new Set(adoption.workloads.split("\n"));
+function networkProvider(written: WrittenDefinition, cluster: KubeadmCluster): string {
+  const running = new Set(cluster.adoption.workloads.split("\n"));
+  // hakube's own networks need kube-proxy.
+  const hasKubeProxy = objectAt(clusterConfiguration(cluster), "proxy")["disabled"] !== true;
   const found = networkProviders.find(({ namespace, workloads }) =>
+    hasKubeProxy &&
     workloads.filter((workload) => workload.startsWith("daemonset/"))
       .every((workload) => running.has(`${namespace}/${workload.replace("daemonset/", "")}`))
   );

@@ -119,6 +119,11 @@ Deno.test("describeCluster() writes a valid definition for a standard cluster of
   assert.match(definition.etcdVersion, /^3\.7\./);
 });
 
+Deno.test("describeCluster() leaves the pod network alone if the cluster has no kube-proxy", () => {
+  const { hooks } = describeCluster({}, kubeadmCluster({ cluster: "proxy: { disabled: true }" }));
+  assert.deepEqual(hooks, { networkProvider: "none" });
+});
+
 Deno.test("describeCluster() does not confuse invented names with those of other nodes", () => {
   const { masters } = describeCluster(
     { masters: [{ nodeName: "a", privateIP: "10.0.0.11" }] },

@@ -27,7 +27,7 @@ export function manualSettings({ answers, plan, applied }: ManualSettingsOptions
     parseYaml([...answers.values()].map((answer) => answer[key]).find((text) => text !== "") ?? "");
   const cluster = stored("cluster");
   // kubeadm would also list the patches.
-  const hasPatches = plan.definition.kubeadm.initConfiguration["patches"] !== undefined;
+  const hasPatches = isObject(plan.definition.kubeadm.initConfiguration["patches"]);
   return [
     ...(hasPatches ? [] : [...answers]).flatMap(([name, { manifests }]) =>
       removedSettings(manifests).filter((setting) => !knownSettings.has(setting))

@@ -54,9 +54,10 @@ export async function importCluster(
 ): Promise<string> {
   const { ports, readInput } = context;
   const written = await readDefinitionText(path, ports.files, readInput);
-  const check = (text: string) =>
-    checkDefinitionText({ ...written, text }, ports, { allowTwoMasters: true });
-  const cluster = await readCluster(await check(written.text), options, context);
+  const check = (text: string, changesSettings: boolean) =>
+    checkDefinitionText({ ...written, text }, ports, { allowTwoMasters: true, changesSettings });
+  // Settings can only be judged with the versions and ranges of the cluster.
+  const cluster = await readCluster(await check(written.text, false), options, context);
   const { value } = parseDefinition(written.text, written.file);
   const described = describeCluster(expandDefinition(value) as WrittenDefinition, cluster);
   const clusterName = `${described["clusterName"]}`;
@@ -67,7 +68,9 @@ export async function importCluster(
       : []),
   ]);
   const planDefinition = async (definition: WrittenDefinition) =>
-    planCluster((await explain(clusterName, () => check(JSON.stringify(definition)))).definition);
+    planCluster(
+      (await explain(clusterName, () => check(JSON.stringify(definition), true))).definition,
+    );
   const defaults = clusterSettings(await planDefinition(described));
   const adopted = addOwnSettings(described, cluster, defaults);
   const plan = await planDefinition(adopted);

@@ -74,7 +74,8 @@ async function adoptMasters(
   options: OperationOptions,
   context: CommandContext,
 ): Promise<NodeOutcome[]> {
-  const cluster = await loadCluster(path, { ...options, allowEdited: false }, context);
+  const load = { ...options, allowEdited: false, changesSettings: true };
+  const cluster = await loadCluster(path, load, context);
   const nodes = allNodes(cluster.plan.definition);
   await using session = await ClusterSession.open(path, cluster, nodes, options, context);
   await assertAdoptable(session);

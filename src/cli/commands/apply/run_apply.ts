@@ -46,8 +46,8 @@ export async function runApply(
   options: ApplyOptions,
   context: CommandContext,
 ): Promise<NodeOutcome[]> {
-  const load = () =>
-    loadCluster(path, { ...options, allowEdited: options.allowEdited ?? false }, context);
+  const allowEdited = options.allowEdited ?? false;
+  const load = () => loadCluster(path, { ...options, allowEdited, changesSettings: true }, context);
   const cluster = await load();
   const { clusterRecord } = cluster.assets;
   if (clusterRecord === undefined) return await runInstall(path, [], options, context);

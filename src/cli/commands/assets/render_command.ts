@@ -84,6 +84,7 @@ async function runRender(
     ]);
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
+    changesSettings: true,
     releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);

@@ -31,7 +31,7 @@ export function addValidateCommand(program: Program, context: CommandContext): v
       for (const path of paths) {
         const file = definitionName(path);
         try {
-          const options = { allowTwoMasters };
+          const options = { allowTwoMasters, changesSettings: true };
           const checked = await loadDefinition(path, context.ports, context.readInput, options);
           if (json) printJson(file, checked, terminal);
           else if (!quiet) printText(file, checked, terminal);

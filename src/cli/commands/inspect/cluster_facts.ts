@@ -7,6 +7,7 @@ import { formatEndpoint } from "../../../definition/endpoint.ts";
 import { formatCount, listNames } from "../../../definition/quote.ts";
 import { findNetworkProvider, networkRelease } from "../../../plan/network/network_providers.ts";
 import type { PlannedSecret, SecretSource } from "../../../plan/plan.ts";
+import { describeNetworks, settingsFacts } from "./settings_facts.ts";
 
 /** The main facts about a cluster, as pairs of label and text. */
 export function clusterFacts({ plan, filesToRender, directory }: Inspection): [string, string][] {
@@ -34,14 +35,8 @@ export function clusterFacts({ plan, filesToRender, directory }: Inspection): [s
     ],
     ["API", `${formatEndpoint(address)}, ${balancers[loadBalancer.type]}`],
     ["login", describeLogins([...masters, ...workers])],
-    [
-      "networks",
-      `pods ${definition.podNetworkCIDR} (${network}), services ${definition.serviceCIDR}`,
-    ],
-    [
-      "Secrets",
-      definition.encryptionAtRest ? "encrypted in etcd" : "not encrypted in etcd",
-    ],
+    ["networks", describeNetworks(definition, network)],
+    ...settingsFacts(definition),
     [
       "assets",
       filesToRender === 0

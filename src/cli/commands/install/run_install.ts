@@ -38,7 +38,7 @@ export async function runInstall(
   // Report wrong names before logging in anywhere.
   const ignored = parseIgnoredChecks(options.ignorePreflight);
   assertFirewallOption(options, names);
-  const load = { ...options, allowEdited: options.allowEdited ?? false };
+  const load = { ...options, allowEdited: options.allowEdited ?? false, changesSettings: true };
   const cluster = await loadCluster(path, load, context);
   const { plan, assets } = cluster;
   assertSameAddress(assets.clusterRecord ?? {}, plan);

@@ -48,7 +48,8 @@ export async function runUpgradeCommand(
 ): Promise<NodeOutcome[]> {
   const { ports } = context;
   // An upgrade does not run the boot scripts, but they must be rendered for the new versions.
-  const loaded = await loadCluster(path, { ...options, allowEdited: true }, context);
+  const load = { ...options, allowEdited: true, changesSettings: true };
+  const loaded = await loadCluster(path, load, context);
   const assets = changeableAssets(loaded.plan, loaded.assets, ports);
   const cluster = { ...loaded, assets };
   const { definition } = cluster.plan;
