@@ -46,6 +46,22 @@ const invalid: readonly (readonly [before: string, after: string, rule: string])
     "duplicate-common-name",
   ],
   [`"SystemVerification"`, `|"all"`, "ignore-all"],
+  [`{\n            "name": "profiling"`, `|{\n            "name": "profilling"`, "unknown-name"],
+  [
+    `{\n            "name": "profiling"`,
+    `|{\n            "name": "cloud-provider"`,
+    "unknown-name",
+  ],
+  [
+    `{\n            "name": "profiling"`,
+    `|{\n            "name": "audit-log-path"`,
+    "harmful-setting",
+  ],
+  [
+    `{\n            "name": "profiling"`,
+    `|{\n            "name": "authorization-mode"`,
+    "harmful-setting",
+  ],
   [`"ignorePreflight": [\n    "cpus"`, `"ignorePreflight": [\n    |"cpu"`, "unknown-check"],
   [`"preinstall": "./hooks/prepare.sh"`, `"preinstall": |"awz"`, "unknown-hook"],
   [`"networkProvider": "flannel"`, `"networkProvider": |"romana"`, "unknown-hook"],
