@@ -178,7 +178,9 @@ Deno.test("hakube accepts the same settings as kubeadm config validate", async (
         file,
       ]);
       assert.equal(code === 0, isValid, stderr);
-      const errors = brokenRules({ kubeadm, hooks: { networkProvider: "none" } })
+      // hakube's pod networks need kube-proxy.
+      const network = { hooks: { networkProvider: "none" }, podNetworkMTU: undefined };
+      const errors = brokenRules({ kubeadm, ...network })
         .filter((rule) => !/^warning:(harmful|unchecked)-setting/.test(rule));
       assert.equal(errors.length === 0, isValid, errors.join());
     });
