@@ -4,7 +4,7 @@ import { pemEntries } from "../../assets/accepted_keys.ts";
 import { type ClusterSettings, clusterSettings } from "../../assets/cluster_settings.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
 import { isObject } from "../../json.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
+import { apiServerSettings } from "../../plan/merged_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { controlPlaneSettings, unknownFields } from "../apply/manual_settings.ts";
 import type { SnapshotContents } from "../snapshot/snapshot_contents.ts";
@@ -46,16 +46,18 @@ export function compareSnapshot(
   current: CurrentCluster,
 ): SnapshotDifferences {
   const secrets = [...contents.secrets.values()];
-  const usable = current.plan.definition.encryptionAtRest;
+  const { encryption } = apiServerSettings(current.plan.definition);
+  const usable = encryption === "hakube";
   const keyNames = (readable: boolean): string[] => {
     const names = secrets.filter(({ keyName }) => keyName !== "")
       .filter(({ isReadable }) => (isReadable && usable) === readable)
       .map(({ keyName }) => keyName);
-    return hasOwnEncryption(current.plan) ? [] : [...new Set(names)].sort();
+    // hakube does not have the keys that a user manages, as in an adopted cluster.
+    return encryption === "own" ? [] : [...new Set(names)].sort();
   };
   const keyIds = pemEntries(current.serviceAccountKeys).map(keyId);
   const trusted = contents.configMaps.get("kube-root-ca.crt")?.get("ca.crt") ?? "";
-  const rewrites = usable && current.encrypts && !hasOwnEncryption(current.plan);
+  const rewrites = usable && current.encrypts;
   return {
     missingKeys: keyNames(false),
     oldKeys: keyNames(true).filter((name) => !current.keyNames.includes(name)),
@@ -67,15 +69,6 @@ export function compareSnapshot(
     otherCA: pemEntries(trusted).some((entry) => !pemEntries(current.ca).includes(entry)),
     settings: differentSettings(contents, current.plan),
   };
-}
-
-/** Whether the API servers read keys that the user manages, as in an adopted cluster. */
-export function hasOwnEncryption(plan: ClusterPlan): boolean {
-  const flags = controlPlaneSettings(clusterSettings(plan))
-    .filter((setting) => setting.startsWith("--encryption-provider-config="));
-  return flags.some((flag) =>
-    !plan.definition.encryptionAtRest || !flag.endsWith(`=${nodePaths.encryptionConfig}`)
-  );
 }
 
 /** How a token names the public key. */
