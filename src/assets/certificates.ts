@@ -209,9 +209,9 @@ async function storedLeafReason(
     secrets.isUnchanged(leaf.keyPath, pair.keyPem) &&
     secrets.state.manifest?.certificates[leaf.certificatePath] === requestDigest(leaf, ca);
   if (isUnchanged) {
-    // The last render checked it, so only the time is different.
-    const { notAfter } = certificateFacts(pair.certificatePem);
-    return expiryReason(notAfter, ca.facts.notAfter, now);
+    // The last render checked it, so only the time and the validity can be different.
+    const facts = certificateFacts(pair.certificatePem);
+    return expiryReason(facts, leaf.validityHours, ca.facts.notAfter, now);
   }
   return await renewalReason(pair.certificatePem, pair.keyPem, leaf, await ca.load(), now);
 }

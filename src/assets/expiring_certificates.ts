@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { ClusterPlan } from "../plan/plan.ts";
+import { leafRenewalDays } from "../plan/plan_certificates.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { certificateFacts, daysUntil, renewalDays } from "./pki/certificate_facts.ts";
 
@@ -10,17 +11,22 @@ export interface ExpiringCertificate {
   readonly daysLeft: number;
 }
 
-/** Finds the certificates in the assets that expire in less than 90 days, including those of CAs. */
+/** Finds the certificates in the assets that expire soon, including those of CAs. */
 export async function expiringCertificates(
   { cas, certificates }: ClusterPlan,
   assets: Pick<CheckedAssets, "directory" | "read">,
   now: Date,
 ): Promise<ExpiringCertificate[]> {
-  const paths = [...cas, ...certificates].map(({ certificatePath }) => certificatePath);
-  const found = await Promise.all(paths.map(async (path) => {
+  const limits = [
+    ...cas.map((ca) => [ca.certificatePath, renewalDays] as const),
+    ...certificates.map((leaf) =>
+      [leaf.certificatePath, leafRenewalDays(leaf.validityHours)] as const
+    ),
+  ];
+  const found = await Promise.all(limits.map(async ([path, minDays]) => {
     const pem = new TextDecoder().decode(await assets.read(path));
     const daysLeft = daysUntil(certificateFacts(pem).notAfter, now);
-    return { path: join(assets.directory, path), daysLeft };
+    return daysLeft < minDays ? [{ path: join(assets.directory, path), daysLeft }] : [];
   }));
-  return found.filter(({ daysLeft }) => daysLeft < renewalDays);
+  return found.flat();
 }

@@ -1,13 +1,12 @@
 import { join } from "node:path";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { assetPaths } from "../plan/plan.ts";
-import { leafValidityHours } from "../plan/plan_certificates.ts";
 import type { Ports } from "../ports.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { issueCertificate, readCA, type SigningCA } from "./pki/x509_certificates.ts";
 
 /**
- * Issues the certificate with which a kubelet identifies itself to the API servers. It is valid for a year, and not for
+ * Issues the certificate with which a kubelet identifies itself to the API servers. It is not valid for
  * clients, so the node cannot log in with it.
  * @returns the certificate and its key, as PEM
  * @throws AssetsError when the Kubernetes CA in the assets is damaged
@@ -15,6 +14,7 @@ import { issueCertificate, readCA, type SigningCA } from "./pki/x509_certificate
 export async function issueNodeCertificate(
   assets: Pick<CheckedAssets, "directory" | "readLine">,
   { nodeName, privateIPs }: NodeDefinition,
+  validityHours: number,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<string> {
   const { ca } = await readKubernetesCA(assets);
@@ -24,7 +24,7 @@ export async function issueNodeCertificate(
     dnsNames: [nodeName],
     ipAddresses: privateIPs,
     usages: ["serverAuth"],
-    validityHours: leafValidityHours,
+    validityHours,
   } as const;
   const { certificatePem, keyPem } = await issueCertificate(request, ca, ports);
   return certificatePem + keyPem;

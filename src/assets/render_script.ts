@@ -6,6 +6,7 @@ import { apiServiceIP } from "../plan/api_proxy.ts";
 import { cloudConfigSecret } from "../plan/cloud/aws_cloud_controller_manager.ts";
 import { apiServerNames, certificateNames, externalEtcd } from "../plan/cluster_configuration.ts";
 import { autoscalingPermissions, autoscalingSigner, autoscalingUser } from "../plan/autoscaling.ts";
+import { clusterRenewalDays, leafValidityHours } from "../plan/plan_certificates.ts";
 import { planNewWorker } from "../plan/plan_cluster.ts";
 import { clientUrl, initialCluster } from "../plan/etcd_environment.ts";
 import { patchDirectory, usesKubeProxy } from "../plan/kubeadm_documents.ts";
@@ -38,7 +39,6 @@ import {
 } from "../plan/verify_documents.ts";
 import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
-import { renewalDays } from "./pki/certificate_facts.ts";
 import type { Templates } from "./templates.ts";
 
 /** Renders the boot script of a node. The same arguments give the same bytes. */
@@ -112,7 +112,8 @@ function renderer(
     serviceIP: apiServiceIP(plan.definition),
     urlHost,
     nodePaths,
-    renewalDays,
+    validityDays: Math.ceil(leafValidityHours(plan.definition) / 24),
+    renewalDays: clusterRenewalDays(plan.definition),
     keepsSwap: keepsSwap(plan.definition),
     usesKubeProxy: usesKubeProxy(plan.definition),
     etcd: etcdDownload(plan.definition),

@@ -2,8 +2,43 @@ import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_de
 import { assetPaths, type CAPlan, type CertificatePlan } from "./plan.ts";
 
 const caValidityHours = 10 * 365 * 24;
-/** One year, for all certificates except those of CAs. */
-export const leafValidityHours = 365 * 24;
+const defaultLeafHours = 365 * 24;
+
+/** The units of Go's durations (pkg.go.dev/time#ParseDuration). */
+const secondsPerUnit: Readonly<Record<string, number>> = {
+  h: 3600,
+  m: 60,
+  s: 1,
+  ms: 1e-3,
+  us: 1e-6,
+  "µs": 1e-6,
+  "μs": 1e-6,
+  ns: 1e-9,
+};
+
+/** How long the certificates that hakube signs are valid: as long as kubeadm's, which is a year by default. */
+export function leafValidityHours({ kubeadm }: Pick<ClusterDefinition, "kubeadm">): number {
+  const period = kubeadm.clusterConfiguration["certificateValidityPeriod"];
+  if (typeof period !== "string" || period.startsWith("-")) return defaultLeafHours;
+  let seconds = 0;
+  for (const [, number, unit = ""] of period.matchAll(/([\d.]+)([^\d.]+)/g)) {
+    seconds += Number(number) * (secondsPerUnit[unit] ?? 0);
+  }
+  return seconds / 3600 || defaultLeafHours;
+}
+
+/**
+ * Certificates with fewer days left are renewed: 90, or a quarter of a life that is shorter than a year. Otherwise a
+ * new certificate could be due at once.
+ */
+export function leafRenewalDays(validityHours: number): number {
+  return Math.min(90, Math.floor(validityHours / 24 / 4));
+}
+
+/** {@link leafRenewalDays} for the certificates of a cluster. */
+export function clusterRenewalDays(definition: Pick<ClusterDefinition, "kubeadm">): number {
+  return leafRenewalDays(leafValidityHours(definition));
+}
 
 /** Path of etcd's CA certificate in the assets directory. */
 export function etcdCAPath(definition: ClusterDefinition): string {
@@ -52,7 +87,7 @@ export function planCAs(definition: ClusterDefinition): CAPlan[] {
 export function planCertificates(definition: ClusterDefinition): CertificatePlan[] {
   return [
     ...definition.masters.flatMap((master) => etcdCertificates(definition, master)),
-    frontProxyClient,
+    { ...frontProxyClient, validityHours: leafValidityHours(definition) },
   ];
 }
 
@@ -85,7 +120,7 @@ function etcdCertificates(
     ca: "etcd" as const,
     certificatePath: etcdCertificatePath(definition, master, certificate),
     keyPath: etcdKeyPath(definition, master, certificate),
-    validityHours: leafValidityHours,
+    validityHours: leafValidityHours(definition),
   });
   const member = {
     commonName: master.nodeName,
@@ -113,7 +148,7 @@ function etcdCertificates(
 }
 
 /** API servers present it to aggregated API servers. kubeadm requires the same name on all masters. */
-const frontProxyClient: CertificatePlan = {
+const frontProxyClient: Omit<CertificatePlan, "validityHours"> = {
   ca: "front-proxy",
   certificatePath: frontProxyPaths.client,
   keyPath: frontProxyPaths.clientKey,
@@ -122,5 +157,4 @@ const frontProxyClient: CertificatePlan = {
   dnsNames: ["front-proxy-client"],
   ipAddresses: [],
   usages: ["clientAuth"],
-  validityHours: leafValidityHours,
 };

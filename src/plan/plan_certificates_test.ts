@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
-import { planCAs, planCertificates } from "./plan_certificates.ts";
+import { leafValidityHours, planCAs, planCertificates } from "./plan_certificates.ts";
 
 const definition = resolvedDefinition({
   etcdPKIDir: "secrets/etcd",
@@ -63,4 +63,23 @@ Deno.test("planCertificates() signs the front proxy's client certificate with it
   assert.equal(client?.ca, "front-proxy");
   assert.equal(client?.commonName, "front-proxy-client");
   assert.deepEqual(client?.usages, ["clientAuth"]);
+});
+
+Deno.test("leafValidityHours() reads kubeadm's certificateValidityPeriod as Go does", () => {
+  const table: readonly (readonly [string | null, number])[] = [
+    ["87600h0m0s", 87600],
+    ["2160.5h", 2160.5],
+    ["+.5h1.5h90m", 3.5],
+    ["48h500ms", 48],
+    ["86400000ms", 24],
+    [null, 8760],
+    ["0", 8760],
+    ["-24h", 8760],
+  ];
+  for (const [certificateValidityPeriod, hours] of table) {
+    const clusterConfiguration = { certificateValidityPeriod };
+    const kubeadm = { ...resolvedDefinition().kubeadm, clusterConfiguration };
+    const found = leafValidityHours({ kubeadm });
+    assert.ok(Math.abs(found - hours) < 0.001, `${certificateValidityPeriod}: ${found}`);
+  }
 });

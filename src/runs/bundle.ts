@@ -23,6 +23,7 @@ import {
   curlLogin,
   dnfLogin,
 } from "../plan/site/mirror_access.ts";
+import { leafValidityHours } from "../plan/plan_certificates.ts";
 import type { Ports } from "../ports.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
@@ -136,7 +137,9 @@ async function secretBytes(
       return encode(kubeconfigText(kubeconfig));
     }
     case "node-certificate":
-      return encode(await issueNodeCertificate(assets, source.node, ports));
+      return encode(
+        await issueNodeCertificate(assets, source.node, leafValidityHours(plan.definition), ports),
+      );
     case "cloud-config":
       if (sources.cloudConfig === undefined) throw new Error("cloudProviderConfig was not read");
       return sources.cloudConfig;

@@ -74,6 +74,11 @@ export class ScriptRuns implements AsyncDisposable {
     return new ScriptRuns(options, connected);
   }
 
+  /** The cluster that the scripts are for. */
+  get plan(): ClusterPlan {
+    return this.#options.plan;
+  }
+
   /** The connected nodes, by name. */
   get nodes(): ConnectedNodes["nodes"] {
     return this.#connected.nodes;

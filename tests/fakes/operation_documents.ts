@@ -124,7 +124,7 @@ function renewal(force: boolean) {
     daysLeft: path.includes("peer") ? 10 : 364,
   }));
   const order = "one by one";
-  return renewalPlan({ clusterName, nodes: masters, certificates, order, force });
+  return renewalPlan({ clusterName, nodes: masters, certificates, order, force, days: 90 });
 }
 
 function drill() {

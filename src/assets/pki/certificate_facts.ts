@@ -4,6 +4,7 @@ import type { Random } from "../../ports.ts";
 
 /** Facts about a certificate that are available without loading the X.509 library. */
 export interface CertificateFacts {
+  readonly notBefore: Date;
   readonly notAfter: Date;
   readonly commonName: string | undefined;
 }
@@ -12,6 +13,7 @@ export interface CertificateFacts {
 export function certificateFacts(pem: string): CertificateFacts {
   const certificate = new X509Certificate(pem);
   return {
+    notBefore: new Date(certificate.validFrom),
     notAfter: new Date(certificate.validTo),
     commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1],
   };
@@ -25,7 +27,7 @@ export function splitCertificates(pem: string): string[] {
 
 const hour = 3_600_000;
 
-/** Certificates with fewer days left are renewed. */
+/** A CA with fewer days left causes a warning. Other certificates have `leafRenewalDays()`. */
 export const renewalDays = 90;
 
 /** Certificates start to be valid five minutes ago, because clocks of nodes may be slow. kubeadm does the same. */

@@ -1,14 +1,9 @@
 import type { Extension, Name, X509Certificate } from "@peculiar/x509";
 import { AssetsError } from "../../errors.ts";
 import type { CertificatePlan } from "../../plan/plan.ts";
+import { leafRenewalDays } from "../../plan/plan_certificates.ts";
 import type { Ports } from "../../ports.ts";
-import {
-  daysUntil,
-  randomSerial,
-  renewalDays,
-  splitCertificates,
-  validity,
-} from "./certificate_facts.ts";
+import { daysUntil, randomSerial, splitCertificates, validity } from "./certificate_facts.ts";
 import {
   generateKeyPair,
   type KeyPair,
@@ -325,7 +320,7 @@ export async function renewalReason(
   const fields = await requestedFields(request);
   if (!await hasNames(certificate, fields)) return "names changed";
   if (!await hasUsages(certificate, fields)) return "usages changed";
-  return expiryReason(certificate.notAfter, ca.certificate.notAfter, now);
+  return expiryReason(certificate, request.validityHours, ca.certificate.notAfter, now);
 }
 
 /** Whether this CA signed the certificate. */
@@ -341,19 +336,24 @@ async function isIssuedBy(
 }
 
 /**
- * Finds out whether a certificate must be renewed because it has expired or will expire soon.
+ * Finds out whether a certificate must be renewed because it expires soon, or because the definition wants a longer life.
+ * @param validityHours of a new certificate
  * @param caNotAfter when the CA expires
  * @returns undefined if it need not be renewed
  */
 export function expiryReason(
-  notAfter: Date,
+  { notBefore, notAfter }: { readonly notBefore: Date; readonly notAfter: Date },
+  validityHours: number,
   caNotAfter: Date,
   now: Date,
 ): string | undefined {
-  const days = daysUntil(notAfter, now);
-  if (days >= renewalDays) return undefined;
   // A new certificate would expire with the CA too, so every render would renew it for nothing.
   if (notAfter >= caNotAfter) return undefined;
+  const days = daysUntil(notAfter, now);
+  if (days >= leafRenewalDays(validityHours)) {
+    const hours = (notAfter.getTime() - notBefore.getTime()) / 3_600_000;
+    return hours < validityHours ? "longer validity" : undefined;
+  }
   if (days < 0) return "expired";
   return days === 1 ? "1 day left" : `${days} days left`;
 }

@@ -1,8 +1,8 @@
-import { renewalDays } from "../../assets/pki/certificate_facts.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { quoteAll } from "../../definition/quote.ts";
 import { PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
 import {
@@ -175,7 +175,7 @@ export async function renewNodes(
     run: () =>
       runs.run(nodeName, "renew", {
         ...inputs(nodeName),
-        days: `${renewalDays}`,
+        days: `${clusterRenewalDays(runs.plan.definition)}`,
         forceQuorumLoss: forceQuorumLoss ? "yes" : "no",
         together: order === "together" ? "yes" : "no",
       }),

@@ -1,19 +1,16 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { durationHours } from "../../definition/duration.ts";
 import { leafValidityHours } from "../../plan/plan_certificates.ts";
 import type { ListedCertificate } from "./list_certificates.ts";
 
 /** Whether a certificate has passed half of its life, and a new one would last longer. */
 export function isRenewalDue(
   certificates: readonly ListedCertificate[],
-  { kubeadm }: Pick<ClusterDefinition, "kubeadm">,
+  definition: Pick<ClusterDefinition, "kubeadm">,
 ): boolean {
-  const period = kubeadm.clusterConfiguration["certificateValidityPeriod"];
-  const hours = Math.min(leafValidityHours, durationHours(`${period}`) || Infinity);
   // No certificate outlives its CA.
   const caDays = certificates.filter(({ purpose }) => purpose.endsWith(" CA"))
     .map(({ daysLeft }) => daysLeft ?? Infinity);
-  const limit = Math.min(Math.floor(hours / 24 / 2), ...caDays);
+  const limit = Math.min(Math.floor(leafValidityHours(definition) / 24 / 2), ...caDays);
   return certificates.some(({ renewal, daysLeft }) =>
     (renewal === "render" || renewal === "renew") && (daysLeft === undefined || daysLeft < limit)
   );

@@ -29,13 +29,11 @@ Deno.test("isRenewalDue() is true after half a year, and for a damaged certifica
   ]);
 });
 
-Deno.test("isRenewalDue() follows a shorter life that the definition gives to kubeadm's certificates", () => {
+Deno.test("isRenewalDue() follows the life that the definition gives to certificates", () => {
   const clusterConfiguration = { certificateValidityPeriod: "2160h0m0s" };
   assert.deepEqual([89, 44].map((days) => isDue(days, { clusterConfiguration })), [false, true]);
-  assert.equal(
-    isDue(364, { clusterConfiguration: { certificateValidityPeriod: "87600h" } }),
-    false,
-  );
+  const long = { clusterConfiguration: { certificateValidityPeriod: "87600h" } };
+  assert.deepEqual([1825, 1824, 364].map((days) => isDue(days, long)), [false, true, true]);
 });
 
 Deno.test("isRenewalDue() is false if a new certificate would end with the CA again", () => {

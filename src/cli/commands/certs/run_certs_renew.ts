@@ -1,5 +1,4 @@
 import { changeableAssets } from "../../../assets/change_assets.ts";
-import { renewalDays } from "../../../assets/pki/certificate_facts.ts";
 import { renewLeaves } from "../../../assets/renew_leaves.ts";
 import { allNodes, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import {
@@ -16,6 +15,7 @@ import {
   sortUnhealthyFirst,
 } from "../../../operate/certificates/renew_certificates.ts";
 import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../../plan/plan.ts";
+import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
 import { isLeafFile } from "../../../plan/plan_secrets.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
@@ -63,8 +63,9 @@ export async function runCertsRenew(
   );
   const force = options.force ?? false;
   const all = [...await listAssetCertificates(plan, assets, now), ...certificates];
-  const document = renewalPlan({ clusterName, nodes, certificates: all, order, force });
-  const summary = { text: renewalText(document, nodes), document };
+  const days = clusterRenewalDays(plan.definition);
+  const document = renewalPlan({ clusterName, nodes, certificates: all, order, force, days });
+  const summary = { text: renewalText(document, nodes, days), document };
   if (!await session.confirmPlan(summary, "Renew these certificates?")) return [];
   const isForced = force ? belongsTo(plan, nodes) : () => false;
   const written = await assets.change(() => renewLeaves(plan, assets.directory, ports, isForced));
@@ -135,19 +136,21 @@ function belongsTo(
 type RenewalPlan = DocumentFields<typeof renewalPlanDocument>;
 
 /** Counts what will be renewed in the assets and on each node. */
-export function renewalPlan({ clusterName, nodes, certificates, order, force }: {
+export function renewalPlan({ clusterName, nodes, certificates, order, force, days }: {
   readonly clusterName: string;
   readonly nodes: readonly NodeDefinition[];
   /** In the assets and on the nodes. */
   readonly certificates: readonly ListedCertificate[];
   readonly order: RenewalOrder;
   readonly force: boolean;
+  /** Without `force`, certificates with fewer days left are renewed. */
+  readonly days: number;
 }): RenewalPlan {
   const places = [undefined, ...nodes.map(({ nodeName }) => nodeName)].map((node) => {
     const renewable = certificates.filter((certificate) =>
       certificate.node === node && ["render", "renew"].includes(certificate.renewal)
     );
-    const renewed = force ? renewable.length : expiringSoon(renewable, renewalDays).length;
+    const renewed = force ? renewable.length : expiringSoon(renewable, days).length;
     return { node, certificates: renewable.length, renewed };
   });
   return { kind: "RenewalPlan", clusterName, order, force, places };
@@ -156,6 +159,7 @@ export function renewalPlan({ clusterName, nodes, certificates, order, force }: 
 function renewalText(
   { clusterName, order, force, places }: RenewalPlan,
   nodes: readonly NodeDefinition[],
+  days: number,
 ): SafeText {
   const masters = nodes.filter(({ role }) => role === "master");
   const byName = new Map(nodes.map((node) => [node.nodeName, node]));
@@ -177,7 +181,7 @@ function renewalText(
   return safeLines([
     force
       ? `All certificates of "${clusterName}" will be renewed:`
-      : `Certificates of "${clusterName}" that expire within ${renewalDays} days will be renewed:`,
+      : `Certificates of "${clusterName}" that expire within ${days} days will be renewed:`,
     ...lines,
     sequence,
   ]);

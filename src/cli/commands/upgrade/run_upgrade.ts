@@ -1,7 +1,10 @@
 import { changeableAssets } from "../../../assets/change_assets.ts";
-import { renewalDays } from "../../../assets/pki/certificate_facts.ts";
 import { renewLeaves } from "../../../assets/renew_leaves.ts";
-import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  type NodeDefinition,
+} from "../../../definition/cluster_definition.ts";
 import {
   expiringSoon,
   listAssetCertificates,
@@ -17,6 +20,7 @@ import {
 } from "../../../operate/upgrade/plan_upgrade.ts";
 import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
 import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
+import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
 import type { Ports } from "../../../ports.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
@@ -127,23 +131,27 @@ function changesEtcdData({ etcd, masters }: UpgradePlan): boolean {
   return etcd.length > 0 || masters.some(({ apply }) => apply);
 }
 
-/** Lists the certificates in the assets and on the masters. */
+/** Lists the certificates in the assets and on the masters, and those that hakube has signed for the workers. */
 export async function queryCertificates(
   session: ClusterSession,
   now: Date,
 ): Promise<ListedCertificate[]> {
   const { plan, assets } = session.cluster;
-  const names = plan.definition.masters.map(({ nodeName }) => nodeName);
+  const found = await queryCluster(session, "certificates");
+  const listOn = (nodes: readonly NodeDefinition[]) =>
+    listNodeCertificates(nodes.map(({ nodeName }) => nodeName), found, now);
   return [
     ...await listAssetCertificates(plan, assets, now),
-    ...listNodeCertificates(names, await queryCluster(session, "certificates"), now),
+    ...listOn(plan.definition.masters),
+    // Without their CAs: with a false one, a compromised worker could prevent every renewal.
+    ...listOn(plan.definition.workers).filter(({ renewal }) => renewal === "renew"),
   ];
 }
 
 async function hasExpiringCertificates(session: ClusterSession, now: Date): Promise<boolean> {
   const renewable = (await queryCertificates(session, now))
     .filter(({ renewal }) => renewal === "render" || renewal === "renew");
-  return expiringSoon(renewable, renewalDays).length > 0;
+  return expiringSoon(renewable, clusterRenewalDays(session.cluster.plan.definition)).length > 0;
 }
 
 function upToDateText(definition: string, hasExpiringCertificates: boolean): SafeText {

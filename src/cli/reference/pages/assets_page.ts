@@ -33,7 +33,7 @@ const versionControl =
 const renderingAgain = "You can run `hakube render` again at any time. It only writes files that " +
   "must change:\n\n" +
   "- CAs and keys stay the same.\n" +
-  "- Certificates are renewed if their names change, or if they expire within 90 days.\n" +
+  "- Certificates are renewed if their names change, if their validity becomes longer, or if they expire soon.\n" +
   "- Boot scripts are replaced. `--no-overwrite-scripts` keeps them.\n" +
   "- Files of removed nodes are listed. `--prune` deletes them.\n" +
   "- `--overwrite-secrets` replaces all secrets, but not those of a running cluster. The old files " +
