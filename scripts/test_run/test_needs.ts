@@ -150,6 +150,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/swap_test.ts": node,
   "tests/integration/file_system_test.ts": ["strace"],
   "tests/integration/has_loaded_test.ts": [...node],
+  "tests/integration/hidden_failures_test.ts": [...node, "openssl"],
   "tests/integration/hostile_answers_test.ts": [...node],
   "tests/integration/leftovers_test.ts": [...node],
   "tests/integration/moved_member_test.ts": [...node],

@@ -125,7 +125,9 @@ drain() { # NODE
 }
 
 is_uncordoned() { # NODE
-  [ -z "$(node_field "$1" .metadata.annotations.hakube/upgrade)" ] || die "$1 is still marked as drained by hakube"
+  local mark
+  mark=$(node_field "$1" .metadata.annotations.hakube/upgrade)
+  [ -z "$mark" ] || die "$1 is still marked as drained by hakube"
 }
 
 uncordon() { # NODE [LABEL]: also removes the label
@@ -321,7 +323,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done

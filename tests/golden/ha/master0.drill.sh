@@ -224,13 +224,14 @@ stop_and_restore() {
 
 # As sudden as a power failure. If etcd were asked to stop, it would first hand over its leadership.
 stop_all() {
-  local container
+  local containers container
   printf '[Service]\nKillSignal=SIGKILL\n' | write $drop_in 0644
   systemctl daemon-reload
   # Stop the kubelet first, because it would restart the API server. The outage is shorter than the 40
   # seconds after which Kubernetes considers a node lost.
   systemctl stop kubelet
-  for container in $(ctr --namespace=k8s.io containers list --quiet 'labels."io.kubernetes.container.name"==kube-apiserver'); do
+  containers=$(ctr --namespace=k8s.io containers list --quiet 'labels."io.kubernetes.container.name"==kube-apiserver')
+  for container in $containers; do
     ctr --namespace=k8s.io tasks kill --signal=SIGKILL "$container" || true # a container that has exited cannot be killed
   done
   systemctl stop etcd
@@ -414,7 +415,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done

@@ -189,11 +189,14 @@ disarm_drill() {
 # Prints the IDs of the control plane's running containers, one per line. Prints nothing if containerd is
 # not running.
 running_control_plane() {
-  local name
+  local name running containers
   if ! systemctl is-active --quiet containerd; then return 0; fi
+  running=$(ctr --namespace=k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }') || die 'containerd did not list its tasks'
   for name in "${control_plane[@]}"; do
-    ctr --namespace=k8s.io containers list --quiet "labels.\"io.kubernetes.container.name\"==$name"
-  done | grep --line-regexp --fixed-strings "$(ctr --namespace=k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }')" || true
+    containers=$(ctr --namespace=k8s.io containers list --quiet "labels.\"io.kubernetes.container.name\"==$name") ||
+      die 'containerd did not list its containers'
+    if [ -n "$containers" ]; then grep --line-regexp --fixed-strings "$running" <<<"$containers" || true; fi
+  done
 }
 
 kill_control_plane() { # SIGNAL
@@ -391,7 +394,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done

@@ -767,7 +767,9 @@ drain() { # NODE
 }
 
 is_uncordoned() { # NODE
-  [ -z "$(node_field "$1" .metadata.annotations.hakube/upgrade)" ] || die "$1 is still marked as drained by hakube"
+  local mark
+  mark=$(node_field "$1" .metadata.annotations.hakube/upgrade)
+  [ -z "$mark" ] || die "$1 is still marked as drained by hakube"
 }
 
 uncordon() { # NODE [LABEL]: also removes the label
@@ -1062,13 +1064,14 @@ kubeadm_files_are_written() { control_plane_files file_matches; }
 write_kubeadm_files() { control_plane_files write; }
 
 control_plane_is_current() {
-  local program
+  local program unfinished
   for program in kube-apiserver kube-controller-manager kube-scheduler; do
     grep --quiet "image: .*/$program:v$kubernetes_version\$" /etc/kubernetes/manifests/$program.yaml ||
       die "$program is not version $kubernetes_version"
   done
   if [ "$(decision apply)" = yes ]; then
-    [ -z "$(etcd_client $etcd_endpoint get /hakube/upgrading)" ] || die 'an upgrade of the control plane was interrupted'
+    unfinished=$(etcd_client $etcd_endpoint get /hakube/upgrading) || die 'etcd did not answer whether an upgrade was interrupted'
+    [ -z "$unfinished" ] || die 'an upgrade of the control plane was interrupted'
   fi
 }
 
@@ -1336,7 +1339,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done

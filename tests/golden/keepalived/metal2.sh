@@ -638,7 +638,7 @@ readonly virtual_address=192.168.20.9 virtual_router_id=90
 # failed check would release the address, and before the first API server is ready no master would have it.
 keepalived_configuration() {
   local interface
-  interface=$(virtual_interface)
+  interface=$(virtual_interface) || exit # `set -e` is off in a command substitution
   cat <<END
 # Written by hakube.
 global_defs {
@@ -2244,7 +2244,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done
