@@ -33,6 +33,9 @@ export function checkSystem(
       "that imitate this system";
     findings.add("os", system, { severity: "warning", remedy });
   } else if (!systems.includes(system)) findings.add("os", system || "unknown");
+  if (system === "ubuntu 22.04" && node.role === "master" && context.definition.snapshots) {
+    findings.add("snapshots", `the curl of ${system} is too old`);
+  }
   const architecture = facts.architecture || "unknown";
   const { sha256 } = etcdDownload(context.definition);
   if (!["amd64", "arm64"].includes(architecture)) findings.add("architecture", architecture);

@@ -32,6 +32,10 @@ export const preflightChecks = {
     "Debian 12 or 13, Ubuntu 22.04, 24.04 or 26.04",
     "install one of these systems",
   ),
+  "snapshots": error(
+    "with snapshots, a master whose curl can sign uploads to S3",
+    "use Debian 12, Ubuntu 24.04 or newer on the masters, or remove snapshots from the definition",
+  ),
   "architecture": error("amd64 or arm64", "use a machine with one of these architectures"),
   "systemd": error("systemd as the init system", "use a machine that boots with systemd"),
   "commands": error(

@@ -188,6 +188,22 @@ Deno.test("checkMeasurements() finds each problem of a machine", async (t) => {
   }
 });
 
+Deno.test("checkMeasurements() refuses snapshots on masters with Ubuntu 22.04", () => {
+  const s3 = { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" };
+  const snapshots = { everySeconds: 3600, keep: 3, recipient: "age1", s3 };
+  const context = checkContext({ definition: resolvedDefinition({ snapshots }) });
+  const ubuntu = (node: typeof m0, osVersion: string, facts = {}) => [
+    nodeMeasurement(node, { ...facts, osId: "ubuntu", osVersion }),
+  ];
+  assert.deepEqual(found(ubuntu(m0, "22.04"), context), [
+    "error snapshots m0: the curl of ubuntu 22.04 is too old",
+  ]);
+  assert.match(found(ubuntu(m0, "22.04", memberFacts), context).join(), /^warning snapshots m0/);
+  assert.deepEqual(found(ubuntu(m0, "24.04"), context), []);
+  assert.deepEqual(found(ubuntu(w0, "22.04"), context), []);
+  assert.deepEqual(found(ubuntu(m0, "22.04")), []);
+});
+
 Deno.test("checkMeasurements() keeps the port of the load balancer on each node for hakube's own", () => {
   const definition = resolvedDefinition({
     masterLoadBalancerAddress: { host: "127.0.0.1", port: 7443 },
