@@ -1,7 +1,7 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { durationHours } from "../duration.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { quote } from "../quote.ts";
 import { checkCA } from "./check_ca.ts";
 
@@ -10,11 +10,46 @@ export function checkSnapshots(
   { snapshots }: DefinitionDraft,
   facts: DefinitionFacts,
 ): Finding[] {
-  const { every, s3 } = snapshots ?? {};
+  const { every, recipient, s3 } = snapshots ?? {};
   const findings = s3?.ca === undefined ? [] : checkCA(["snapshots", "s3", "ca"], s3.ca, facts);
   if (every !== undefined && durationHours(every) < 1) {
     const message = `snapshots.every ${quote(every)} is shorter than one hour`;
     findings.push(errorAt(["snapshots", "every"], "duration-range", message, 'write "1h" or more'));
   }
+  // A warning, because a running cluster with this typo must still be able to take and restore snapshots by hand.
+  if (recipient !== undefined && !hasValidChecksum(recipient)) {
+    findings.push(warningAt(
+      ["snapshots", "recipient"],
+      "age-checksum",
+      `snapshots.recipient ${
+        quote(recipient)
+      } has a wrong checksum, so the masters cannot encrypt snapshots`,
+      "copy the public key again: age-keygen -y FILE",
+    ));
+  }
   return findings;
+}
+
+const bech32Digits = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
+const bech32Generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
+
+/** age writes its keys in Bech32 (BIP 173). Its library takes too long to load for every command. */
+function hasValidChecksum(recipient: string): boolean {
+  const prefix = [..."age"].map((letter) => letter.charCodeAt(0));
+  const data = [...recipient.slice("age1".length)].map((digit) => bech32Digits.indexOf(digit));
+  const values = [
+    ...prefix.map((code) => code >> 5),
+    0,
+    ...prefix.map((code) => code & 31),
+    ...data,
+  ];
+  let remainder = 1;
+  for (const value of values) {
+    const overflow = remainder >> 25;
+    remainder = (remainder & 0x1ffffff) << 5 ^ value;
+    for (const [bit, term] of bech32Generator.entries()) {
+      if (overflow >> bit & 1) remainder ^= term;
+    }
+  }
+  return remainder === 1;
 }

@@ -1,4 +1,5 @@
 import { deepEqual } from "node:assert/strict";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { brokenRules } from "../../../tests/fakes/definition_problems.ts";
 
 const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
@@ -8,6 +9,16 @@ Deno.test("checkSnapshots() accepts intervals of at least one hour", () => {
   const rules = (every: string) => brokenRules({ snapshots: { every, recipient, s3 } });
   deepEqual(rules("1h"), []);
   deepEqual(rules("59m"), ["duration-range /snapshots/every"]);
+});
+
+Deno.test("checkSnapshots() accepts the recipients of age, and warns about a typo in any place", async () => {
+  const rules = (recipient: string) => brokenRules({ snapshots: { recipient, s3 } });
+  for (let at = "age1".length; at < recipient.length; at++) {
+    const valid = await identityToRecipient(await generateX25519Identity());
+    deepEqual(rules(valid), [], valid);
+    const typo = valid.slice(0, at) + (valid[at] === "q" ? "p" : "q") + valid.slice(at + 1);
+    deepEqual(rules(typo), ["warning:age-checksum /snapshots/recipient"], typo);
+  }
 });
 
 Deno.test("checkSnapshots() checks the CA of S3", () => {
