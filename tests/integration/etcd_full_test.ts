@@ -71,6 +71,7 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
     const commands = page.split("```sh\n").slice(1).map((text) => text.split("```")[0] ?? "")
       .filter((text) => /^(revision=|etcdctl alarm)/.test(text) || text.includes("etcdctl defrag"));
     const [defragment = "", compact = "", disarm = ""] = commands;
+    assert.match(defragment, /defrag --command-timeout=5m/, "by default, it gives up after 5 s");
     assert.match(disarm, /^etcdctl alarm disarm/);
     const { code, stderr } = await run(`set -e\n${compact}${defragment}${disarm}etcdctl put a b`);
     assert.equal(code, 0, stderr);
