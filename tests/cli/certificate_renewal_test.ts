@@ -85,6 +85,15 @@ Deno.test("certificates with a longer validity than their CA end with it, and ap
   assert.match(await succeed(cluster, "apply"), /already matches/);
 });
 
+Deno.test("the masters give new machines certificates for certificateValidityPeriod", async () => {
+  const kubeadm = { clusterConfiguration: { certificateValidityPeriod: "17520h" } };
+  const masters = [{ nodeName: "m0", privateIP: "10.88.0.10" }];
+  const autoscaling = { namePrefix: "auto-" };
+  const files = await installedSite({ overrides: { kubeadm, masters, autoscaling } });
+  const script = new TextDecoder().decode(await files.read("/site/assets/scripts/m0.sh"));
+  assert.ok(script.includes(" serverAuth 730 "));
+});
+
 Deno.test("render renews the certificates in the assets if their validity becomes longer", async () => {
   const files = await installedSite({ installed: false, overrides: { kubeadm: undefined } });
   const read = async (path: string) => new TextDecoder().decode(await files.read(path));

@@ -67,8 +67,9 @@ Deno.test("only a snapshot that has been read back is a backup", async (t) => {
     async () => (await member.run("curl", "-sS", "http://127.0.0.1:7100")).stderr || undefined,
   );
   const recipient = /age1\w+/.exec(await outputOf(["age-keygen"]))?.[0] ?? "";
+  let path = "/backups/site/prod";
   const definitionFor = (fault: Fault) => {
-    const url = `http://127.0.0.1:${portOf(fault)}/backups/site/prod`;
+    const url = `http://127.0.0.1:${portOf(fault)}${path}`;
     const bucket = { url, region: "us-east-1", ca: undefined, credentialsFile: "./login" };
     return resolvedDefinition({
       snapshots: { everySeconds: 3600, keep: 2, recipient, s3: bucket },
@@ -138,5 +139,12 @@ Deno.test("only a snapshot that has been read back is a backup", async (t) => {
     const { stdout, stderr } = await backUp("none", "now");
     assert.ok(stdout.includes(`deleted ${old}`), stderr);
     assert.equal((await listFor("none")).length, 2);
+  });
+  await t.step("a URL without a bucket is no backup", async () => {
+    path = "";
+    const { code, stdout, stderr } = await backUp("none", "now");
+    assert.equal(code, 1, stdout);
+    assert.match(stderr, /does not answer with a list of files/);
+    await assert.rejects(listFor("none"), /does not answer with a complete list/);
   });
 });
