@@ -1,6 +1,7 @@
 import { join } from "node:path";
-import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { assetPaths } from "../plan/plan.ts";
+import { leafValidityHours } from "../plan/plan_certificates.ts";
 import type { Ports } from "../ports.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { issueCertificate, readCA, type SigningCA } from "./pki/x509_certificates.ts";
@@ -13,8 +14,8 @@ import { issueCertificate, readCA, type SigningCA } from "./pki/x509_certificate
  */
 export async function issueNodeCertificate(
   assets: Pick<CheckedAssets, "directory" | "readLine">,
+  definition: ClusterDefinition,
   { nodeName, privateIPs }: NodeDefinition,
-  validityHours: number,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<string> {
   const { ca } = await readKubernetesCA(assets);
@@ -24,7 +25,7 @@ export async function issueNodeCertificate(
     dnsNames: [nodeName],
     ipAddresses: privateIPs,
     usages: ["serverAuth"],
-    validityHours,
+    validityHours: leafValidityHours(definition),
   } as const;
   const { certificatePem, keyPem } = await issueCertificate(request, ca, ports);
   return certificatePem + keyPem;

@@ -23,7 +23,6 @@ import {
   curlLogin,
   dnfLogin,
 } from "../plan/site/mirror_access.ts";
-import { leafValidityHours } from "../plan/plan_certificates.ts";
 import type { Ports } from "../ports.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
@@ -137,9 +136,7 @@ async function secretBytes(
       return encode(kubeconfigText(kubeconfig));
     }
     case "node-certificate":
-      return encode(
-        await issueNodeCertificate(assets, source.node, leafValidityHours(plan.definition), ports),
-      );
+      return encode(await issueNodeCertificate(assets, plan.definition, source.node, ports));
     case "cloud-config":
       if (sources.cloudConfig === undefined) throw new Error("cloudProviderConfig was not read");
       return sources.cloudConfig;
