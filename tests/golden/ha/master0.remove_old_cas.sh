@@ -92,7 +92,7 @@ set_in_cluster_info() { # FIELD VALUE
   local kubeconfig
   kubeconfig=$(cluster_info)
   if [ -z "$kubeconfig" ]; then return 0; fi
-  sed "s|^\( *$1: \).*|\1$2|" <<<"$kubeconfig" |
+  printf '%s\n' "$kubeconfig" | sed "s|^\( *$1: \).*|\1$2|" |
     kubectl create configmap cluster-info --namespace=kube-public --dry-run=client --output=yaml --from-file=kubeconfig=/dev/stdin |
     apply_objects
 }
