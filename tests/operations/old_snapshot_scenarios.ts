@@ -206,7 +206,7 @@ async function refuseOldAssets(addMetric: AddMetric): Promise<void> {
   await expectSuccess(onMachine("m2", "bash", "-c", `printf %s "$0" >${publicKey}`, oldKey));
   const status = await admin.hakube("status", "cluster.json");
   assert.equal(status.code, 7);
-  assert.match(status.stdout, /m2: has another service account key than other masters/);
+  assert.match(status.stdout, /m2: .*has another service account key than other masters/);
   const wrongMaster = await admin.hakube("install", "cluster.json", "m2");
   assert.match(wrongMaster.stderr, /most masters agree, but not "m2".*\n.*hakube reset/);
   await expectSuccess(admin.hakube("reset", "cluster.json", "m2", "--yes"));

@@ -3,6 +3,7 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { computeQuorum, type Quorum, quorumProblem } from "../quorum.ts";
 import { type EtcdMember, fullMessage, isFull, isSpaceAlarm } from "../state/etcd_members.ts";
 import type { MasterObservation, ReachedMaster } from "../state/observe_masters.ts";
@@ -420,6 +421,11 @@ function checkApiServers({ reached, plan: { definition } }: ObservedCluster): St
 /** A certificate with fewer days left makes the cluster unhealthy. It leaves enough time to notice. */
 const minDays = 30;
 
+/** With fewer days left, a certificate is due. CAs and the kubelet's own do not follow `certificateValidityPeriod`. */
+function dueDays({ path }: CertificateStatus, { definition }: ClusterPlan): number {
+  return /(ca\.crt|-current\.pem)$/.test(path) ? renewalDays : clusterRenewalDays(definition);
+}
+
 function certificateStatuses({ reached, now }: ObservedCluster): CertificateStatus[] {
   return reached.flatMap(({ node: { nodeName }, master }) =>
     master.certificates.map(({ path, notAfter }) => ({
@@ -437,7 +443,7 @@ function checkCertificates(observed: ObservedCluster): StatusFinding[] {
     ...certificates.filter(({ daysLeft }) => daysLeft === undefined).map(({ path, node }) =>
       problem("certificate", `${path} is not a valid certificate`, node)
     ),
-    ...checkExpiry(certificates.filter(isRelevant)),
+    ...checkExpiry(certificates.filter(isRelevant), observed.plan),
   ]);
 }
 
@@ -447,8 +453,11 @@ function isRelevant({ path, daysLeft }: CertificateStatus): boolean {
     (!path.endsWith("/kubelet-client-current.pem") || daysLeft < minDays);
 }
 
-function checkExpiry(certificates: readonly CertificateStatus[]): StatusFinding[] {
-  const expiring = certificates.filter(({ daysLeft }) => (daysLeft ?? 0) < renewalDays)
+function checkExpiry(
+  certificates: readonly CertificateStatus[],
+  plan: ClusterPlan,
+): StatusFinding[] {
+  const expiring = certificates.filter((one) => (one.daysLeft ?? 0) < dueDays(one, plan))
     .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
   const [first] = expiring;
   if (first?.daysLeft === undefined) return [];
@@ -457,7 +466,9 @@ function checkExpiry(certificates: readonly CertificateStatus[]): StatusFinding[
   const others = expiring.length === 1
     ? ""
     : `, and ${expiring.length - 1} more within ${renewalDays} days`;
-  const create = daysLeft < minDays ? problem : note;
+  // A third of 90 days is `minDays`.
+  const isUrgent = expiring.some((one) => (one.daysLeft ?? 0) < dueDays(one, plan) / 3);
+  const create = isUrgent ? problem : note;
   const command = path.endsWith("ca.crt") ? "rotate ca" : "certs renew";
   const message = `${path} ${when}${others}; to renew: hakube ${command} DEFINITION`;
   return [create("certificate", message, node)];

@@ -366,3 +366,25 @@ Deno.test("checkCluster() says that etcd is slow, and names the disk or the proc
   assert.match(found[3] ?? "", /^etcd-slow m2: its disk .*: a write takes 1950 ms/);
   assert.match(found[4] ?? "", /^etcd-slow m2: its processors .* waited 4\.0 s/);
 });
+
+Deno.test("checkCluster() lowers the limits for certificates with a short life, but not for CAs", () => {
+  const clusterConfiguration = { certificateValidityPeriod: "720h" };
+  const definition = {
+    ...plan.definition,
+    kubeadm: { ...plan.definition.kubeadm, clusterConfiguration },
+  };
+  const endingOn = (date: string, file = "server") =>
+    findings(
+      replacing(
+        "master",
+        "server.crt\tnotAfter=Nov  1 00:00:00 2027",
+        `${file}.crt\tnotAfter=${date} 00:00:00 2026`,
+        "m1",
+      ),
+      { definition },
+    );
+  assert.deepEqual(endingOn("Dec  5"), []);
+  assert.deepEqual(endingOn("Dec  4"), ["m1 certificate (note)"]);
+  assert.deepEqual(endingOn("Nov 30"), ["m1 certificate"]);
+  assert.deepEqual(endingOn("Dec 20", "ca"), ["m1 certificate"]);
+});

@@ -616,8 +616,10 @@ cluster_info() {
 
 # Without this ConfigMap, there is nothing to change.
 set_in_cluster_info() { # FIELD VALUE
-  if [ -z "$(cluster_info)" ]; then return 0; fi
-  cluster_info | sed "s|^\( *$1: \).*|\1$2|" |
+  local kubeconfig
+  kubeconfig=$(cluster_info)
+  if [ -z "$kubeconfig" ]; then return 0; fi
+  printf '%s\n' "$kubeconfig" | sed "s|^\( *$1: \).*|\1$2|" |
     kubectl create configmap cluster-info --namespace=kube-public --dry-run=client --output=yaml --from-file=kubeconfig=/dev/stdin |
     apply_objects
 }
@@ -957,7 +959,9 @@ file_matches() {
 has_loaded() {
   local loaded file
   # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(date --date="$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")" +%s)
+  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
+  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
+  loaded=$(date --date="$loaded" +%s)
   for file in "${@:2}"; do
     [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
   done

@@ -16,7 +16,7 @@ const spaceHelp = `\
        etcdctl endpoint status --write-out=json | grep -o '"revision":[0-9]*'
        etcdctl compact REVISION
   4. Defragment etcd on all masters, one after another:
-       etcdctl defrag
+       etcdctl defrag --command-timeout=5m
   5. If etcd was full, allow changes again:
        etcdctl alarm disarm`;
 
