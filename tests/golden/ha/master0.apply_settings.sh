@@ -594,10 +594,7 @@ upload_settings() {
   set_in_cluster_info server https://$control_plane_endpoint
 }
 
-restart_kube_proxy() {
-  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml
-  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
-}
+upload_kube_proxy() { kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml; }
 
 # Pod networks such as Cilium can replace it.
 runs_kube_proxy() {
@@ -732,7 +729,8 @@ store_settings() {
   if [ "$(decision first)" = no ]; then return 0; fi
   upload_settings
   if [ "$(decision kubeProxy)" = no ] || ! runs_kube_proxy; then return 0; fi
-  restart_kube_proxy
+  upload_kube_proxy
+  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
   kubectl_admin --request-timeout=0 --namespace=kube-system rollout status daemonset kube-proxy --timeout=3300s
 }
 

@@ -277,10 +277,7 @@ upload_settings() {
   set_in_cluster_info server https://$control_plane_endpoint
 }
 
-restart_kube_proxy() {
-  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml
-  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
-}
+upload_kube_proxy() { kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml; }
 
 # Pod networks such as Cilium can replace it.
 runs_kube_proxy() {
@@ -310,10 +307,25 @@ set_in_cluster_info() { # FIELD VALUE
 # stage FILE MODE: writes a file of the definition into the bundle, where kubeadm reads it
 stage() { cat >"$bundle/${1##*/}"; }
 
-# Does not wait for the new pods: the snapshot may have nodes that no longer exist.
 store_settings() {
   upload_settings
-  if runs_kube_proxy; then restart_kube_proxy; fi
+  if ! runs_kube_proxy; then return 0; fi
+  upload_kube_proxy
+  # All at once, because a rollout would stop at a node that only the snapshot has. Existing Services keep their rules.
+  kubectl_admin --namespace=kube-system delete pods --selector=k8s-app=kube-proxy --wait=false
+  wait_for 480 'kube-proxy to start again' /bin/bash "$script" kube_proxy_runs_on_ready_nodes
+}
+
+kube_proxy_runs_on_ready_nodes() {
+  local nodes pods node ready
+  nodes=$(kubectl_admin get nodes \
+    --output='jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}')
+  pods=$(kubectl_admin --namespace=kube-system get pods --selector=k8s-app=kube-proxy \
+    --output='jsonpath={range .items[*]}{.spec.nodeName} {.status.phase}{.metadata.deletionTimestamp}{"\n"}{end}')
+  while read -r node ready; do
+    [ "$ready" != True ] || grep --quiet --line-regexp --fixed-strings "$node Running" <<<"$pods" ||
+      die "kube-proxy does not run on $node"
+  done <<<"$nodes"
 }
 
 # ---------------------------------------------------------------------------------------------------------
