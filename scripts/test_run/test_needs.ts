@@ -261,6 +261,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/renew_script_test.ts": [...node, "openssl", "kubeadm"],
   "tests/integration/rotate_ca_test.ts": [...apiServer],
   "tests/integration/old_snapshot_test.ts": [...apiServer, "etcdutl"],
+  "tests/integration/key_digests_test.ts": [...node, ...sshServer],
   "tests/integration/restore_waits_test.ts": [...node, ...sshServer, "script"],
   "tests/integration/review_workflow_test.ts": ["git"],
   "tests/integration/scheduled_snapshot_test.ts": [
