@@ -73,7 +73,8 @@ function formatFinding(
   const expected = format?.expected ?? "valid";
   const advice = format?.advice?.find(([pattern]) => pattern.test(String(input).slice(0, 300)));
   const subject = makeFinding === errorAtKey ? "key" : pathLabel(path);
-  const message = `${subject} ${quote(input)} is not ${expected}`;
+  const value = /AGE-SECRET-KEY-/i.test(String(input)) ? "AGE-SECRET-KEY-..." : input;
+  const message = `${subject} ${quote(value)} is not ${expected}`;
   return makeFinding(path, formatName, message, advice?.[1]);
 }
 

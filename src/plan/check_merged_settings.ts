@@ -7,6 +7,7 @@ import { quote } from "../definition/quote.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { type ApiServerSettings, apiServerSettings, argumentValues } from "./merged_settings.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
+import { leafValidityHours } from "./plan_certificates.ts";
 
 /** Finds settings below `kubeadm` that take away something that the rest of the definition promises. */
 export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
@@ -20,6 +21,8 @@ export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
     ...checkKubeletAddress(definition),
     ...checkTaints(definition),
     ...checkServices(definition),
+    ...checkKubeletAccess(definition),
+    ...checkValidity(definition),
   ];
 }
 
@@ -239,3 +242,42 @@ function checkServices(definition: ClusterDefinition): Finding[] {
       'set hooks.networkProvider to its script or to "none"',
   );
 }
+
+/** With this mode, everyone whom the kubelet lets in can run commands in its pods. */
+function checkKubeletAccess(definition: ClusterDefinition): Finding[] {
+  const setting = ["kubeadm", "kubeletConfiguration", "authorization", "mode"];
+  const flags = [firstKubelets, laterKubelets].filter((list) =>
+    argumentValues(valueAt(definition, list), "authorization-mode").includes("AlwaysAllow")
+  ).map((list) => findEntry(definition, list, "authorization-mode") ?? list);
+  return [...valueAt(definition, setting) === "AlwaysAllow" ? [setting] : [], ...flags].map((
+    path,
+  ) =>
+    warningAt(
+      path,
+      "harmful-setting",
+      "with AlwaysAllow, kubelets let each of their clients run commands in all their pods",
+      "remove it, and give rights for nodes/proxy or nodes/metrics with RBAC",
+    )
+  );
+}
+
+function checkValidity(definition: ClusterDefinition): Finding[] {
+  const path = ["kubeadm", "clusterConfiguration", "certificateValidityPeriod"];
+  const period = valueAt(definition, path);
+  if (typeof period !== "string") return [];
+  if (period.startsWith("-") || !/[1-9]/.test(period)) {
+    const message = `certificates that are valid for ${quote(period)} have expired at once`;
+    return harmful(path, message, 'for one year, write "8760h"');
+  }
+  const hours = leafValidityHours(definition);
+  if (hours >= halfYearWithMargin) return [];
+  return [warningAt(
+    path,
+    "short-validity",
+    `with ${quote(period)}, certificates can expire between two upgrades`,
+    "run hakube apply several times within this period, which renews them",
+  )];
+}
+
+/** In hours: six months between two upgrades, and 90 days to notice a missed one. */
+const halfYearWithMargin = (183 + 90) * 24;

@@ -161,3 +161,19 @@ Deno.test("checkMergedSettings() accepts a cluster without kube-proxy only with 
     ]);
   }
 });
+
+Deno.test("checkMergedSettings() names open kubelets, short lives and gates without a value", () => {
+  const period = (text: string) => ({ clusterConfiguration: { certificateValidityPeriod: text } });
+  const nodeRegistration = { kubeletExtraArgs: list("authorization-mode=AlwaysAllow") };
+  assertRows([
+    [{ kubeletConfiguration: { authorization: { mode: "AlwaysAllow" } } }, /^warning: with Always/],
+    [{ joinConfiguration: { nodeRegistration } }, /^warning: with AlwaysAllow/],
+    [period("-5h"), /^error: .* expired at once/],
+    [period("0h"), /^error: .* expired at once/],
+    [period("720h"), /^warning: .* between two upgrades/],
+    [period("8760h"), none],
+    [apiServer("feature-gates=WatchList"), /^error: .*"WatchList", so the program/],
+    [apiServer("feature-gates=WatchList=maybe"), /^error: /],
+    [apiServer("feature-gates=WatchList=true,"), none],
+  ]);
+});

@@ -69,6 +69,7 @@ for (const folder of [`etcd-${olderEtcd}/`, ""]) {
       await save("good.db", Uint8Array.fromBase64(parseEncryptionKeys(keys)[0]?.secret ?? ""));
       await save("other.db", new Uint8Array(32));
       const encrypt = `cd "$0"; age-keygen -o age.key; age -e -i age.key -o good.age good.db
+      age --armor -e -i age.key -o text.age good.db
       head --bytes=-100 good.age >cut.age; head --bytes=-512 good.db >cut.db`;
       await outputOf(["sh", "-ec", encrypt, directory]);
       const before = await denoFiles.list(directory);
@@ -80,12 +81,20 @@ for (const folder of [`etcd-${olderEtcd}/`, ""]) {
         [{ resource: "pods", count: 900 }, { resource: "secrets", count: 1 }],
         { name: "default/old", keyName: "key1" },
       ]);
+      assert.equal((await verify("text.age", "--identity-file", "age.key")).code, 0);
       const other = await verify("other.db", "--quiet");
       assert.equal(other.code, 7, other.stderr);
       assert.match(other.stdout, /key that is missing: key1\n.*cannot be restored/s);
       for (const file of ["cut.age", "cut.db"]) {
         assert.equal((await verify(file, "--identity-file", "age.key")).code, 4, file);
       }
+      const newerKey = "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----";
+      await master.shell(
+        `mkdir -p /etc/kubernetes/pki; echo '${newerKey}' >/etc/kubernetes/pki/sa.pub`,
+      );
+      const outdated = await verify("good.db");
+      assert.equal(outdated.code, 7, outdated.stderr);
+      assert.match(outdated.stdout, /^problem: these assets are an old copy/m);
       assert.deepEqual(await denoFiles.list(directory), before);
       const left = await master.shell("ls /var/lib/hakube/snapshots; pgrep --exact etcd");
       assert.equal(left.stdout, "");

@@ -136,10 +136,14 @@ function addIdentity(decrypter: Decrypter, identity: string, option: string): vo
 
 const armorBegin = "-----BEGIN AGE ENCRYPTED FILE-----";
 
+/** Whether a file starts like the text format of `age --armor`. */
+export function isArmored(start: Uint8Array): boolean {
+  return new TextDecoder().decode(start.subarray(0, armorBegin.length)) === armorBegin;
+}
+
 /** Decodes the text format. @returns undefined if it is damaged */
-function unarmored(bytes: Uint8Array): Uint8Array | undefined {
-  const start = new TextDecoder().decode(bytes.subarray(0, armorBegin.length));
-  if (start !== armorBegin) return bytes;
+export function unarmored(bytes: Uint8Array): Uint8Array | undefined {
+  if (!isArmored(bytes)) return bytes;
   try {
     return armor.decode(new TextDecoder().decode(bytes));
   } catch {

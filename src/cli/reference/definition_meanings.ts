@@ -189,7 +189,7 @@ const snapshotMeanings: Meanings = {
   "snapshots.s3.credentialsFile": {
     meaning:
       "File with `access-key:secret-key` and mode 0600, next to the definition or in `~/`. " +
-      "Only `hakube install` and `hakube etcd restore` read it.",
+      "It does not become part of the assets.",
   },
 };
 

@@ -1,4 +1,5 @@
 import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
+import type { AssetsError } from "../../errors.ts";
 import { compareWithAssets, keyMismatchError } from "../../operate/compare_keys.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import { safe, safeLines } from "../../safe_text.ts";
@@ -19,6 +20,7 @@ export interface SharedKeyCheck {
  * Compares the assets with the keys on all masters. An empty machine cannot tell that the assets are old, but the other
  * masters can.
  * @param nodes by name; what workers report is ignored
+ * @returns the difference, if there is one
  * @throws AssetsError if they differ, and the command would install keys. Other commands only warn
  */
 export async function checkSharedKeys(
@@ -26,16 +28,17 @@ export async function checkSharedKeys(
   { plan, assets: { directory } }: LoadedCluster,
   { path, assetsDir, json, installsKeys }: SharedKeyCheck,
   { ports, terminal }: CommandContext,
-): Promise<void> {
+): Promise<AssetsError | undefined> {
   const reported = plan.definition.masters
     .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.facts.sharedKeys ?? ""] as const);
   const keys = await readAcceptedKeys({ plan, directory, ports });
   const error = keyMismatchError(compareWithAssets(keys, new Map(reported)));
-  if (error === undefined) return;
+  if (error === undefined) return undefined;
   if (installsKeys) throw error;
-  if (json) return;
+  if (json) return error;
   // Also with --quiet: a nightly backup is useless if its assets cannot decrypt it.
   const hints = withDefinition(error.hints, clusterArguments(path, assetsDir));
   terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${error.message}\n`);
   terminal.err(safeLines(hints.map((hint) => `  hint: ${hint}`)));
+  return error;
 }

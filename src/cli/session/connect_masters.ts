@@ -1,4 +1,5 @@
 import { readTemplates } from "../../assets/templates.ts";
+import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
 import { runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
@@ -11,6 +12,8 @@ import { prepareLogin } from "./prepare_login.ts";
 export interface MasterConnections extends Pick<ConnectedNodes, "failures">, AsyncDisposable {
   /** In the definition's order. */
   readonly connected: readonly ConnectedNode[];
+  /** Why the assets must not give their keys to these masters. */
+  readonly keyMismatch: AssetsError | undefined;
 }
 
 /**
@@ -39,8 +42,8 @@ export async function connectMasters(
     }),
   );
   await findNodesOfOtherClusters(nodes, cluster);
-  await checkSharedKeys(nodes, cluster, { ...options, path }, context);
+  const keyMismatch = await checkSharedKeys(nodes, cluster, { ...options, path }, context);
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);
   const open = resources.move();
-  return { connected, failures, [Symbol.asyncDispose]: () => open.disposeAsync() };
+  return { connected, failures, keyMismatch, [Symbol.asyncDispose]: () => open.disposeAsync() };
 }

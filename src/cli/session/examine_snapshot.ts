@@ -57,7 +57,7 @@ export function describeMissingKeys(
     hints: [
       ...(plan.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
       "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
-      `otherwise, take encryption.key from an export of that time, and add its lines to ${old}`,
+      `if it is older, ${old} needs the key: take this file, or the lines of encryption.key, from an export`,
       "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
     ],
   };

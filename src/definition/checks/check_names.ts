@@ -74,6 +74,14 @@ function checkForm({ name, value, path }: WrittenFlag): Finding[] {
   if (!flagName.test(name)) {
     return report("is not the name of a flag", "write only letters, digits and hyphens in name");
   }
+  const gates = name === "feature-gates" && typeof value === "string" ? value.split(",") : [];
+  const wrong = gates.find((gate) => gate !== "" && !/=\s*(1|0|t|f|true|false)\s*$/i.test(gate));
+  if (wrong !== undefined) {
+    return report(
+      `has ${quote(wrong)}, so the program does not start`,
+      "write NAME=true or NAME=false",
+    );
+  }
   return value === null ? report("has no value", 'add one, or write "" for an empty text') : [];
 }
 

@@ -16,9 +16,10 @@ export function checkSnapshots(
     const message = `snapshots.every ${quote(every)} is shorter than one hour`;
     findings.push(errorAt(["snapshots", "every"], "duration-range", message, 'write "1h" or more'));
   }
-  // A warning, because a running cluster with this typo must still be able to take and restore snapshots by hand.
+  // A running cluster with this typo must still be able to take and restore snapshots by hand.
+  const report = facts.changesSettings ? errorAt : warningAt;
   if (recipient !== undefined && !hasValidChecksum(recipient)) {
-    findings.push(warningAt(
+    findings.push(report(
       ["snapshots", "recipient"],
       "age-checksum",
       `snapshots.recipient ${

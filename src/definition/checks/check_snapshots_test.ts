@@ -11,13 +11,13 @@ Deno.test("checkSnapshots() accepts intervals of at least one hour", () => {
   deepEqual(rules("59m"), ["duration-range /snapshots/every"]);
 });
 
-Deno.test("checkSnapshots() accepts the recipients of age, and warns about a typo in any place", async () => {
+Deno.test("checkSnapshots() accepts the recipients of age, and refuses a typo in any place", async () => {
   const rules = (recipient: string) => brokenRules({ snapshots: { recipient, s3 } });
   for (let at = "age1".length; at < recipient.length; at++) {
     const valid = await identityToRecipient(await generateX25519Identity());
     deepEqual(rules(valid), [], valid);
     const typo = valid.slice(0, at) + (valid[at] === "q" ? "p" : "q") + valid.slice(at + 1);
-    deepEqual(rules(typo), ["warning:age-checksum /snapshots/recipient"], typo);
+    deepEqual(rules(typo), ["age-checksum /snapshots/recipient"], typo);
   }
 });
 

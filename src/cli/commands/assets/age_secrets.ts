@@ -79,7 +79,7 @@ export async function readDecryptionKey(
 ): Promise<AgeKey> {
   if (kind === "recipients") {
     if (identityFile !== undefined) return await readIdentities(files, identityFile);
-    throw new UsageError(`${file} is encrypted for recipients, not with a passphrase`, [
+    throw new UsageError(`${file} is encrypted, and needs the secret key of a recipient`, [
       "add --identity-file FILE with the age identity of a recipient",
     ]);
   }

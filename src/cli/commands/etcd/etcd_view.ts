@@ -74,8 +74,14 @@ export function describeDifferences(
 ): string[] {
   const lines: readonly (readonly [isNeeded: boolean, line: string])[] = [
     [oldKeys.length > 0, `read its Secrets with ${oldKeys.join(", ")} from encryption.key.old`],
-    [outdatedSecrets > 0, `encrypt Secrets with the current key: ${outdatedSecrets}`],
-    [outdatedTokens > 0, `replace tokens in Secrets that an old key has signed: ${outdatedTokens}`],
+    [
+      outdatedSecrets > 0,
+      `encrypt ${outdatedSecrets} of its Secrets with the current key; then the API servers restart one by one`,
+    ],
+    [
+      outdatedTokens > 0,
+      `replace the token in ${outdatedTokens} of its Secrets, because an old key has signed it`,
+    ],
     [otherCA, "replace the CA in its ConfigMaps, and restart the pods of Kubernetes itself"],
     [
       settings.length > 0,

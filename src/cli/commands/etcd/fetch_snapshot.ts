@@ -3,6 +3,8 @@ import {
   createDecrypter,
   decryptStream,
   encryptionKind,
+  isArmored,
+  unarmored,
 } from "../../../assets/archive/age_file.ts";
 import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { ClusterDefinition, Snapshots } from "../../../definition/cluster_definition.ts";
@@ -11,7 +13,7 @@ import { UsageError } from "../../../errors.ts";
 import { listBucket, readPage } from "../../../operate/snapshot/list_bucket.ts";
 import { type OnBytes, SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
 import { s3Download } from "../../../plan/scheduled_snapshots.ts";
-import type { Ports } from "../../../ports.ts";
+import type { Files, Ports } from "../../../ports.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { ClusterSession } from "../../session/cluster_session.ts";
@@ -114,15 +116,24 @@ export async function decryptSnapshot(
   options: DecryptionOptions & { readonly directory?: string },
   { files, prompter }: Pick<Ports, "files" | "prompter">,
 ): Promise<string> {
-  let kind: ReturnType<typeof encryptionKind>;
-  for await (const start of files.readChunks(file)) {
-    kind = encryptionKind(start);
-    break;
-  }
+  const { start, encrypted } = await readEncrypted(files, file);
+  const kind = encryptionKind(start);
   const key = await readDecryptionKey(kind ?? "recipients", file, options, { files, prompter });
   const decrypter = createDecrypter(key, "--identity-file");
   const target = join(options.directory ?? dirname(file), basename(file, ".age"));
-  const pieces = decryptStream(decrypter, files.readChunks(file), file, kind === "passphrase");
+  const pieces = decryptStream(decrypter, encrypted, file, kind === "passphrase");
   await files.writeChunks(target, pieces, { mode: 0o600, replace: true });
   return target;
+}
+
+/** The library decodes the text format only as a whole. Other files are read piece by piece. */
+async function readEncrypted(
+  files: Files,
+  file: string,
+): Promise<{ start: Uint8Array; encrypted: Iterable<Uint8Array> | AsyncIterable<Uint8Array> }> {
+  using opened = await files.open(file);
+  const start = await opened.read(0, 200);
+  if (!isArmored(start)) return { start, encrypted: files.readChunks(file) };
+  const decoded = unarmored(await files.read(file) ?? start) ?? start;
+  return { start: decoded, encrypted: [decoded] };
 }

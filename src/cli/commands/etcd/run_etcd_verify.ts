@@ -87,7 +87,9 @@ async function verifySnapshot(
   }
   const missing = describeMissingKeys(examined.differences, cluster);
   const trial = await runTrial(master, snapshot, examined, options, context);
-  const problems = [...missing === undefined ? [] : [missing.problem], ...trial.problems];
+  const { keyMismatch } = nodes;
+  const problems = [missing?.problem ?? [], keyMismatch?.message ?? [], trial.problems].flat();
+  const hints = missing?.hints ?? keyMismatch?.hints ?? [];
   const { size, sha256, record } = snapshot;
   return {
     kind: "SnapshotReport",
@@ -96,7 +98,7 @@ async function verifySnapshot(
     node: master.node.nodeName,
     restorable: problems.length === 0,
     problems,
-    hints: withDefinition(missing?.hints ?? [], clusterArguments(path, options.assetsDir)),
+    hints: withDefinition(hints, clusterArguments(path, options.assetsDir)),
     objects: countObjects(examined.contents).map(([resource, count]) => ({ resource, count })),
     secret: trial.secret,
     differences: examined.differences,

@@ -11,7 +11,7 @@ export function describeReport(report: SnapshotReport): SafeText {
   const { snapshot: { name, size, takenAt }, objects, node } = report;
   const total = objects.reduce((sum, { count }) => sum + count, 0);
   const width = `${objects[0]?.count}`.length;
-  const differences = describeDifferences(report.differences);
+  const differences = report.restorable ? describeDifferences(report.differences) : [];
   return safeLines([
     `${name}: ${size} bytes${takenAt === undefined ? "" : `, taken at ${takenAt}`}`,
     `${total} objects, tried in a temporary etcd on ${node}:`,

@@ -41,7 +41,8 @@ function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext)
     .description(
       "Replace the key that encrypts Secrets in etcd, and encrypt all Secrets with the new key.\n\n" +
         "Restarts the API server on one master after another, three times. With several masters there " +
-        "is no downtime. If the command is interrupted, run it again to continue.",
+        "is no downtime. It ends with a snapshot of etcd, and keeps the old key in encryption.key.old for " +
+        "older snapshots. If the command is interrupted, run it again to continue.",
     )
     .argument("<definition>", "cluster definition, or - for standard input")
     .addHelpText("after", example("hakube rotate encryption-key cluster.json"))

@@ -253,13 +253,15 @@ async function takeLastSnapshot(
   context: CommandContext,
 ): Promise<string[]> {
   const { definition } = session.cluster.plan;
+  const exportAgain =
+    "older copies of the assets lack the new key; export them again: hakube assets export FILE";
   if (definition.snapshots !== undefined) {
     await run("upload_snapshot");
-    return [];
+    return [exportAgain];
   }
   const file = snapshotPath(path, definition, context.ports.clock.now());
   await saveSnapshot(session, file, { quiet: true }, context);
-  return [`saved a new snapshot of etcd: ${file}`];
+  return [`saved a new snapshot of etcd: ${file}`, exportAgain];
 }
 
 async function confirm(
