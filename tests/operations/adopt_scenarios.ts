@@ -40,11 +40,15 @@ export const adoptScenarios: readonly Scenario[] = [{
 const adopt = ["adopt", "cluster.json", "--yes", "--accept-new-host-keys"];
 
 /** Writes a definition with a single master, and with what the cluster cannot know: the login and the site's mirrors. */
-async function defineLogin(admin: Administrator, complete: object): Promise<string> {
+async function defineLogin(
+  admin: Administrator,
+  complete: object,
+  others: object = {},
+): Promise<string> {
   const { sshLoginUser, sshLoginKey, mirrors } = complete as Record<string, unknown>;
   const kubeadm = { ignorePreflightErrors: ["SystemVerification"] };
   const login = { sshLoginUser, sshLoginKey, mirrors, kubeadm };
-  await admin.define({ masters: [addressOf("m0")], ...login });
+  await admin.define({ masters: [addressOf("m0")], ...login, ...others });
   return await Deno.readTextFile(`${admin.directory}/cluster.json`);
 }
 
@@ -134,7 +138,8 @@ async function adoptNewest(addMetric: AddMetric): Promise<void> {
   const names = ["m0", "w0"];
   const versions = { etcdVersion: newerEtcd };
   await using admin = await makeKubeadmCluster(names, await labDefinition("", names, versions));
-  await defineLogin(admin, await labDefinition(admin.key, names, versions));
+  // Without a version, hakube would take the newest patch release, which the lab does not have.
+  await defineLogin(admin, await labDefinition(admin.key, names, versions), versions);
   addMetric(
     "cluster taken over",
     await measureSeconds(() => expectSuccess(admin.hakube(...adopt))),
