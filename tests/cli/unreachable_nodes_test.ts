@@ -26,6 +26,7 @@ const others: Readonly<Record<string, readonly string[]>> = {
   "diff": ["--against", "nodes"],
   "etcd recover": ["m0", "--confirm", "lab"],
   "etcd restore": ["/site/lab.db", "--confirm", "lab"],
+  "etcd verify": ["/site/lab.db"],
   "logs": ["m0"],
   "reset": ["w0"],
   "ssh": ["m0", "--", "true"],
