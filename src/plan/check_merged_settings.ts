@@ -275,7 +275,7 @@ function checkValidity(definition: ClusterDefinition): Finding[] {
     path,
     "short-validity",
     `with ${quote(period)}, certificates can expire between two upgrades`,
-    "run hakube apply several times within this period, which renews them",
+    "run hakube apply several times within this period",
   )];
 }
 
