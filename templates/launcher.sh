@@ -27,6 +27,7 @@ ended=$run/ended.json        # how the last run ended, in case the disk is full
 full=$run/log-is-full        # exists if the log could not be written
 journal=/var/lib/hakube/journal.jsonl
 script=/var/lib/hakube/script.sh # the last boot script that ran
+version=/var/lib/hakube/version # of the hakube that started this script
 unfinished=/var/lib/hakube/unfinished # exists until that script succeeds
 logs=/var/log/hakube
 claim=/var/lib/hakube/claim  # exists while `hakube etcd recover` or `hakube etcd restore` works on this master

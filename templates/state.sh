@@ -98,7 +98,8 @@ listening_endpoints() { # ENDPOINTS
 master() { # LB:PORT HOST:PORT...
   answer units unit_states -- etcdWaits etcd_waits -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
     -- kubelet cat /var/lib/kubelet/config.yaml -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
-    -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests
+    -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests \
+    -- controlPlane control_plane_manifests
 }
 
 # Prints the size in bytes at which etcd refuses changes. Before 3.6.6, etcdctl does not know it.
@@ -281,10 +282,17 @@ versions() {
 # settings of Kubernetes
 
 settings() {
-  answer manifests manifest_changes \
+  answer manifests manifest_changes -- controlPlane control_plane_manifests \
     -- cluster stored_settings kubeadm-config ClusterConfiguration \
     -- kubelet stored_settings kubelet-config kubelet \
     -- kubeProxy stored_settings kube-proxy 'config\.conf'
+}
+
+control_plane_manifests() {
+  local file
+  for file in /etc/kubernetes/manifests/kube-{apiserver,controller-manager,scheduler}.yaml; do
+    printf '\036' && cat "$file"
+  done
 }
 
 # Prints what kubeadm would change in the manifests of this master, and a last line if the comparison succeeded. Only a

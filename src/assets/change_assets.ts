@@ -1,11 +1,12 @@
 import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import { hakubeVersion } from "../version.ts";
 import { publicMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lockAssets } from "./assets_lock.ts";
 import { assertSameCluster, noAssetsError, readAssetsState } from "./assets_state.ts";
 import { checkAssets, type CheckedAssets } from "./check_assets.ts";
-import { manifestText } from "./manifest.ts";
+import { manifestFormat, manifestText } from "./manifest.ts";
 import { SecretStore } from "./secret_store.ts";
 
 /**
@@ -33,6 +34,9 @@ export async function changeAssets(
   const written = [...writer.written];
   const text = manifestText({
     ...manifest,
+    // An earlier hakube may not understand the new files.
+    formatVersion: manifestFormat,
+    hakubeVersion,
     files: { ...manifest.files, ...Object.fromEntries(writer.digests) },
     certificates: { ...manifest.certificates, ...Object.fromEntries(secrets.requestDigests) },
   });

@@ -11,7 +11,8 @@ import {
   readAssetsState,
 } from "./assets_state.ts";
 import type { ClusterRecord } from "./cluster_record.ts";
-import { definitionDigest, sha256 } from "./digest.ts";
+import { isRenderedFrom } from "./definition_digest.ts";
+import { sha256 } from "./digest.ts";
 import { assertFixedSettings } from "./cluster_settings.ts";
 import type { Manifest } from "./manifest.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
@@ -49,7 +50,7 @@ export async function checkAssets(
   assertSameCluster(state, plan, directory);
   await assertPrivateKeys(files, directory, state);
   assertFixedSettings(state.cluster, plan, directory);
-  if (manifest.definitionSha256 !== definitionDigest(plan.definition)) {
+  if (!isRenderedFrom(manifest, plan.definition)) {
     throw new AssetsError(
       `the definition has changed since the assets in ${directory} were rendered`,
       [renderHint],

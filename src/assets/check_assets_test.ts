@@ -4,8 +4,12 @@ import { Rendering } from "../../tests/fakes/rendering.ts";
 import { AssetsError } from "../errors.ts";
 import { lockAssets } from "./assets_lock.ts";
 import { readClusterRecord, writeClusterRecord } from "./cluster_record.ts";
+import { hakubeVersion } from "../version.ts";
 
 const record = {
+  formatVersion: 2,
+  hakubeVersion,
+  createdWith: hakubeVersion,
   clusterName: "lab",
   clusterId: "id",
   etcdClusterId: "cafe",
@@ -111,10 +115,10 @@ Deno.test("CheckedAssets.read() rejects files that changed after the check", asy
 Deno.test("checkAssets() rejects damaged manifests and unsupported formats", async () => {
   const rendering = await renderAssets();
   const manifest = JSON.parse(rendering.files.text("/assets/manifest.json"));
-  rendering.files.edit("/assets/manifest.json", JSON.stringify({ ...manifest, formatVersion: 2 }));
+  rendering.files.edit("/assets/manifest.json", JSON.stringify({ ...manifest, formatVersion: 3 }));
   await assert.rejects(
     rendering.check(),
-    refused(/has format 2, but this hakube only supports 1/, /newer/),
+    refused(/has format 3, but this hakube only reads formats up to 2/, /update hakube/),
   );
   await assert.rejects(rendering.render(), AssetsError);
   rendering.files.edit("/assets/manifest.json", "{");

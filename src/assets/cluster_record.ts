@@ -1,16 +1,27 @@
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import type { Versions } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { parseJson } from "../json.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
+import { hakubeVersion } from "../version.ts";
 import { publicMode } from "./asset_inventory.ts";
 import { waitForAssetsLock } from "./assets_lock.ts";
-import type { ClusterSettings } from "./cluster_settings.ts";
+import type { ClusterSettings, RecordedSettings } from "./cluster_settings.ts";
+import { assertNotNewer, versionsOf, versionsSchema } from "./versions.ts";
 
 const revision = z.string().regex(/^\d+$/);
 
-const clusterRecordSchema = z.object({
+const settingsSchema: z.ZodType<ClusterSettings> = z.record(z.string(), z.json());
+
+/** The format that this hakube writes. Format 1 has no `formatVersion`. */
+const recordFormat = 2;
+
+const clusterRecordSchema = z.looseObject({
+  /** The hakube that created or adopted the cluster. Absent if that was 0.1.0. */
+  createdWith: z.string().optional(),
   clusterName: z.string(),
   clusterId: z.string(),
   etcdClusterId: z.string(),
@@ -18,10 +29,14 @@ const clusterRecordSchema = z.object({
   initialisedBy: z.string(),
   /** etcd's revision after the last restore. On masters without data, the next restore starts above it. */
   etcdRevision: revision.optional(),
+  /** Written by hakube 0.1.0: the revision that an interrupted restore has reached. */
+  unfinishedRestore: z.looseObject({ etcdRevision: revision }).optional(),
+  /** What was installed, or the target of the last complete upgrade. These are the defaults for the definition. */
+  versions: versionsSchema.optional(),
   /** Recorded once a control plane runs with them. */
-  settings: z.record(z.string(), z.json()).optional(),
+  settings: settingsSchema.optional(),
   /** What `hakube apply` was changing the settings to when it was interrupted. Some nodes may have them. */
-  unfinished: z.array(z.record(z.string(), z.json())).optional(),
+  unfinished: z.array(settingsSchema).optional(),
   /**
    * Present while `hakube apply` turns on the encryption of Secrets. `accepted`: masters can read encrypted Secrets, but
    * do not write them yet. `used`: they encrypt what they write.
@@ -40,7 +55,7 @@ export type ClusterRecord = Readonly<z.infer<typeof clusterRecordSchema>>;
  * @throws AssetsError if the file is damaged
  */
 export async function readClusterRecord(
-  files: Files,
+  files: Pick<Files, "read">,
   directory: string,
 ): Promise<ClusterRecord | undefined> {
   const path = join(directory, assetPaths.cluster);
@@ -51,10 +66,12 @@ export async function readClusterRecord(
 /**
  * Parses a cluster record.
  * @param path for error messages
- * @throws AssetsError if it is damaged
+ * @throws AssetsError if it is damaged, or from a newer hakube
  */
 export function parseClusterRecord(bytes: Uint8Array, path: string): ClusterRecord {
-  const record = clusterRecordSchema.safeParse(parseJson(bytes));
+  const document = parseJson(bytes);
+  assertNotNewer(document, recordFormat, path);
+  const record = clusterRecordSchema.safeParse(document);
   if (record.success) return record.data;
   throw new AssetsError(`${path} is damaged`, [
     "restore it from a backup; do not delete it, because it protects the secrets of an existing cluster",
@@ -110,14 +127,22 @@ async function updateRecord(
   await replaceRecord(files, directory, { ...current, ...change });
 }
 
-async function replaceRecord(files: Files, directory: string, record: object): Promise<void> {
+/** Writes the record. The caller must hold the lock. */
+export async function replaceRecord(
+  files: Files,
+  directory: string,
+  record: object,
+): Promise<void> {
   const path = join(directory, assetPaths.cluster);
   await files.writeAtomically(path, recordBytes(record), publicMode);
   await files.syncDirectory(directory);
 }
 
 function recordBytes(record: object): Uint8Array {
-  return new TextEncoder().encode(`${JSON.stringify(record, undefined, 2)}\n`);
+  const header = { formatVersion: recordFormat, hakubeVersion };
+  // Once for its place at the top, and once for its values.
+  const document = { ...header, ...record, ...header };
+  return new TextEncoder().encode(`${JSON.stringify(document, undefined, 2)}\n`);
 }
 
 /**
@@ -131,7 +156,8 @@ export async function writeClusterRecord(
 ): Promise<void> {
   await using _lock = await waitForAssetsLock(files, directory, clock);
   const path = join(directory, assetPaths.cluster);
-  if (await files.createNew(path, recordBytes(record), publicMode)) {
+  const bytes = recordBytes({ ...record, createdWith: hakubeVersion });
+  if (await files.createNew(path, bytes, publicMode)) {
     return await files.syncDirectory(directory);
   }
   const existing = await readClusterRecord(files, directory);
@@ -145,40 +171,53 @@ export async function writeClusterRecord(
   );
 }
 
+/** Changes the record, if there is one. @param change returns the fields to replace */
+async function amendRecord(
+  { files, clock }: Pick<Ports, "files" | "clock">,
+  directory: string,
+  change: (record: ClusterRecord) => Partial<ClusterRecord> | undefined,
+): Promise<void> {
+  await using _lock = await waitForAssetsLock(files, directory, clock);
+  const record = await readClusterRecord(files, directory);
+  const fields = record && change(record);
+  if (fields !== undefined) await replaceRecord(files, directory, { ...record, ...fields });
+}
+
 /**
  * Records the settings that the cluster was created with. Settings that are already recorded are kept.
  * @throws AssetsError if the record is damaged
  */
 export async function recordSettings(
-  { files, clock }: Pick<Ports, "files" | "clock">,
+  ports: Pick<Ports, "files" | "clock">,
   directory: string,
   settings: ClusterSettings,
 ): Promise<void> {
-  await using _lock = await waitForAssetsLock(files, directory, clock);
-  const record = await readClusterRecord(files, directory);
-  if (record === undefined || record.settings !== undefined) return;
-  await replaceRecord(files, directory, { ...record, settings });
+  await amendRecord(ports, directory, (record) => record.settings ? undefined : { settings });
+}
+
+/** Records the versions that the nodes have. */
+export async function recordVersions(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+  versions: Versions,
+): Promise<void> {
+  await amendRecord(ports, directory, (record) => {
+    const changed = { ...record.versions, ...versionsOf(versions) };
+    return isDeepStrictEqual(changed, record.versions) ? undefined : { versions: changed };
+  });
 }
 
 /** Records the settings that `hakube apply` gives to the cluster, and how far it is with the encryption of Secrets. */
 export async function replaceSettings(
-  { files, clock }: Pick<Ports, "files" | "clock">,
+  ports: Pick<Ports, "files" | "clock">,
   directory: string,
-  change: {
-    readonly settings: ClusterSettings;
-    readonly unfinished?: readonly ClusterSettings[];
-    readonly encryption?: ClusterRecord["encryption"];
-  },
+  { settings, unfinished, encryption }: RecordedSettings & Pick<ClusterRecord, "encryption">,
 ): Promise<void> {
-  await using _lock = await waitForAssetsLock(files, directory, clock);
-  const record = await readClusterRecord(files, directory);
-  if (record === undefined) return;
-  await replaceRecord(files, directory, {
-    ...record,
-    unfinished: undefined,
-    encryption: undefined,
-    ...change,
-  });
+  await amendRecord(ports, directory, () => ({
+    settings,
+    unfinished: unfinished && [...unfinished],
+    encryption,
+  }));
 }
 
 /**
@@ -186,19 +225,23 @@ export async function replaceSettings(
  * @param stored the settings that the restore brings back, if `hakube apply` has to replace them
  */
 export async function recordRepairs(
-  { files, clock }: Pick<Ports, "files" | "clock">,
+  ports: Pick<Ports, "files" | "clock">,
   directory: string,
   repairs: readonly string[],
   stored?: ClusterSettings,
 ): Promise<void> {
-  await using _lock = await waitForAssetsLock(files, directory, clock);
-  const record = await readClusterRecord(files, directory);
-  if (record === undefined) return;
-  await replaceRecord(files, directory, {
-    ...record,
-    repairs: repairs.length === 0 ? undefined : repairs,
+  await amendRecord(ports, directory, (record) => ({
+    repairs: repairs.length === 0 ? undefined : [...repairs],
     ...(stored === undefined ? {} : { unfinished: [...record.unfinished ?? [], stored] }),
-  });
+  }));
+}
+
+/** The highest revision of etcd that a restore has reached; undefined if there was none. */
+export function restoredRevision(
+  { etcdRevision, unfinishedRestore }: ClusterRecord,
+): string | undefined {
+  const interrupted = unfinishedRestore?.etcdRevision;
+  return BigInt(interrupted ?? 0) > BigInt(etcdRevision ?? 0) ? interrupted : etcdRevision;
 }
 
 /**

@@ -8,8 +8,12 @@ import {
   replaceEtcdCluster,
   writeClusterRecord,
 } from "./cluster_record.ts";
+import { hakubeVersion } from "../version.ts";
 
 const record = {
+  formatVersion: 2,
+  hakubeVersion,
+  createdWith: hakubeVersion,
   clusterName: "prod",
   clusterId: "one",
   etcdClusterId: "100",

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { sortKeys } from "../json.ts";
 
 /** SHA-256 in lower-case hex. */
@@ -8,12 +7,7 @@ export function sha256(content: Uint8Array | string): string {
   return createHash("sha256").update(content).digest("hex");
 }
 
-/**
- * SHA-256 of a definition's values, including defaults and the texts of hooks. Comments, spaces and the order of keys
- * make no difference. `ignorePreflight` makes none either: it does not affect the assets, so changing it must not
- * require another render.
- */
-export function definitionDigest(definition: ClusterDefinition): string {
-  const { ignorePreflight: _, ...rendered } = definition;
-  return sha256(JSON.stringify(sortKeys(rendered)));
+/** SHA-256 of a JSON value. The order of keys makes no difference. */
+export function jsonDigest(value: unknown): string {
+  return sha256(JSON.stringify(sortKeys(value)));
 }

@@ -1,48 +1,95 @@
 import { join } from "node:path";
-import type { KnownReleases } from "../definition/definition_facts.ts";
+import type { Versions } from "../definition/cluster_definition.ts";
+import type { KnownRelease, KnownReleases } from "../definition/definition_facts.ts";
+import { compareVersions, minorVersion } from "../definition/version.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
 import type { Files } from "../ports.ts";
-import { readClusterRecord } from "./cluster_record.ts";
-import { readManifest } from "./manifest.ts";
+import type { AssetsState } from "./assets_state.ts";
+import { readClusterRecord, replaceRecord } from "./cluster_record.ts";
+import { versionsInScript } from "./earlier_releases/scripts.ts";
+import { type Manifest, readManifest } from "./manifest.ts";
 
-/** Assets that may have been rendered with another default. */
+/** Assets that may have been rendered with other default versions. */
 export interface ExistingAssets {
   readonly directory: string;
   /** Whether the command writes new scripts, or shows what they would be. */
   readonly rendersAgain: boolean;
 }
 
-/** A release of hakube had this default. Docker has no such package, but a site's own repository can. */
-const unpublishedContainerd = "2.3.7";
-
 /**
- * The release catalog for a cluster that has assets. These stay valid with the default that they were rendered with. A
- * running cluster also keeps it in new scripts, because containerd cannot be downgraded.
- * @throws AssetsError if the assets are damaged
+ * The release catalog for a cluster that has assets. These stay valid with the versions that they were rendered with. A
+ * running cluster keeps its versions in new scripts too, until its definition names others.
  */
 export async function catalogFor(
   { directory, rendersAgain }: ExistingAssets,
-  files: Files,
+  clusterName: unknown,
+  files: Pick<Files, "read">,
 ): Promise<KnownReleases> {
-  if (await renderedContainerd(directory, files) !== unpublishedContainerd) return releaseCatalog;
-  const isRunning = (await readClusterRecord(files, directory))?.etcdClusterId !== undefined;
-  if (rendersAgain && !isRunning) return releaseCatalog;
+  // The command itself reports assets that it cannot read, or replaces them.
+  const manifest = await readManifest(files, directory).catch(() => undefined);
+  const record = await readClusterRecord(files, directory).catch(() => undefined);
+  if ((record ?? manifest)?.clusterName !== clusterName) return releaseCatalog;
+  if (rendersAgain && record === undefined) return releaseCatalog;
+  const rendered = manifest && await renderedVersions(manifest, directory, files);
+  const running = record?.versions ?? rendered;
+  if (running === undefined) return releaseCatalog;
+  const known = rendersAgain || rendered === undefined ? [running] : [running, rendered];
   return {
     ...releaseCatalog,
-    release: (version) => {
-      const release = releaseCatalog.release(version);
-      return release && { ...release, containerd: unpublishedContainerd };
+    defaultVersion: running.kubernetesVersion,
+    release: (minor) => {
+      const release = releaseCatalog.release(minor);
+      const same = known.find((one) => minorVersion(one.kubernetesVersion) === minorVersion(minor));
+      return release && { ...release, ...defaultsFor(release, same, running) };
     },
   };
 }
 
-async function renderedContainerd(directory: string, files: Files): Promise<string | undefined> {
-  // The command itself reports assets that it cannot read, or replaces them.
-  const manifest = await readManifest(files, directory).catch(() => undefined);
-  const script = Object.keys(manifest?.files ?? {}).find((path) =>
-    /^scripts\/[^/]+\.sh$/.test(path)
-  );
-  if (script === undefined) return undefined;
-  const text = new TextDecoder().decode(await files.read(join(directory, script)));
-  return /^readonly .* containerd_version=([\d.]+)$/m.exec(text)?.[1];
+/** Another release of Kubernetes brings its own etcd and containerd, but they cannot be downgraded. */
+function defaultsFor(
+  release: KnownRelease,
+  same: Versions | undefined,
+  running: Versions,
+): Pick<KnownRelease, "etcd" | "containerd"> {
+  const newer = (one: string, other: string): string =>
+    compareVersions(one, other) > 0 ? one : other;
+  return {
+    etcd: same?.etcdVersion ?? newer(release.etcd, running.etcdVersion),
+    containerd: same?.containerdVersion ?? newer(release.containerd, running.containerdVersion),
+  };
+}
+
+async function renderedVersions(
+  manifest: Manifest,
+  directory: string,
+  files: Pick<Files, "read">,
+): Promise<Versions | undefined> {
+  if (manifest.versions !== undefined) return manifest.versions;
+  const scripts = Object.keys(manifest.files).filter((path) => path.endsWith(".sh"));
+  const found: Versions[] = [];
+  for (const path of scripts) {
+    const bytes = await files.read(join(directory, path)).catch(() => undefined);
+    const versions = versionsInScript(new TextDecoder().decode(bytes));
+    if (versions !== undefined) found.push(versions);
+  }
+  // The scripts of removed nodes stay, with the versions of their time.
+  const order = (one: Versions, other: Versions): number =>
+    compareVersions(one.kubernetesVersion, other.kubernetesVersion) ||
+    compareVersions(one.etcdVersion, other.etcdVersion) ||
+    compareVersions(one.containerdVersion, other.containerdVersion);
+  return found.toSorted(order).at(-1);
+}
+
+/**
+ * For a cluster of hakube 0.1.0, only the boot scripts have the versions. Records them before a render replaces the
+ * scripts. The caller must hold the lock.
+ */
+export async function keepVersions(
+  { manifest, cluster }: AssetsState,
+  directory: string,
+  files: Files,
+): Promise<void> {
+  if (manifest === undefined || cluster === undefined || cluster.versions !== undefined) return;
+  const versions = await renderedVersions(manifest, directory, files);
+  if (versions !== undefined) await replaceRecord(files, directory, { ...cluster, versions });
 }

@@ -4,16 +4,19 @@ import { AssetsError } from "../errors.ts";
 import { parseJson, sortKeys } from "../json.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
+import { assertNotNewer, versionsSchema } from "./versions.ts";
 
-/** The format version that this hakube reads and writes. */
-export const manifestFormat = 1;
+/** The format that this hakube writes. It reads format 1 too. */
+export const manifestFormat = 2;
 
-const manifestSchema = z.object({
-  formatVersion: z.literal(manifestFormat),
+const manifestSchema = z.looseObject({
+  formatVersion: z.literal([1, manifestFormat]),
   hakubeVersion: z.string(),
   clusterName: z.string(),
   clusterId: z.string(),
   definitionSha256: z.string(),
+  /** Those in the boot scripts. Absent if hakube 0.1.0 rendered them. */
+  versions: versionsSchema.optional(),
   files: z.record(z.string(), z.string()),
   certificates: z.record(z.string(), z.string()),
   nodes: z.record(z.string(), z.string()).default({}),
@@ -29,10 +32,10 @@ export type Manifest = Readonly<z.infer<typeof manifestSchema>>;
 /**
  * Reads the manifest of an assets directory.
  * @returns undefined if there is no complete render
- * @throws AssetsError if it is damaged or has an unsupported format
+ * @throws AssetsError if it is damaged, or from a newer hakube
  */
 export async function readManifest(
-  files: Files,
+  files: Pick<Files, "read">,
   directory: string,
 ): Promise<Manifest | undefined> {
   const path = join(directory, assetPaths.manifest);
@@ -43,19 +46,11 @@ export async function readManifest(
 /**
  * Parses a manifest.
  * @param path for error messages
- * @throws AssetsError if it is damaged or has an unsupported format
+ * @throws AssetsError if it is damaged, or from a newer hakube
  */
 export function parseManifest(bytes: Uint8Array, path: string): Manifest {
   const document = parseJson(bytes);
-  const format = z.object({ formatVersion: z.number() }).safeParse(document).data?.formatVersion;
-  if (format !== undefined && format !== manifestFormat) {
-    throw new AssetsError(
-      `${path} has format ${format}, but this hakube only supports ${manifestFormat}`,
-      [
-        "use the hakube version that wrote it, or a newer one",
-      ],
-    );
-  }
+  assertNotNewer(document, manifestFormat, path);
   const manifest = manifestSchema.safeParse(document);
   if (manifest.success) return manifest.data;
   throw new AssetsError(`${path} is damaged`, [
@@ -66,16 +61,14 @@ export function parseManifest(bytes: Uint8Array, path: string): Manifest {
 
 /** Formats a manifest with sorted keys and one file per line, so that diffs are easy to read. */
 export function manifestText(manifest: Manifest): string {
-  const { formatVersion, hakubeVersion, clusterName, clusterId, definitionSha256 } = manifest;
+  const { files, certificates, nodes, formatVersion, hakubeVersion, ...others } = manifest;
+  const { clusterName, clusterId, definitionSha256, versions, ...unknown } = others;
   const ordered = {
-    formatVersion,
-    hakubeVersion,
-    clusterName,
-    clusterId,
-    definitionSha256,
-    files: sortKeys(manifest.files),
-    certificates: sortKeys(manifest.certificates),
-    nodes: sortKeys(manifest.nodes),
+    ...{ formatVersion, hakubeVersion, clusterName, clusterId, definitionSha256, versions },
+    ...sortKeys(unknown),
+    files: sortKeys(files),
+    certificates: sortKeys(certificates),
+    nodes: sortKeys(nodes),
   };
   return `${JSON.stringify(ordered, undefined, 2)}\n`;
 }

@@ -42,7 +42,6 @@ export async function previewRender(
   renderScript: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
-  hakubeVersion: string,
 ): Promise<RenderPreview> {
   const overlay = new OverlayFiles(ports.files);
   const state = await readAssetsState(overlay, directory);
@@ -50,7 +49,6 @@ export async function previewRender(
   const report = onlyScripts
     ? await renderScripts(plan, renderScript, directory, overlay)
     : await renderAssets(plan, renderScript, directory, { ...ports, files: overlay }, {
-      hakubeVersion,
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

@@ -13,7 +13,7 @@ function preview(
   script = plainScript,
 ): Promise<RenderPreview> {
   const plan = planCluster(resolvedDefinition(overrides));
-  return previewRender(plan, script, directory, { files, clock, random }, "0.1.0");
+  return previewRender(plan, script, directory, { files, clock, random });
 }
 
 const changedPaths = ({ changes }: RenderPreview) => changes.map(({ path }) => path);

@@ -2,6 +2,7 @@ import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { assetPaths, type ClusterPlan, scriptPath } from "../plan/plan.ts";
 import type { Files, Ports, Random } from "../ports.ts";
+import { hakubeVersion } from "../version.ts";
 import {
   type AssetFile,
   assetInventory,
@@ -23,7 +24,8 @@ import {
 import { copyTree } from "./assets_tree.ts";
 import { ensureCAs, ensureLeafCertificates, type StoredCAs } from "./certificates.ts";
 import { timeForName } from "./cluster_record.ts";
-import { definitionDigest } from "./digest.ts";
+import { definitionDigest } from "./definition_digest.ts";
+import { keepVersions } from "./kept_defaults.ts";
 import { assertFixedSettings } from "./cluster_settings.ts";
 import { assertNotRenamed, nodeAddresses } from "./node_addresses.ts";
 import { manifestFormat, manifestText } from "./manifest.ts";
@@ -32,10 +34,9 @@ import type { ScriptRenderer } from "./render_script.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { SecretStore } from "./secret_store.ts";
 import { ensureSharedSecrets, ensureSshKey } from "./shared_secrets.ts";
+import { versionsOf } from "./versions.ts";
 
 export interface RenderOptions {
-  /** Recorded in the manifest. */
-  readonly hakubeVersion: string;
   /** Replaces all secrets. If a cluster uses them, `destroyCluster` must be its name. */
   readonly overwriteSecrets: boolean;
   readonly destroyCluster: string | undefined;
@@ -92,6 +93,7 @@ export async function renderAssets(
   const { result: permanent, release } = await writer.hold(() =>
     ensurePermanentSecrets(plan, secrets, ports)
   );
+  await keepVersions(replaced.state, directory, files);
   const restricted = await restrictPermissions(files, directory, inventory);
   await removeLeftovers(files, directory, inventory);
   await writer.put(assetPaths.gitignore, gitignoreText(plan), publicMode);
@@ -101,7 +103,7 @@ export async function renderAssets(
     release,
   ]);
   const orphans = await handleOrphans(writer, before.manifest, plan, options.prune);
-  await writeManifest(plan, secrets, orphans, ports.random, options.hakubeVersion);
+  await writeManifest(plan, secrets, orphans, ports.random);
   return {
     directory,
     written: writer.written,
@@ -213,15 +215,16 @@ async function writeManifest(
   { writer, state, requestDigests }: SecretStore,
   orphans: Orphans,
   random: Random,
-  hakubeVersion: string,
 ): Promise<void> {
   const clusterId = state.cluster?.clusterId ?? state.manifest?.clusterId ?? randomId(random);
   const text = manifestText({
+    ...state.manifest,
     formatVersion: manifestFormat,
     hakubeVersion,
     clusterName: plan.definition.clusterName,
     clusterId,
     definitionSha256: definitionDigest(plan.definition),
+    versions: { ...state.manifest?.versions, ...versionsOf(plan.definition) },
     files: { ...orphans.digests, ...Object.fromEntries(writer.digests) },
     certificates: Object.fromEntries(requestDigests),
     nodes: nodeAddresses(plan.definition),

@@ -40,6 +40,7 @@ import {
 import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import type { Templates } from "./templates.ts";
+import { hakubeVersion } from "../version.ts";
 
 /** Renders the boot script of a node. The same arguments give the same bytes. */
 export type ScriptRenderer = (nodePlan: NodePlan, loginPublicKey: string) => string;
@@ -93,7 +94,7 @@ export function renderUserData(
     joinsItself: true,
     ownHooks: ownHooks(plan.definition, "worker"),
   });
-  return render("user_data", worker, { script, expires, secretFiles: [...files] });
+  return render("user_data", worker, { script, expires, hakubeVersion, secretFiles: [...files] });
 }
 
 function renderer(
@@ -188,13 +189,14 @@ function networkData(definition: ClusterDefinition): object | undefined {
   if (networkProvider.reference === "none") return undefined;
   const provider = findNetworkProvider(definition);
   if (provider === undefined) return { kind: "file" };
-  const { name, file, namespace, workloads } = provider;
+  const { name, file, namespace, workloads, policy } = provider;
   return {
     kind: "bundled",
     name,
     file,
     namespace,
     workloads,
+    policy,
     proof: provider.expectedText(definition),
     ...networkFile(definition),
     helm: helmDownload(definition),

@@ -35,8 +35,6 @@ import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./
 /** A valid definition and its warnings. */
 export interface CheckedDefinition {
   readonly definition: ClusterDefinition;
-  /** The definition as it was written, but with the names of all nodes. */
-  readonly input: DefinitionInput;
   readonly warnings: readonly Problem[];
 }
 
@@ -75,10 +73,10 @@ export function checkDefinition(
     .map((finding) => toProblem(finding, parsed));
   const omitted = shape.omitted + findings.length - located.length;
   const problems = limitProblems([...parsed.problems, ...located], omitted);
-  if (input === undefined || definition === undefined || problems.some(isError)) {
+  if (definition === undefined || problems.some(isError)) {
     throw new DefinitionError(parsed.file, problems);
   }
-  return { definition, input, warnings: problems };
+  return { definition, warnings: problems };
 }
 
 function isError({ severity }: Pick<Finding, "severity">): boolean {

@@ -30,8 +30,9 @@ Deno.test("checkDefinition() warns about a single master", () => {
 
 Deno.test("checkDefinition() applies every default", () => {
   const { definition } = check(smallest);
-  const { masters, hooks: _, mirrors, kubeadm, ignorePreflight, snapshots, ...settings } =
+  const { masters, hooks: _, mirrors, kubeadm, ignorePreflight, snapshots, input, ...settings } =
     definition;
+  deepEqual(input, smallest);
   deepEqual(settings, {
     clusterName: "kubernetes",
     masterFQDNs: [],

@@ -1,3 +1,5 @@
+import type { DefinitionInput } from "./definition_schema.ts";
+
 /** A valid cluster definition with all defaults. Its keys are described in docs/reference/definition.md. */
 export interface ClusterDefinition {
   readonly clusterName: string;
@@ -40,7 +42,15 @@ export interface ClusterDefinition {
   readonly kubeadm: KubeadmOverrides;
   /** Preflight checks whose problems are ignored. */
   readonly ignorePreflight: readonly string[];
+  /** The definition as it was written, but with the names of all nodes. */
+  readonly input: DefinitionInput;
 }
+
+/** The versions of the programs on the nodes. */
+export type Versions = Pick<
+  ClusterDefinition,
+  "kubernetesVersion" | "etcdVersion" | "containerdVersion"
+>;
 
 export interface Endpoint {
   /** An IP address, without brackets, or a DNS name. */

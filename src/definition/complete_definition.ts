@@ -13,6 +13,7 @@ import type {
   Proxy,
   Snapshots,
   TrustedCA,
+  Versions,
 } from "./cluster_definition.ts";
 import {
   defaultRange,
@@ -33,10 +34,12 @@ import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
 import { minorVersion } from "./version.ts";
 
+type CompletionFacts = Pick<DefinitionFacts, "releases" | "hookText" | "fileText" | "localPath">;
+
 /** Applies the defaults to a definition that has passed all checks. */
 export function completeDefinition(
   input: DefinitionInput,
-  facts: DefinitionFacts,
+  facts: CompletionFacts,
 ): ClusterDefinition {
   const address = input.masters[0]?.privateIP;
   return {
@@ -70,14 +73,12 @@ export function completeDefinition(
     },
     kubeadm: completeKubeadm(input),
     ignorePreflight: [...new Set(input.ignorePreflight ?? [])],
+    input,
   };
 }
 
-function completeVersions(
-  input: DefinitionInput,
-  facts: DefinitionFacts,
-): Pick<ClusterDefinition, "kubernetesVersion" | "etcdVersion" | "containerdVersion"> {
-  const kubernetesVersion = input.kubernetesVersion ?? facts.releases.newest;
+function completeVersions(input: DefinitionInput, facts: CompletionFacts): Versions {
+  const kubernetesVersion = input.kubernetesVersion ?? facts.releases.defaultVersion;
   const release = facts.releases.release(minorVersion(kubernetesVersion));
   if (release === undefined) throw new Error(`no release for ${kubernetesVersion}`);
   return {
@@ -87,7 +88,7 @@ function completeVersions(
   };
 }
 
-function completeHooks(input: DefinitionInput, facts: DefinitionFacts): Hooks {
+function completeHooks(input: DefinitionInput, facts: CompletionFacts): Hooks {
   const hooks = input.hooks ?? {};
 
   function readHook(reference: string): Hook {
@@ -129,7 +130,7 @@ function completeNode(
   role: NodeDefinition["role"],
   node: NodeInput,
   cluster: DefinitionInput,
-  facts: DefinitionFacts,
+  facts: CompletionFacts,
 ): NodeDefinition {
   const loginKey = node.sshLoginKey ?? cluster.sshLoginKey;
   const privateIPs = node.privateIP.split(",");
@@ -175,7 +176,7 @@ function defaultVirtualRouterId(address: string): number {
 }
 
 /** Brings all mirrors into the same form and order. */
-function completeMirrors(input: MirrorsInput, facts: DefinitionFacts): Mirrors {
+function completeMirrors(input: MirrorsInput, facts: CompletionFacts): Mirrors {
   const complete = (written: MirrorInput): Mirror => completeMirror(written, facts);
   const completeOptional = (written: MirrorInput | undefined) =>
     written === undefined ? undefined : complete(written);
@@ -198,7 +199,7 @@ function completeGroup(
   );
 }
 
-function completeMirror(input: MirrorInput, { fileText }: DefinitionFacts): Mirror {
+function completeMirror(input: MirrorInput, { fileText }: CompletionFacts): Mirror {
   const written: Exclude<MirrorInput, string> = typeof input === "string" ? { url: input } : input;
   return {
     url: written.url.replace(/\/$/, ""),
@@ -211,7 +212,7 @@ function completeMirror(input: MirrorInput, { fileText }: DefinitionFacts): Mirr
 
 function completeSnapshots(
   { snapshots }: DefinitionInput,
-  { fileText }: DefinitionFacts,
+  { fileText }: CompletionFacts,
 ): Snapshots | undefined {
   if (snapshots === undefined) return undefined;
   const { every, keep, recipient, s3: { url, region, ca, credentialsFile } } = snapshots;
@@ -249,7 +250,7 @@ export function completeProxy({ proxy }: DefinitionInput): Proxy | undefined {
 /** Reads the trusted CAs and gives each a unique name for its file on the nodes. */
 export function completeTrustedCAs(
   { trustedCAs = [] }: DefinitionInput,
-  { fileText }: DefinitionFacts,
+  { fileText }: CompletionFacts,
 ): TrustedCA[] {
   const usedNames = new Set<string>();
   return [...new Set(trustedCAs)].map((reference) => {

@@ -62,6 +62,8 @@ export interface KnownNetwork {
 export interface KnownReleases {
   /** The newest version of Kubernetes, for example `1.37.2`. */
   readonly newest: string;
+  /** For a definition without a version: the newest, or the one that its cluster has. */
+  readonly defaultVersion: string;
   /** All minor versions that can be installed, oldest first. */
   readonly minors: readonly string[];
   /** @returns undefined for a minor version that is not in the catalog */

@@ -6,13 +6,9 @@ import { formatEndpoint } from "./endpoint.ts";
 /**
  * Writes a definition with all its defaults, in the order of the reference. Checking the result gives the same cluster.
  * SSH settings without a fixed default are left out, because they can come from `~/.ssh/config`.
- * @param input the same definition as it was written
  */
-export function writtenDefinition(
-  definition: ClusterDefinition,
-  input: DefinitionInput,
-): DefinitionInput {
-  const { masterLoadBalancerAddress: endpoint } = definition;
+export function writtenDefinition(definition: ClusterDefinition): DefinitionInput {
+  const { masterLoadBalancerAddress: endpoint, input } = definition;
   return {
     definitionVersion: 1,
     clusterName: definition.clusterName,

@@ -2,6 +2,7 @@ import type { CheckedAssets } from "../assets/check_assets.ts";
 import { recordSettings, writeClusterRecord } from "../assets/cluster_record.ts";
 import { sha256 } from "../assets/digest.ts";
 import { clusterSettings } from "../assets/cluster_settings.ts";
+import { versionsOf } from "../assets/versions.ts";
 import { mapLimit } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
@@ -10,6 +11,7 @@ import type { BootInputs } from "../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
+import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
 import { type BootstrapPlan, planForNodes } from "./plan_bootstrap.ts";
 
 export interface InstallationOptions {
@@ -50,7 +52,24 @@ export class Installation {
     const bootstrap = await planForNodes(options, options.runs);
     const { etcd, hadQuorum, initialized } = bootstrap;
     options.onEvent({ kind: "decided", etcd, hadQuorum, initialized });
-    return new Installation(options, bootstrap);
+    const installation = new Installation(options, bootstrap);
+    if (installation.#hasUnknownSettings) await installation.#assertOnlyNewNodes();
+    return installation;
+  }
+
+  /** Whether the control plane runs with settings that this installation does not know. */
+  get #hasUnknownSettings(): boolean {
+    return this.bootstrap.initialized && hasUnknownSettings(this.#options.assets.clusterRecord);
+  }
+
+  async #assertOnlyNewNodes(): Promise<void> {
+    const { plan, nodes, runs } = this.#options;
+    const hasJoined = (name: string): boolean => runs.nodes.get(name)?.facts.joined ?? false;
+    assertNoUpdate(
+      plan.definition.clusterName,
+      (await this.changedScripts()).filter(hasJoined),
+      nodes.map(({ nodeName }) => nodeName).filter((name) => !hasJoined(name)),
+    );
   }
 
   /** Names of the nodes where a run is in progress; {@link run} attaches to it. */
@@ -167,6 +186,7 @@ export class Installation {
   async #takeFact(name: string, value: string): Promise<void> {
     const { assets, plan, ports, startedBy } = this.#options;
     if (name === "initialized" && assets.clusterRecord?.settings === undefined) {
+      if (this.#hasUnknownSettings) return;
       return await recordSettings(ports, assets.directory, clusterSettings(plan));
     }
     if (name !== "etcdClusterId" || !/^\d+$/.test(value)) return;
@@ -178,6 +198,7 @@ export class Installation {
       etcdClusterId: value,
       initialisedAt: ports.clock.now().toISOString(),
       initialisedBy: startedBy,
+      versions: versionsOf(plan.definition),
     });
     try {
       await record;

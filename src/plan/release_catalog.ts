@@ -159,6 +159,7 @@ export function findRelease(version: string): Release | undefined {
 /** The catalog in the form that the checks of a definition need. */
 export const releaseCatalog: KnownReleases = {
   newest: newestKubernetes,
+  defaultVersion: newestKubernetes,
   minors: releases.map((release) => release.minor),
   release: findRelease,
   hasEtcdSha256: (version) => Object.hasOwn(etcdSha256, version),

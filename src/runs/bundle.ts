@@ -3,6 +3,7 @@ import { pack } from "tar-stream";
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import { encryptsSecrets } from "../assets/cluster_record.ts";
 import { sha256 } from "../assets/digest.ts";
+import { earlierRelease } from "../assets/earlier_releases/scripts.ts";
 import { parseEncryptionKeys } from "../assets/encryption_keys.ts";
 import { issueNodeCertificate } from "../assets/kubernetes_ca.ts";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
@@ -24,10 +25,10 @@ import {
   dnfLogin,
 } from "../plan/site/mirror_access.ts";
 import type { Ports } from "../ports.ts";
+import { hakubeVersion } from "../version.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
 export interface RunSettings {
-  readonly format: "1";
   readonly runId: string;
   readonly node: string;
   /** Which steps run: those in the script's function `PHASE_steps`. */
@@ -66,7 +67,9 @@ export async function packBundle(
   const add = (name: string, bytes: Uint8Array | string) =>
     archive.entry({ name, mode: 0o600, mtime: new Date(0) }, bytes as string);
   add("script.sh", script);
-  add("run.json", `${JSON.stringify(settings, null, 2)}\n`);
+  // A script refuses a bundle of another format.
+  const format = earlierRelease(script) === "second" ? "1" : "2";
+  add("run.json", `${JSON.stringify({ ...settings, format, hakubeVersion }, null, 2)}\n`);
   for (const [path, bytes] of secrets) add(`secrets/${path}`, bytes);
   archive.finalize();
   const bytes = Buffer.concat(await chunks);

@@ -21,7 +21,6 @@ import {
 } from "./bundle.ts";
 
 const settings: RunSettings & BootInputs = {
-  format: "1",
   runId: "20261123t120000-0a1b2c3d-node",
   node: "m0",
   phase: "node",

@@ -197,6 +197,8 @@ const nodeFacts = z.object({
   containerdVersion: version,
   /** SHA-256 of the last script that ran, in hex; empty if none has. */
   scriptSha256: z.string().regex(/^([0-9a-f]{64})?$/),
+  /** The hakube that started the last boot script; empty if there was none, or if that was 0.1.0. */
+  hakubeVersion: version.default(""),
   /** Whether the last boot script was interrupted, or failed. */
   unfinished: z.boolean(),
   /** The node's clock: seconds since 1970, until the year 9999. */

@@ -101,7 +101,6 @@ export class ScriptRuns implements AsyncDisposable {
     const { phase, name, inputs } = script;
     const settings = (): RunSettings => ({
       ...inputs(),
-      format: "1",
       runId: `${this.#id}-${name}`,
       node: nodeName,
       phase,

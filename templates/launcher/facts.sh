@@ -96,6 +96,11 @@ last_script() {
   if [ -f $script ]; then read -r sha256 _ < <(sha256sum $script); fi
   printf %s "$sha256"
 }
+last_hakube() {
+  local text=''
+  if [ -f $version ]; then read -r text <$version || true; fi
+  printf %.40s "${text//[^0-9A-Za-z.-]/}"
+}
 etcd_version() { if [ -x /usr/local/bin/etcd ]; then printf %s "$(/usr/local/bin/etcd --version | sed -n 's/^etcd Version: //p')"; fi; }
 
 # Printed piece by piece, because each $() starts a process and up to a hundred nodes may share a small
@@ -122,6 +127,7 @@ facts() {
   printf '","kubeletVersion":"' && installed kubelet "$packages"
   printf '","containerdVersion":"' && installed containerd.io "$packages"
   printf '","scriptSha256":"' && last_script
+  printf '","hakubeVersion":"' && last_hakube
   printf '","unfinished":' && yes_no [ -e $unfinished ]
   # The clock comes last, so that the installer can compare it with its own when the answer arrives.
   printf ',"clock":%s' "$EPOCHREALTIME"

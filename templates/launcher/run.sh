@@ -152,6 +152,7 @@ save_boot_script() {
   read -r -d '' text <$bundle/run.json || true
   [[ $text == *'"phase": "node"'* ]] || return 0
   : >$unfinished || true
+  if [[ $text =~ \"hakubeVersion\":\ \"([^\"]*) ]]; then echo "${BASH_REMATCH[1]}" >$version || true; fi
   IFS='' read -r -d '' text <$bundle/script.sh || true
   printf %s "$text" >$script.new || rm -f $script $script.new || true
 }

@@ -13,7 +13,6 @@ async function writeBundles(site: InstallSite): Promise<void> {
   for (const { node, secrets: planned } of site.plan.nodes) {
     const { nodeName } = node;
     const decision = {
-      format: "1",
       runId: "bench",
       node: nodeName,
       phase: "node",

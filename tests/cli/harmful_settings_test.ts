@@ -4,7 +4,6 @@ import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
-import { hakubeVersion } from "../../src/version.ts";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { markInstalled } from "../fakes/installed_assets.ts";
@@ -40,7 +39,6 @@ async function runningCluster(): Promise<ProgramFiles> {
     "/site/assets",
     ports,
     {
-      hakubeVersion,
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

@@ -8,6 +8,7 @@ import { machineErrors } from "./provoke_machines.ts";
 import { operationErrors } from "./provoke_operations.ts";
 import { snapshotErrors } from "./provoke_snapshots.ts";
 import { installationErrors } from "./provoke_installation.ts";
+import { releaseErrors } from "./provoke_releases.ts";
 import { usageErrors } from "./provoke_usage.ts";
 import type { Provocation, Provoked } from "./provocation.ts";
 
@@ -23,6 +24,7 @@ const groups: Readonly<Record<string, readonly Provocation[]>> = {
   installation: installationErrors,
   machines: machineErrors,
   operations: operationErrors,
+  releases: releaseErrors,
   snapshots: snapshotErrors,
   usage: usageErrors,
 };

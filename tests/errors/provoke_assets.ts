@@ -91,6 +91,11 @@ const changes: readonly (readonly [title: string, command: string, change: Chang
     (files) => files.edit(`${assets}/manifest.json`, '{"formatVersion": 99}'),
   ],
   [
+    "a cluster record from a newer hakube",
+    "render",
+    (files) => files.edit(`${assets}/cluster.json`, '{"hakubeVersion": "99.0.0"}'),
+  ],
+  [
     "a damaged cluster record",
     "render",
     (files) => files.edit(`${assets}/cluster.json`, "{}"),

@@ -168,6 +168,7 @@ function userTyping(text: string | undefined) {
 /** The answer of a master with a flag that is not in the definition. */
 const manualFlag = {
   manifests: "-    - --oidc-issuer-url=https://login.example",
+  controlPlane: "",
   cluster: "",
   kubelet: "maxPods: 250",
   kubeProxy: "",

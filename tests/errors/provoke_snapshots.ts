@@ -122,6 +122,11 @@ export const snapshotErrors: readonly Provocation[] = [
     restore,
     site((files) => files.edit(`${snapshot}.json`, "{}")),
   ),
+  byCommand(
+    "restore with a description file of a newer hakube",
+    restore,
+    site((files) => files.edit(`${snapshot}.json`, '{"apiVersion": "hakube/v2"}')),
+  ),
   byCommand("restore of a snapshot from another cluster", restore, site()),
   byCommand(
     "restore of a snapshot from a newer etcd",

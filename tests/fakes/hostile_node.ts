@@ -138,6 +138,7 @@ class HostileNode implements SshConnection {
       etcd,
       versions: { ...known, ...versions },
       settings: {
+        controlPlane: "",
         manifests: `compared${replaces() ? manual : ""}`,
         cluster: "",
         kubelet: cluster.kubelet,

@@ -25,6 +25,7 @@ export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
     kubeletVersion: "",
     containerdVersion: "",
     scriptSha256: "",
+    hakubeVersion: "",
     unfinished: false,
     clock: 1,
     ...overrides,

@@ -1,3 +1,5 @@
+import { type ClusterSettings, clusterSettings } from "../../src/assets/cluster_settings.ts";
+import { configuredFlags } from "../../src/operate/apply/settings_in_effect.ts";
 import { Buffer } from "node:buffer";
 import { stringify } from "yaml";
 import { allNodes } from "../../src/definition/cluster_definition.ts";
@@ -66,6 +68,7 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
       etcdQuota: "2.147483648e+09\n",
       sharedKeys: "",
       snapshots: "",
+      controlPlane: controlPlaneManifests(clusterSettings(plan)),
     },
     cluster: {
       nodes: allNodes(definition).map(({ nodeName, role, privateIP }) =>
@@ -127,4 +130,12 @@ export function observedMasters(
       cluster: parseClusterState(cluster),
     };
   });
+}
+
+/** The manifests of a control plane with these settings, as a master reports them. */
+export function controlPlaneManifests(settings: ClusterSettings): string {
+  return Object.values(configuredFlags(settings)).map((flags) => {
+    const command = ["program", ...flags.map(({ name, value }) => `--${name}=${value}`)];
+    return `\x1e${JSON.stringify({ spec: { containers: [{ command }] } })}\n`;
+  }).join("");
 }

@@ -31,7 +31,6 @@ export class Rendering<SomeFiles extends Files> {
   ): Promise<RenderReport> {
     const plan = planCluster(resolvedDefinition(overrides));
     return renderAssets(plan, plainScript, this.directory, this, {
-      hakubeVersion: "0.1.0",
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

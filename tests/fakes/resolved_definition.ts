@@ -68,6 +68,13 @@ export function resolvedDefinition(overrides: Partial<ClusterDefinition> = {}): 
       ignorePreflightErrors: [],
     },
     ignorePreflight: [],
+    input: {
+      masters: [],
+      masterLoadBalancerAddress: "10.88.0.9",
+      kubernetesVersion: "1.37.2",
+      etcdVersion: "3.6.14",
+      containerdVersion: "2.3.7",
+    },
     ...overrides,
   };
 }

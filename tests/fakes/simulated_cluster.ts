@@ -260,7 +260,13 @@ export class SimulatedCluster {
       etcd,
       ready: { apiServers: master.apiServers },
       versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles, upgrading: "" },
-      settings: { manifests: "compared", cluster: "", kubelet: "", kubeProxy: "" },
+      settings: {
+        manifests: "compared",
+        controlPlane: "",
+        cluster: "",
+        kubelet: "",
+        kubeProxy: "",
+      },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
     };
     const answer = (bytes: Uint8Array) => {

@@ -107,7 +107,7 @@ Deno.test("packBundle() stores all files unchanged, readable only by their owner
   const secrets = fc.dictionary(path, fc.uint8Array({ maxLength: 2000 }), { maxKeys: 8 });
   const script = fc.string({ unit: "binary" }).map((text) => text.toWellFormed());
   await fuzz(fc.asyncProperty(script, secrets, async (script, secrets) => {
-    const decision = { format: "1", runId: "1", node: "m0" } as RunSettings;
+    const decision = { runId: "1", node: "m0" } as RunSettings;
     const bundle = await packBundle(script, decision, new Map(Object.entries(secrets)));
     const entries = await unpack(bundle.bytes);
     const expected = Object.entries(secrets).map(([path, bytes]) =>

@@ -207,7 +207,6 @@ export async function renderTestAssets(directory: string): Promise<ClusterPlan> 
     launcher,
   });
   await renderAssets(plan, renderer, `${directory}/assets`, ports, {
-    hakubeVersion: "0",
     overwriteSecrets: false,
     destroyCluster: undefined,
     overwriteScripts: true,

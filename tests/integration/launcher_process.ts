@@ -137,7 +137,6 @@ export interface StartOptions {
 
 function decision(runId: string): RunSettings & BootInputs {
   return {
-    format: "1",
     runId,
     node: "master0",
     phase: "node",

@@ -108,7 +108,7 @@ async function removeOldCAs(api: ApiSite, expectSuccess: (commands: string) => P
   await expectSuccess(
     `bash ${operation} kubectl_admin create --filename=- <<<'${JSON.stringify(objects)}'`,
   );
-  const settings = { format: "1", runId: "r1", node: "m0", phase: "remove_old_cas" };
+  const settings = { format: "2", runId: "r1", node: "m0", phase: "remove_old_cas" };
   const runJson = new TextEncoder().encode(JSON.stringify(settings, null, 2));
   await api.site.member.addFile("/run/hakube/bundle/run.json", runJson);
   const output = await expectSuccess(`bash ${operation} run`);

@@ -87,7 +87,6 @@ export class SshdCluster implements AsyncDisposable {
   async render(suffix = ""): Promise<void> {
     const renderer = scriptRenderer(this.plan, await testTemplates(suffix));
     await renderAssets(this.plan, renderer, this.assets, ports, {
-      hakubeVersion: "0",
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

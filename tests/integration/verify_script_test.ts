@@ -69,7 +69,7 @@ Deno.test("verify changes nothing if it does not get the lock", async () => {
   await node.addProgram("etcdctl", 'case "$*" in *lock*) exit 1 ;; esac');
   await node.addProgram("kubectl", "touch /run/called");
   const [{ node: { nodeName } }] = [node.plan];
-  await node.writeDecisions({ format: "1", runId: "r1", phase: "verify", node: nodeName });
+  await node.writeDecisions({ format: "2", runId: "r1", phase: "verify", node: nodeName });
   const { code, stderr } = await node.call("run");
   assert.equal(code, 1, stderr);
   assert.match(stderr, /etcd did not grant the lock/);

@@ -25,7 +25,6 @@ async function renderedFiles(written: WrittenDefinition): Promise<MemoryFiles> {
     "/assets",
     { files, clock: new FixedClock(), random },
     {
-      hakubeVersion: "0.1.0",
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

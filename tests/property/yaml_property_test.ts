@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { definitionDigest } from "../../src/assets/definition_digest.ts";
 import { jsoncToYaml } from "../../src/definition/jsonc_to_yaml.ts";
 import { writtenDefinition } from "../../src/definition/written_definition.ts";
 import { checkText } from "./rendered_definition.ts";
@@ -9,16 +10,19 @@ Deno.test("a definition means the same in JSON, in YAML, and with all defaults w
   fc.assert(
     fc.property(validDefinitions, (written) => {
       const json = JSON.stringify(written, undefined, 2);
-      const { definition, input, warnings } = checkText(json);
+      const { definition, warnings } = checkText(json);
       const yaml = checkText(jsoncToYaml(json));
       assert.deepEqual(yaml.definition, definition);
       assert.deepEqual(
         yaml.warnings.map(({ message }) => message).sort(),
         warnings.map(({ message }) => message).sort(),
       );
-      const complete = JSON.stringify(writtenDefinition(definition, input));
-      assert.deepEqual(checkText(complete).definition, definition);
-      assert.deepEqual(checkText(jsoncToYaml(complete)).definition, definition);
+      const complete = JSON.stringify(writtenDefinition(definition));
+      for (const text of [complete, jsoncToYaml(complete)]) {
+        const other = checkText(text).definition;
+        assert.deepEqual({ ...other, input: definition.input }, definition);
+        assert.equal(definitionDigest(other), definitionDigest(definition));
+      }
     }),
     { numRuns: 50 },
   );

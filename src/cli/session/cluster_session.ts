@@ -16,6 +16,7 @@ import {
 import { type NodeFacts, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { NodeOutcome, ProgressEvent } from "../../runs/run_events.ts";
 import { ScriptRuns } from "../../runs/script_runs.ts";
+import { assertNoNewerMaster } from "../../runs/newer_nodes.ts";
 import { safe, type SafeText } from "../../safe_text.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -141,6 +142,7 @@ export class ClusterSession implements AsyncDisposable {
     const otherClusters = await findNodesOfOtherClusters(runs.nodes, cluster, allowOtherCluster);
     view.pause();
     const own = [...runs.nodes].filter(([name]) => !otherClusters.has(name));
+    if (settings.installsKeys) assertNoNewerMaster(cluster.plan.definition, new Map(own));
     await checkSharedKeys(new Map(own), cluster, { ...options, ...settings, path }, context);
     const shared = { cluster, login, runs, userSecrets, otherClusters, options, context };
     return new ClusterSession({ ...shared, view, interrupts, resources: resources.move() });

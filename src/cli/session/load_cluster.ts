@@ -1,15 +1,16 @@
 import { join, resolve } from "node:path";
 import { checkAssets, type CheckedAssets } from "../../assets/check_assets.ts";
-import { catalogFor } from "../../assets/kept_defaults.ts";
+import { catalogFor, type ExistingAssets } from "../../assets/kept_defaults.ts";
 import { repairRotations } from "../../assets/repair_rotations.ts";
 import { bundledHooks } from "../../assets/templates.ts";
 import { decodeText } from "./decode_text.ts";
 import { checkDefinition, type CheckedDefinition } from "../../definition/check_definition.ts";
 import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
-import type { KnownReleases } from "../../definition/definition_facts.ts";
+import { definitionDefaults } from "../../definition/definition_defaults.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import { fileReferences, secretFileReferences } from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
+import { valueAt } from "../../definition/json_path.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { quote } from "../../definition/quote.ts";
 import { didYouMean } from "../../definition/suggest.ts";
@@ -51,7 +52,7 @@ export async function loadCluster(
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
     changesSettings: options.changesSettings ?? false,
-    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: false }, ports.files),
+    assets: { directory: options.assetsDir, rendersAgain: false },
   });
   const plan = planCluster(definition);
   const { allowEdited } = options;
@@ -96,8 +97,8 @@ export interface DefinitionOptions {
   readonly allowTwoMasters: boolean;
   /** The command creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
   readonly changesSettings?: boolean;
-  /** Has the default versions. Without it, they are those for a new cluster. */
-  readonly releases?: KnownReleases;
+  /** They have the default versions. Without them, these are the defaults for a new cluster. */
+  readonly assets?: ExistingAssets | undefined;
 }
 
 /** The text of a definition, and where it comes from. */
@@ -149,8 +150,9 @@ export async function checkDefinitionText(
   const hookTexts = await readTexts(hooks, directory, files);
   const fileTexts = await readTexts(fileReferences(parsed), directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
+  const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
   return checkDefinition(parsed, {
-    releases: options.releases ?? releaseCatalog,
+    releases: options.assets ? await catalogFor(options.assets, name, files) : releaseCatalog,
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     changesSettings: options.changesSettings ?? false,

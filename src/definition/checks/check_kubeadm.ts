@@ -13,7 +13,7 @@ import { fieldTypes, newFields } from "./kubeadm_fields.ts";
 export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
-    : minorVersion(draft.kubernetesVersion ?? facts.releases.newest);
+    : minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion);
   return [
     ...kubeadmDocuments.flatMap((name) => {
       const document = draft.kubeadm?.[name];

@@ -12,7 +12,7 @@ import { type NameKind, releasesByName } from "./kubernetes_names.ts";
 export function checkNames(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
-    : minorVersion(draft.kubernetesVersion ?? facts.releases.newest);
+    : minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion);
   const flags = writtenFlags(draft);
   const malformed = flags.flatMap(checkForm).slice(0, maxFindings);
   const names = [

@@ -66,7 +66,7 @@ function checkRelease(
   name: string,
   network: KnownNetwork,
 ): Finding[] {
-  const version = draft.kubernetesVersion ?? releases.newest;
+  const version = draft.kubernetesVersion ?? releases.defaultVersion;
   const { version: release, kubernetes } = network.release(version);
   if (kubernetes.length === 0 || kubernetes.includes(minorVersion(version))) return [];
   const message = `${name} ${release} is tested upstream with Kubernetes ` +

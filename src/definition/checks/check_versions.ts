@@ -29,14 +29,16 @@ export function checkVersions(draft: DefinitionDraft, facts: DefinitionFacts): F
 /** Finds the Kubernetes release of the definition; undefined if the catalog does not have it. */
 function findRelease(draft: DefinitionDraft, facts: DefinitionFacts): KnownRelease | undefined {
   if (isInvalid(draft, "kubernetesVersion")) return undefined;
-  return facts.releases.release(minorVersion(draft.kubernetesVersion ?? facts.releases.newest));
+  return facts.releases.release(
+    minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion),
+  );
 }
 
 function checkKubernetes(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
-  const version = draft.kubernetesVersion;
-  if (version === undefined) return [];
-  const path = ["kubernetesVersion"];
   const { releases, today } = facts;
+  const version = draft.kubernetesVersion ?? releases.defaultVersion;
+  if (draft.kubernetesVersion === undefined && version === releases.newest) return [];
+  const path = ["kubernetesVersion"];
   const subject = `kubernetesVersion ${quote(version)}`;
   const release = releases.release(minorVersion(version));
   if (release === undefined) {

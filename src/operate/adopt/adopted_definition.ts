@@ -6,7 +6,8 @@ import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { etcdSha256 } from "../../plan/etcd_checksums.ts";
 import { ownSettings } from "../apply/manual_settings.ts";
-import { type KubernetesNode, parseNodes, parseYaml } from "../state/cluster_state.ts";
+import { type KubernetesNode, parseNodes } from "../state/cluster_state.ts";
+import { parseYaml } from "../state/parse_yaml.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
 import type { ClusterSettings } from "../../assets/cluster_settings.ts";
 

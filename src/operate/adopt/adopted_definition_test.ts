@@ -58,7 +58,14 @@ const masterTaint = { key: "node-role.kubernetes.io/control-plane", effect: "NoS
 
 function kubeadmCluster(changes: Partial<KubeadmCluster["settings"]> = {}): KubeadmCluster {
   return {
-    settings: { manifests: "", cluster: clusterConfiguration, kubelet, kubeProxy: "", ...changes },
+    settings: {
+      manifests: "",
+      controlPlane: "",
+      cluster: clusterConfiguration,
+      kubelet,
+      kubeProxy: "",
+      ...changes,
+    },
     containerdVersion: "2.3.7",
     versions: {
       apiServer: "1.36.8\n",

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ClusterSettings, clusterSettings } from "../../assets/cluster_settings.ts";
+import { earlierFlags } from "../../assets/earlier_releases/defaults.ts";
 import type { JsonObject, JsonValue } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { isObject } from "../../json.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import { parseYaml } from "../state/cluster_state.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
 import { isSameValue } from "../status/check_nodes.ts";
+import { hasPatches, storedDocuments } from "./settings_in_effect.ts";
 
 export interface ManualSettingsOptions {
   /** What each master answered, by name. */
@@ -22,14 +23,11 @@ export interface ManualSettingsOptions {
  */
 export function manualSettings({ answers, plan, applied }: ManualSettingsOptions): string[] {
   const known = [clusterSettings(plan), ...applied];
-  const knownSettings = new Set([...known.flatMap(controlPlaneSettings), ...kubeadmArguments]);
-  const stored = (key: "cluster" | "kubelet" | "kubeProxy"): unknown =>
-    parseYaml([...answers.values()].map((answer) => answer[key]).find((text) => text !== "") ?? "");
-  const cluster = stored("cluster");
-  // kubeadm would also list the patches.
-  const hasPatches = isObject(plan.definition.kubeadm.initConfiguration["patches"]);
+  const knownSettings = new Set([...known.flatMap(controlPlaneSettings), ...earlierFlags]);
+  const { cluster, kubelet, kubeProxy } = storedDocuments(answers);
   return [
-    ...(hasPatches ? [] : [...answers]).flatMap(([name, { manifests }]) =>
+    // kubeadm would also list the patches.
+    ...(hasPatches(plan) ? [] : [...answers]).flatMap(([name, { manifests }]) =>
       removedSettings(manifests).filter((setting) => !knownSettings.has(setting))
         .map((setting) => `${name}: ${setting} in /etc/kubernetes/manifests`)
         .concat(manifests === "" ? [`${name}: unknown, because kubeadm upgrade diff failed`] : [])
@@ -37,9 +35,9 @@ export function manualSettings({ answers, plan, applied }: ManualSettingsOptions
     ...(isObject(cluster) ? controlPlaneSettings(cluster) : [])
       .filter((setting) => !knownSettings.has(setting))
       .map((setting) => `${setting} in the ConfigMap kubeadm-config`),
-    ...unknownFields(stored("kubelet"), known.map(({ kubelet }) => kubelet))
+    ...unknownFields(kubelet, known.map(({ kubelet }) => kubelet))
       .map((field) => `${field} in the ConfigMap kubelet-config`),
-    ...unknownFields(stored("kubeProxy"), known.map(({ kubeProxy }) => kubeProxy))
+    ...unknownFields(kubeProxy, known.map(({ kubeProxy }) => kubeProxy))
       .map((field) => `${field} in the ConfigMap kube-proxy`),
   ];
 }
@@ -85,9 +83,6 @@ function removedSettings(diff: string): string[] {
   return changes.filter(({ sign, setting }) => sign === "-" && !added.has(setting))
     .map(({ setting }) => setting);
 }
-
-/** Arguments of kubeadm that hakube replaces. */
-const kubeadmArguments = ["--cluster-signing-cert-file=/etc/kubernetes/pki/ca.crt"];
 
 /** What kubeadm itself adds to the documents of the kubelet and of kube-proxy. */
 const kubeadmFields: ReadonlySet<string> = new Set([

@@ -26,6 +26,7 @@ function answer(definition: ClusterDefinition, manifests = "compared", kubelet: 
   );
   return {
     manifests,
+    controlPlane: "",
     cluster: toYaml([cluster]),
     kubelet: toYaml([{
       ...kubeletSettings,

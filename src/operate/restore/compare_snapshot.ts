@@ -8,7 +8,7 @@ import { apiServerSettings } from "../../plan/merged_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { controlPlaneSettings, unknownFields } from "../apply/manual_settings.ts";
 import type { SnapshotContents } from "../snapshot/snapshot_contents.ts";
-import { parseYaml } from "../state/cluster_state.ts";
+import { parseYaml } from "../state/parse_yaml.ts";
 import { kubeletDifferences } from "../status/check_nodes.ts";
 
 /** The cluster that a snapshot would return to. */

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { AssetsError, InterruptedError, PreconditionError, UsageError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
+import { hakubeVersion } from "../../version.ts";
 import { recordPath, recordText, type SnapshotRecord } from "./snapshot_record.ts";
 import type { OnBytes, SnapshotStream } from "./snapshot_session.ts";
 
@@ -75,6 +76,7 @@ export async function receiveSnapshot(
   const record: SnapshotRecord = {
     apiVersion: "hakube/v1",
     kind: "EtcdSnapshot",
+    hakubeVersion,
     ...origin,
     revision: taken.contents.revision,
     keys: taken.contents.totalKey,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { updateHint } from "../../assets/versions.ts";
 import { AssetsError } from "../../errors.ts";
 import { parseJson } from "../../json.ts";
 import type { Files } from "../../ports.ts";
@@ -6,6 +7,8 @@ import type { Files } from "../../ports.ts";
 const snapshotRecord = z.object({
   apiVersion: z.literal("hakube/v1"),
   kind: z.literal("EtcdSnapshot"),
+  /** Absent if hakube 0.1.0 took the snapshot. */
+  hakubeVersion: z.string().optional(),
   clusterName: z.string(),
   /** ID of the assets. A snapshot can only be restored with the assets of the same cluster. */
   clusterId: z.string(),
@@ -25,6 +28,8 @@ const snapshotRecord = z.object({
   kubernetesVersion: z.string(),
 });
 
+const laterRecord = z.object({ apiVersion: z.string().regex(/^hakube\/v([2-9]|\d\d)$/) });
+
 /** Metadata of a snapshot, in a file next to it: `FILE.json`. */
 export type SnapshotRecord = Readonly<z.infer<typeof snapshotRecord>>;
 
@@ -41,7 +46,7 @@ export function recordText(record: SnapshotRecord): string {
 /**
  * Reads the record next to a snapshot.
  * @returns undefined when there is none
- * @throws AssetsError when it is damaged
+ * @throws AssetsError when it is damaged, or has a newer format
  */
 export async function readSnapshotRecord(
   files: Pick<Files, "read">,
@@ -50,8 +55,15 @@ export async function readSnapshotRecord(
   const path = recordPath(snapshot);
   const bytes = await files.read(path);
   if (bytes === undefined) return undefined;
-  const record = snapshotRecord.safeParse(parseJson(bytes));
+  const document = parseJson(bytes);
+  const record = snapshotRecord.safeParse(document);
   if (record.success) return record.data;
+  const { data: later } = laterRecord.safeParse(document);
+  if (later !== undefined) {
+    throw new AssetsError(`${path} has the format ${later.apiVersion} of a newer hakube`, [
+      updateHint,
+    ]);
+  }
   throw new AssetsError(`${path}, which describes the snapshot, is damaged`, [
     "copy this file again together with its snapshot; it says which cluster the snapshot belongs to",
   ], { cause: record.error });

@@ -1,6 +1,7 @@
-import { parse } from "yaml";
 import { z } from "zod";
 import { parseJson } from "../../json.ts";
+import { type ControlPlaneFlags, parseControlPlaneFlags } from "./control_plane_flags.ts";
+import { parseYaml } from "./parse_yaml.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 /** The cluster's state, as one API server reports it. */
@@ -187,6 +188,7 @@ export interface MasterState {
   readonly restorePending: boolean;
   /** The kubelet's configuration; undefined when it cannot be read. */
   readonly kubelet: unknown;
+  readonly flags: ControlPlaneFlags;
   /** HTTP status of `/readyz` by `HOST:PORT`; 0: no answer. */
   readonly readyz: ReadonlyMap<string, number>;
   /** Fingerprint of this API server's certificate; empty when it has none. */
@@ -234,6 +236,7 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
     })),
     restorePending: answer.restore.trim() === "active",
     kubelet: parseYaml(answer.kubelet),
+    flags: parseControlPlaneFlags(answer.controlPlane),
     readyz: parseReadyz(answer),
     ownFingerprint: fingerprints("own")[0] ?? "",
     seenFingerprints: fingerprints("seen"),
@@ -277,15 +280,4 @@ function parseNotAfter(text: string): Date | undefined {
   const match = /^notAfter=([A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d \d{4} GMT)$/.exec(text);
   const date = new Date(match?.[1] ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? undefined : date;
-}
-
-/** Parses a document from a node. @returns undefined when it is missing or not valid */
-export function parseYaml(text: string): unknown {
-  if (text.trim() === "") return undefined;
-  try {
-    // The node may be compromised. The limit prevents a short text from expanding to a huge value.
-    return parse(text, { maxAliasCount: 10, logLevel: "silent" }) ?? undefined;
-  } catch {
-    return undefined;
-  }
 }

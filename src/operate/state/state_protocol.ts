@@ -51,6 +51,8 @@ const master = z.object({
   virtualAddress: output,
   /** `newest NAME` and `error MESSAGE`, if the master backs up etcd. See `snapshot_state` in `state.sh`. */
   snapshots: output,
+  /** The manifests of the API server, the controller manager and the scheduler, each after the character 0x1e. */
+  controlPlane: output,
 });
 
 const cluster = z.object({
@@ -89,6 +91,8 @@ export const stateAnswers = {
   settings: z.object({
     /** Output of `kubeadm upgrade diff`: what kubeadm would change in the manifests of this master. */
     manifests: output,
+    /** As in `status`. */
+    controlPlane: output,
     /** The ClusterConfiguration, KubeletConfiguration and KubeProxyConfiguration in the cluster. */
     cluster: output,
     kubelet: output,

@@ -17,6 +17,7 @@ import {
   nodeStatuses,
   versionProblem,
 } from "./check_nodes.ts";
+import { checkDefaults } from "./check_defaults.ts";
 import { checkKeys, checkRepairs, type KnownAssets } from "./check_keys.ts";
 import { checkSnapshots, newestSnapshot } from "./check_snapshots.ts";
 import {
@@ -76,6 +77,7 @@ function runChecks(observed: ObservedCluster, assets: KnownAssets): StatusFindin
     ...checkPods(observed),
     ...checkWebhooks(observed),
     ...checkKubelet(observed),
+    ...checkDefaults(observed),
     ...checkCertificates(observed),
     ...checkKeys(observed, assets),
     ...checkRepairs(assets),

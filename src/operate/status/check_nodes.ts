@@ -1,7 +1,10 @@
-import { allNodes } from "../../definition/cluster_definition.ts";
+import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import { allNodes, type JsonValue } from "../../definition/cluster_definition.ts";
+import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
 import { initDocuments } from "../../plan/kubeadm_documents.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ClusterState, KubernetesNode, SystemPod } from "../state/cluster_state.ts";
@@ -158,9 +161,10 @@ export function checkKubelet({ plan, reached, cluster }: ObservedCluster): Statu
       kind === "KubeletConfiguration"
     );
   const findings: StatusFinding[] = [];
-  const inCluster = cluster?.kubelet === undefined
-    ? []
-    : kubeletDifferences(planned, cluster.kubelet);
+  // `checkDefaults` reports the others.
+  const differences = (actual: unknown): string[] =>
+    kubeletDifferences(planned, actual).filter((key) => !isNewKubeletDefault(key, actual, plan));
+  const inCluster = cluster?.kubelet === undefined ? [] : differences(cluster.kubelet);
   if (inCluster.length > 0) {
     findings.push(problem(
       "kubelet-configuration",
@@ -173,7 +177,7 @@ export function checkKubelet({ plan, reached, cluster }: ObservedCluster): Statu
   for (const { node, master } of reached) {
     if (master.kubelet === undefined) continue;
     // Do not report the same difference again for every master.
-    const onMaster = kubeletDifferences(planned, master.kubelet)
+    const onMaster = differences(master.kubelet)
       .filter((key) => !inCluster.includes(key));
     if (onMaster.length > 0) {
       findings.push(problem(
@@ -184,6 +188,12 @@ export function checkKubelet({ plan, reached, cluster }: ObservedCluster): Statu
     }
   }
   return findings;
+}
+
+/** Whether a kubelet configuration has the default of an earlier hakube for this key, and the user has no own value. */
+export function isNewKubeletDefault(key: string, actual: unknown, plan: ClusterPlan): boolean {
+  const from = valueAt(actual, key.split(".")) as JsonValue | undefined;
+  return isNewDefault({ name: `kubelet.${key}`, from }, plan);
 }
 
 /**

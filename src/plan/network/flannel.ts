@@ -7,6 +7,8 @@ const file = "kube-flannel.yml";
 
 const policyFile = "node-policy.yaml";
 
+const policyName = "hakube-flannel";
+
 const version = "0.28.11";
 
 /** The checksum is that of the manifest at the release's tag. */
@@ -34,6 +36,7 @@ export const flannel: NetworkProvider = {
   podsPerNode: 253,
   namespace: "kube-flannel",
   workloads: ["daemonset/kube-flannel-ds"],
+  policy: { file: policyFile, name: policyName },
   expectedText: ({ podNetworkCIDR }) => podNetworkCIDR.split(",")[0] ?? "",
   files: (definition) => ({
     "kustomization.yaml": kustomization(file, [
@@ -90,8 +93,6 @@ const interfacePatch = [
 
 /** flannel writes to `/run/flannel`, `/etc/cni/net.d` and `/opt/cni/bin` of each node. */
 const accessPatch = { op: "add", path: "/spec/template/spec/securityContext", value: nodeAccess };
-
-const policyName = "hakube-flannel";
 
 /**
  * Each pod of flannel has permission to change the status, annotations and labels of every node, but needs only the

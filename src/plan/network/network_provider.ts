@@ -26,6 +26,8 @@ export interface NetworkProvider {
   readonly namespace: string;
   /** As `daemonset/NAME`. The network counts as applied when all of them exist. */
   readonly workloads: readonly string[];
+  /** One of hakube's own files, with an admission policy. A network that lacks the policy gets it, and stays as it is. */
+  readonly policy?: { readonly file: string; readonly name: string };
   /** hakube's own files by name: a kustomization that adapts the manifest to the cluster, and the values of a chart. */
   files(definition: ClusterDefinition): Readonly<Record<string, string>>;
   /** Text that the applied manifest must contain; it shows that the manifest is for this cluster. */

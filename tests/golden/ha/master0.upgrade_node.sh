@@ -1187,7 +1187,7 @@ run() {
   run_id=$(decision runId) phase=$(decision phase) number=0
   read -r script_sha256 _ < <(sha256sum "$script")
   # Make sure that the script and the bundle belong together, and to this node.
-  [ "$(decision format)" = 1 ] || die 'this script and the hakube that sent it are not compatible'
+  [ "$(decision format)" = 2 ] || die 'this script and the hakube that sent it are not compatible'
   [ "$(decision node)" = $node_name ] || die "this script is for $node_name, but it was sent to $(decision node)"
   while read -r file; do
     [ -f "$bundle/secrets/$file" ] || die "$file is missing from the bundle"
@@ -1197,7 +1197,7 @@ node-certificate.pem
 END
   steps=$(declare -f "${phase}_steps" | grep --count --extended-regexp '^ *(step|wait_step|hook|check) ')
   mkdir -p "${journal%/*}"
-  record "\"event\":\"run\",\"phase\":\"$phase\",\"of\":$steps"
+  record "\"event\":\"run\",\"phase\":\"$phase\",\"of\":$steps,\"hakubeVersion\":\"$(decision hakubeVersion)\""
   "${phase}_steps"
 }
 

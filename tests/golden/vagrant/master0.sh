@@ -1674,11 +1674,21 @@ spec:
 END_OF_FILE
 }
 
-network_is_applied() { kubectl_admin --namespace=kube-flannel get daemonset/kube-flannel-ds --output=name; }
+network_is_applied() {
+  network_exists
+  kubectl_admin get validatingadmissionpolicy{,binding}/hakube-flannel --output=name
+}
+
+network_exists() { kubectl_admin --namespace=kube-flannel get daemonset/kube-flannel-ds --output=name; }
 
 # Applies flannel's own manifest. kubectl's kustomize inserts the cluster's pod network.
 apply_network_once() {
   network_files write
+  # Only the policy is missing, so the running version of flannel stays.
+  if network_exists 2>/dev/null; then
+    retry_for 120 kubectl_admin apply --filename=/etc/hakube/network/node-policy.yaml
+    return
+  fi
   download https://raw.githubusercontent.com/flannel-io/flannel/v0.28.11/Documentation/kube-flannel.yml /etc/hakube/network/kube-flannel.yml
 
   printf '%s  %s\n' ce933683a1bcb3c128f6530ab35a4938e997dbbedb79aca962add63189330fb3 /etc/hakube/network/kube-flannel.yml | sha256sum --check --quiet ||
@@ -1963,7 +1973,7 @@ run() {
   run_id=$(decision runId) phase=$(decision phase) number=0
   read -r script_sha256 _ < <(sha256sum "$script")
   # Make sure that the script and the bundle belong together, and to this node.
-  [ "$(decision format)" = 1 ] || die 'this script and the hakube that sent it are not compatible'
+  [ "$(decision format)" = 2 ] || die 'this script and the hakube that sent it are not compatible'
   [ "$(decision node)" = $node_name ] || die "this script is for $node_name, but it was sent to $(decision node)"
   while read -r file; do
     [ -f "$bundle/secrets/$file" ] || die "$file is missing from the bundle"
@@ -1990,7 +2000,7 @@ node-certificate.pem
 END
   steps=$(declare -f "${phase}_steps" | grep --count --extended-regexp '^ *(step|wait_step|hook|check) ')
   mkdir -p "${journal%/*}"
-  record "\"event\":\"run\",\"phase\":\"$phase\",\"of\":$steps"
+  record "\"event\":\"run\",\"phase\":\"$phase\",\"of\":$steps,\"hakubeVersion\":\"$(decision hakubeVersion)\""
   "${phase}_steps"
 }
 

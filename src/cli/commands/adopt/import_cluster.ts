@@ -9,6 +9,7 @@ import { type ClusterKeys, importClusterKeys } from "../../../assets/import_clus
 import { renderAssets } from "../../../assets/render_assets.ts";
 import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readStateScript, readTemplates } from "../../../assets/templates.ts";
+import { versionsOf } from "../../../assets/versions.ts";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { hasYamlName } from "../../../definition/file_format.ts";
 import { jsoncToYaml } from "../../../definition/jsonc_to_yaml.ts";
@@ -28,7 +29,6 @@ import type { ClusterPlan } from "../../../plan/plan.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import type { Files } from "../../../ports.ts";
-import { hakubeVersion } from "../../../version.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { checkDefinitionText, readDefinitionText } from "../../session/load_cluster.ts";
@@ -115,7 +115,6 @@ async function completeAssets(
 ): Promise<void> {
   const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
   await renderAssets(plan, renderScript, directory, ports, {
-    hakubeVersion,
     overwriteSecrets: false,
     destroyCluster: undefined,
     overwriteScripts: true,
@@ -128,6 +127,7 @@ async function completeAssets(
     etcdClusterId: cluster.etcdClusterId,
     initialisedAt: ports.clock.now().toISOString(),
     initialisedBy: startedBy(),
+    versions: versionsOf(plan.definition),
   });
   const settings = { ...clusterSettings(plan), ...runningSettings(cluster) };
   await recordSettings(ports, directory, settings);

@@ -8,6 +8,7 @@ export const settingFields = {
   name: z.string().describe("For example `apiServer.extraArgs.event-ttl`."),
   from: z.string().optional().describe("Value in the cluster. Absent if there is none."),
   to: z.string().optional().describe("Value in the definition. Absent if there is none."),
+  isNewDefault: z.boolean().describe("Whether it changes only because hakube has a new default."),
 };
 
 export const applyPlanDocument = jsonDocument("ApplyPlan", {

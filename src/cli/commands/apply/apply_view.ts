@@ -29,9 +29,12 @@ export function describeApply(
       "settings, one master after another, then the kubelets; pods keep running",
       changesSettings && plan.settings.length === 0
         ? ["check them on all nodes again, because an earlier change may be incomplete"]
-        : plan.settings.map(({ name, from, to }) =>
-          `${name}: ${from ?? "no value"} → ${to ?? "no value"}`
+        : plan.settings.map(({ name, from, to, isNewDefault }) =>
+          `${name}${isNewDefault ? " (new default)" : ""}: ${from ?? "no value"} → ${
+            to ?? "no value"
+          }`
         ),
+      Infinity,
     ),
     ...section(
       "upgrade, with a drain of each node",
@@ -57,7 +60,7 @@ export function describeApply(
   ]);
 }
 
-function section(title: string, lines: readonly string[]): string[] {
+function section(title: string, lines: readonly string[], maxLines?: number): string[] {
   if (lines.length === 0) return [];
-  return [`  ${title}:`, ...limitLines(lines).map((line) => `  ${line}`)];
+  return [`  ${title}:`, ...limitLines(lines, maxLines).map((line) => `  ${line}`)];
 }

@@ -24,7 +24,7 @@ Deno.test("describeApply() lists the changes in their order", () => {
   const plan: ApplyPlan = {
     ...same,
     install: ["w1"],
-    settings: [{ name: "audit", from: "true", to: undefined }],
+    settings: [{ name: "audit", from: "true", to: undefined, isNewDefault: false }],
     upgrade: {
       ...same.upgrade,
       workers: [[{ node: "w0", changes: ["containerd 2.3.7 → 2.3.8"] }]],

@@ -5,7 +5,10 @@ import {
   type RecordedSettings,
   settingChanges,
 } from "../../../assets/cluster_settings.ts";
+import { replaceSettings } from "../../../assets/cluster_record.ts";
 import { sha256 } from "../../../assets/digest.ts";
+import { isNewDefault } from "../../../assets/earlier_releases/defaults.ts";
+import { assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../../plan/autoscaling.ts";
 import { isRenewalDue } from "../../../operate/certificates/renewal_due.ts";
@@ -26,7 +29,7 @@ import { runInstall } from "../install/run_install.ts";
 import { runReset } from "../reset/run_reset.ts";
 import { queryCertificates, runUpgradeCommand, targetVersions } from "../upgrade/run_upgrade.ts";
 import { type ApplyPlan, describeApply } from "./apply_view.ts";
-import { assertSettingsCanChange, changeSettings } from "./run_settings.ts";
+import { assertSettingsCanChange, changeSettings, findCorrectedSettings } from "./run_settings.ts";
 
 /** The options of `hakube apply`. */
 export type ApplyOptions = OperationOptions & {
@@ -49,15 +52,18 @@ export async function runApply(
   const allowEdited = options.allowEdited ?? false;
   const load = () => loadCluster(path, { ...options, allowEdited, changesSettings: true }, context);
   const cluster = await load();
-  const { clusterRecord } = cluster.assets;
-  if (clusterRecord === undefined) return await runInstall(path, [], options, context);
-  const plan = await confirmApply(path, cluster, options, context);
-  if (plan === undefined) return [];
+  if (cluster.assets.clusterRecord === undefined) {
+    return await runInstall(path, [], options, context);
+  }
+  await assertScriptsCanRun(cluster.plan, cluster.assets);
+  const confirmed = await confirmApply(path, cluster, options, context);
+  if (confirmed === undefined) return [];
+  const { plan, settings } = confirmed;
 
   const agreed = { ...options, yes: true } as const;
   const install = (names: readonly string[]) => () => runInstall(path, names, agreed, context);
   const upgrades = !isEmpty(plan.upgrade);
-  const [installFirst, installLast] = installsLast(plan, cluster)
+  const [installFirst, installLast] = installsLast(plan, settings, cluster.plan)
     ? [[], [...plan.install, ...plan.update]]
     : [plan.install, plan.update];
   const phases: readonly (readonly [isNeeded: boolean, run: () => Promise<NodeOutcome[]>])[] = [
@@ -67,7 +73,7 @@ export async function runApply(
       () => finishEarlierRestore(path, cluster, agreed, context),
     ],
     [
-      hasOtherSettings(clusterRecord, cluster.plan),
+      hasOtherSettings(settings, cluster.plan),
       async () => await changeSettings(path, await load(), agreed, context),
     ],
     [upgrades, () => runUpgradeCommand(path, agreed, context)],
@@ -94,8 +100,12 @@ export async function runApply(
  * New nodes must not be newer than the masters, and use the new address of the API. Otherwise they come first, because a
  * lost master weakens etcd.
  */
-function installsLast({ upgrade }: ApplyPlan, { plan, assets }: LoadedCluster): boolean {
-  return !isEmpty(upgrade) || oldAddresses(assets.clusterRecord ?? {}, plan).length > 0;
+function installsLast(
+  { upgrade }: ApplyPlan,
+  settings: RecordedSettings,
+  plan: ClusterPlan,
+): boolean {
+  return !isEmpty(upgrade) || oldAddresses(settings, plan).length > 0;
 }
 
 /** Shows what differs, and asks. @returns undefined if there is nothing to do */
@@ -104,15 +114,23 @@ async function confirmApply(
   cluster: LoadedCluster,
   options: ApplyOptions,
   context: CommandContext,
-): Promise<ApplyPlan | undefined> {
+): Promise<{ readonly plan: ApplyPlan; readonly settings: RecordedSettings } | undefined> {
   const nodes = cluster.plan.nodes.map(({ node }) => node);
   await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
     installsKeys: true,
   });
-  const plan = await session.check(nodes, () => planApply(session, nodes, options, context));
+  const facts = await session.waitUntilIdle();
+  const corrected = await findCorrectedSettings(session);
+  const settings = corrected ?? cluster.assets.clusterRecord ?? {};
+  const found = { nodes, facts, settings };
+  const plan = await session.check(nodes, () => planApply(session, found, options, context));
   const removes = options.removeNodes ?? false;
-  const changesSettings = hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
-  const choices = { removes, changesSettings, installsLast: installsLast(plan, cluster) };
+  const changesSettings = hasOtherSettings(settings, cluster.plan);
+  const choices = {
+    removes,
+    changesSettings,
+    installsLast: installsLast(plan, settings, cluster.plan),
+  };
   const summary = { text: describeApply(plan, choices), document: plan };
   const isDone = !changesSettings && plan.repairs.length === 0 && isEmpty(plan.upgrade) &&
     !plan.renewsCertificates &&
@@ -121,22 +139,32 @@ async function confirmApply(
     session.printPlan(summary);
     return undefined;
   }
-  return await session.confirmPlan(summary, "Change the cluster?") ? plan : undefined;
+  if (!await session.confirmPlan(summary, "Change the cluster?")) return undefined;
+  if (corrected !== undefined) {
+    await replaceSettings(context.ports, cluster.assets.directory, corrected);
+  }
+  return { plan, settings };
+}
+
+/** What the cluster has. */
+interface FoundCluster {
+  readonly nodes: readonly NodeDefinition[];
+  readonly facts: ReadonlyMap<string, NodeFacts>;
+  readonly settings: RecordedSettings;
 }
 
 async function planApply(
   session: ClusterSession,
-  nodes: readonly NodeDefinition[],
+  { nodes, facts, settings }: FoundCluster,
   { maxUnavailable }: ApplyOptions,
   { ports }: CommandContext,
 ): Promise<ApplyPlan> {
   const { plan, assets } = session.cluster;
   const { definition } = plan;
-  const facts = await session.waitUntilIdle();
   const install = nodes.filter((node) => isMissing(node, facts.get(node.nodeName)))
     .map(({ nodeName }) => nodeName);
   // A lost master is replaced first, if possible. Then the others are checked again.
-  const changesAddress = oldAddresses(assets.clusterRecord ?? {}, plan).length > 0;
+  const changesAddress = oldAddresses(settings, plan).length > 0;
   // The same goes for an unfinished restore.
   const isWhole = install.length === 0 && pendingRepairs(session.cluster).length === 0;
   if (isWhole || changesAddress) await assertSettingsCanChange(session);
@@ -161,7 +189,7 @@ async function planApply(
     clusterName: definition.clusterName,
     install,
     repairs: pendingRepairs(session.cluster),
-    settings: describeChanges(assets.clusterRecord ?? {}, plan),
+    settings: describeChanges(settings, plan),
     upgrade,
     update,
     remove: [...inCluster].filter((name) =>
@@ -181,6 +209,7 @@ export function describeChanges(
     name,
     from: from === undefined ? undefined : formatSetting(from),
     to: to === undefined ? undefined : formatSetting(to),
+    isNewDefault: isNewDefault({ name, from }, plan),
   }));
 }
 

@@ -3,10 +3,11 @@ import { type ChangeableAssets, changeableAssets } from "../../../assets/change_
 import { type ClusterRecord, replaceSettings } from "../../../assets/cluster_record.ts";
 import {
   appliedSettings,
+  assertFixedSettings,
   type ClusterSettings,
   clusterSettings,
-  isComplete,
   oldAddresses,
+  type RecordedSettings,
 } from "../../../assets/cluster_settings.ts";
 import { parseEncryptionKeys } from "../../../assets/encryption_keys.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
@@ -14,6 +15,7 @@ import { parseEndpoint } from "../../../definition/endpoint.ts";
 import { PreconditionError } from "../../../errors.ts";
 import { applySettings, type EncryptionStart } from "../../../operate/apply/apply_settings.ts";
 import { assertNoManualSettings } from "../../../operate/apply/manual_settings.ts";
+import { configuredFlags, correctedSettings } from "../../../operate/apply/settings_in_effect.ts";
 import { assertAllReady } from "../../../operate/rotate/rotate_shared_key.ts";
 import { assertUpgradable, splitIntoBatches } from "../../../operate/upgrade/plan_upgrade.ts";
 import { assetPaths, type ClusterPlan } from "../../../plan/plan.ts";
@@ -80,8 +82,7 @@ export async function changeSettings(
       masters: names.masters,
       workers: splitIntoBatches(names.workers, options.maxUnavailable),
       oldAddresses: addresses,
-      // Versions that recorded less did not sign the certificates of kubelets either.
-      needsNodeCertificates: !isComplete(loaded.assets.clusterRecord ?? {}),
+      needsNodeCertificates: checksKubelets(settings) && !applied.every(checksKubelets),
       changesKubeProxy: applied.some(({ kubeProxy }) =>
         !isDeepStrictEqual(kubeProxy, settings["kubeProxy"])
       ),
@@ -92,6 +93,26 @@ export async function changeSettings(
     await replaceSettings(context.ports, assets.directory, { settings });
   }
   return outcomes;
+}
+
+function checksKubelets(settings: ClusterSettings): boolean {
+  return configuredFlags(settings).apiServer
+    .some(({ name }) => name === "kubelet-certificate-authority");
+}
+
+/**
+ * @returns the settings of the cluster, if they are not the recorded ones
+ * @throws AssetsError if the definition changes one of them that is fixed
+ */
+export async function findCorrectedSettings(
+  session: ClusterSession,
+): Promise<RecordedSettings | undefined> {
+  const { plan, assets: { clusterRecord = {}, directory } } = session.cluster;
+  const { answers } = await queryCluster(session, "settings", session.masters);
+  const corrected = correctedSettings(clusterRecord, plan, answers);
+  const { clusterName } = plan.definition;
+  assertFixedSettings(corrected && { ...corrected, clusterName }, plan, directory);
+  return corrected;
 }
 
 /**

@@ -1,4 +1,3 @@
-import { catalogFor } from "../../../assets/kept_defaults.ts";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
@@ -71,7 +70,6 @@ async function runRender(
     assets,
     scripts,
     templates,
-    version,
   ] = await Promise
     .all([
       import("../../session/load_cluster.ts"),
@@ -80,12 +78,14 @@ async function runRender(
       import("../../../assets/render_assets.ts"),
       import("../../../assets/render_script.ts"),
       import("../../../assets/templates.ts"),
-      import("../../../version.ts"),
     ]);
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
     changesSettings: true,
-    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
+    // New secrets are for a new cluster.
+    assets: options.overwriteSecrets
+      ? undefined
+      : { directory: options.assetsDir, rendersAgain: true },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   await confirmOutsideFiles(definition, path, options.allowOutsideFiles ?? false, context);
@@ -93,7 +93,6 @@ async function runRender(
   const plan = planCluster(definition);
   const renderScript = scripts.scriptRenderer(plan, await templates.readTemplates(ports.files));
   const report = await assets.renderAssets(plan, renderScript, options.assetsDir, ports, {
-    hakubeVersion: version.hakubeVersion,
     overwriteSecrets: options.overwriteSecrets ?? false,
     destroyCluster: options.destroyCluster,
     overwriteScripts: options.overwriteScripts,

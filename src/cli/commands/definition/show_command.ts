@@ -1,5 +1,6 @@
 import { safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
+import { assetsDirOption } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube show DEFINITION` */
@@ -14,16 +15,20 @@ export function addShowCommand(program: Program, context: CommandContext): void 
         "only included if they are in your definition.",
     )
     .argument("<definition>", "cluster definition, or - for standard input")
+    .addOption(assetsDirOption())
     .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText("after", example("hakube show", "hakube show -o json | jq .masters"))
-    .action(async (path, { allowTwoMasters = false }, command) => {
+    .action(async (path, { allowTwoMasters = false, assetsDir }, command) => {
       const [{ loadDefinition }, { writtenDefinition }, { jsoncToYaml }] = await Promise.all([
         import("../../session/load_cluster.ts"),
         import("../../../definition/written_definition.ts"),
         import("../../../definition/jsonc_to_yaml.ts"),
       ]);
-      const checked = await loadDefinition(path, ports, readInput, { allowTwoMasters });
-      const definition = writtenDefinition(checked.definition, checked.input);
+      const checked = await loadDefinition(path, ports, readInput, {
+        allowTwoMasters,
+        assets: { directory: assetsDir, rendersAgain: true },
+      });
+      const definition = writtenDefinition(checked.definition);
       const json = `${JSON.stringify(definition, undefined, 2)}\n`;
       terminal.out(safeDocument(command.optsWithGlobals().json ? json : jsoncToYaml(json)));
     });

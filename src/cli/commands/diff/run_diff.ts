@@ -1,4 +1,3 @@
-import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
@@ -12,7 +11,6 @@ import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { readLastScript } from "../../../runs/read_log.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
-import { hakubeVersion } from "../../../version.ts";
 import type { CliContext, CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { reportProblems } from "../../output/error_report.ts";
@@ -53,14 +51,14 @@ export async function runDiff(
   const { ports, readInput, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
-    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
+    assets: { directory: options.assetsDir, rendersAgain: true },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);
   const nodes = selectNodes(plan, names);
 
   const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
-  const preview = await previewRender(plan, renderScript, options.assetsDir, ports, hakubeVersion);
+  const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
 
   const differences = options.against === "nodes"
     ? await compareWithNodes(preview, plan, nodes, options, context)

@@ -35,6 +35,8 @@ export const etcdSnapshotDocument = jsonDocument("EtcdSnapshot", {
     "A snapshot was saved. `FILE.json` next to it contains the same document without `path`.",
 }, {
   path: z.string().describe("The snapshot file."),
+  hakubeVersion: z.string().optional()
+    .describe("The hakube that took the snapshot. Absent in the files of hakube 0.1.0."),
   clusterName,
   clusterId: z.string().describe("Id of the assets. Only these assets can restore the snapshot."),
   etcdClusterId: z.string().describe("Cluster id that etcd uses."),

@@ -3,6 +3,7 @@ import {
   type ClusterRecord,
   recordEtcdRevision,
   replaceEtcdCluster,
+  restoredRevision,
 } from "../../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../../assets/expiring_certificates.ts";
 import { readSnapshotScript } from "../../../assets/templates.ts";
@@ -243,7 +244,7 @@ export async function planClaims(
     operation,
     startedBy: startedBy(),
     takeOver,
-    recordedRevision: installedClusterRecord(session.cluster).etcdRevision,
+    recordedRevision: restoredRevision(installedClusterRecord(session.cluster)),
     ports,
     program: await readSnapshotScript(ports.files),
   });

@@ -2,6 +2,7 @@ import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument, safeLines } from "../../../safe_text.ts";
 import type { CliContext, CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
+import { assetsDirOption } from "../../options.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, type Terminal } from "../../output/terminal.ts";
@@ -27,6 +28,7 @@ export function addImagesCommand(program: Program, context: CommandContext): voi
       new Option("--format <format>", "print input for another program")
         .choices(formats),
     )
+    .addOption(assetsDirOption())
     .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText(
       "after",
@@ -47,6 +49,7 @@ export function addImagesCommand(program: Program, context: CommandContext): voi
 async function printSources(
   path: string,
   options: GlobalOptions & {
+    readonly assetsDir: string;
     readonly format?: typeof formats[number] | undefined;
     readonly allowTwoMasters?: true | undefined;
   },
@@ -65,6 +68,7 @@ async function printSources(
   }
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters,
+    assets: { directory: options.assetsDir, rendersAgain: true },
   });
   if (!json && !quiet) reportProblems(path, warnings, terminal);
   const sources = plannedSources(planCluster(definition));

@@ -1,4 +1,3 @@
-import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { previewRender } from "../../../assets/preview_render.ts";
 import {
   inspectCluster,
@@ -11,7 +10,6 @@ import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
-import { hakubeVersion } from "../../../version.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import type { DocumentFields } from "../../output/json_document.ts";
@@ -42,14 +40,14 @@ export async function runInspect(
   const { ports, readInput, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
-    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: true }, ports.files),
+    assets: { directory: options.assetsDir, rendersAgain: true },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);
   const nodes = selectNodes(plan, names);
 
   const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
-  const preview = await previewRender(plan, renderScript, options.assetsDir, ports, hakubeVersion);
+  const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
   const inspection = await inspectCluster(plan, nodes, preview, ports);
 
   if (options.html !== undefined) await writePage(inspection, options.html, options, context);

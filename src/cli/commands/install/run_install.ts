@@ -2,6 +2,7 @@ import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { assertSameAddress } from "../../../assets/cluster_settings.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../../errors.ts";
+import { assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
 import { Installation } from "../../../install/installation.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
@@ -41,6 +42,7 @@ export async function runInstall(
   const load = { ...options, allowEdited: options.allowEdited ?? false, changesSettings: true };
   const cluster = await loadCluster(path, load, context);
   const { plan, assets } = cluster;
+  await assertScriptsCanRun(plan, assets);
   assertSameAddress(assets.clusterRecord ?? {}, plan);
   const nodes = selectNodes(plan, names);
 

@@ -1,4 +1,3 @@
-import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { mapLimit } from "../../../concurrency.ts";
 import { readAssetsUnverified, type UnverifiedAssets } from "../../../assets/check_assets.ts";
 import { readPreflightScript } from "../../../assets/templates.ts";
@@ -45,10 +44,7 @@ export async function runPreflight(
   const ignored = parseIgnoredChecks(options.ignorePreflight);
   const { definition, warnings } = await loadDefinition(path, context.ports, context.readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
-    releases: await catalogFor(
-      { directory: options.assetsDir, rendersAgain: true },
-      context.ports.files,
-    ),
+    assets: { directory: options.assetsDir, rendersAgain: true },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);

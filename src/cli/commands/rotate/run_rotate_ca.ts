@@ -2,11 +2,13 @@ import { CAAssets } from "../../../assets/rotate_cas.ts";
 import type { RotationStage } from "../../../assets/rotate_shared_keys.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
 import { renewNodes } from "../../../operate/certificates/renew_certificates.ts";
+import { assertSeparateSigningCA } from "../../../operate/rotate/signing_ca.ts";
 import type { OperationSequence } from "../../../operate/run_sequentially.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import type { ClusterSession } from "../../session/cluster_session.ts";
+import { queryCluster } from "../../session/query_cluster.ts";
 import { type Description, rotate } from "./run_rotate_shared_key.ts";
 
 export type RotateCAOptions = OperationOptions & {
@@ -26,6 +28,8 @@ export async function runRotateCA(
     name: "ca",
     open: (options) => new CAAssets(options),
     nodes: allNodes,
+    assertPossible: async (session) =>
+      assertSeparateSigningCA(await queryCluster(session, "settings", session.masters)),
     describe: async (cas, { autoscaling }) =>
       describe(await cas.stage(), options.finish ?? false, autoscaling !== undefined),
     apply: renewAll,

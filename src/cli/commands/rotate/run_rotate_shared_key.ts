@@ -35,6 +35,8 @@ export interface Rotation<Key extends SharedKeyAssets> {
   readonly open: (options: SharedKeyOptions) => Key;
   /** The nodes that get the new key. */
   readonly nodes: (definition: ClusterDefinition) => readonly NodeDefinition[];
+  /** Refuses a cluster that this rotation would damage. */
+  readonly assertPossible?: (session: ClusterSession) => Promise<void>;
   /** What the user should know before the rotation, one line each. */
   readonly describe: (key: Key, definition: ClusterDefinition) => Promise<Description>;
   /** Brings the assets to the nodes. */
@@ -188,6 +190,7 @@ export async function rotate<Key extends SharedKeyAssets>(
     installsKeys: true,
   });
   const masters = await assertMastersCanChange(session);
+  await rotation.assertPossible?.(session);
   if (!await confirm(session, rotation, await rotation.describe(key, plan.definition))) return [];
 
   const say = (lines: readonly string[]): void => {

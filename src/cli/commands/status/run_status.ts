@@ -1,5 +1,4 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
-import { catalogFor } from "../../../assets/kept_defaults.ts";
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readStateScript } from "../../../assets/templates.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
@@ -37,7 +36,7 @@ export async function runStatus(
   const { ports, terminal } = context;
   const { definition, warnings } = await loadDefinition(path, ports, context.readInput, {
     allowTwoMasters: options.allowTwoMasters ?? false,
-    releases: await catalogFor({ directory: options.assetsDir, rendersAgain: false }, ports.files),
+    assets: { directory: options.assetsDir, rendersAgain: false },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
   const plan = planCluster(definition);

@@ -1,4 +1,5 @@
-import { changeableAssets } from "../../../assets/change_assets.ts";
+import { type ChangeableAssets, changeableAssets } from "../../../assets/change_assets.ts";
+import { recordVersions } from "../../../assets/cluster_record.ts";
 import { renewLeaves } from "../../../assets/renew_leaves.ts";
 import {
   allNodes,
@@ -73,6 +74,8 @@ export async function runUpgradeCommand(
       text: upToDateText(clusterArguments(path, options.assetsDir), renewsCertificates),
       document,
     });
+    // The last upgrade may have ended without hakube, or with another copy of the assets.
+    if (!options.dryRun) await recordVersions(ports, assets.directory, definition);
     return [];
   }
 
@@ -82,17 +85,26 @@ export async function runUpgradeCommand(
   if (coordinator === undefined) throw noApiServerError(cluster);
 
   if (snapshot !== "") await saveSnapshot(session, snapshot, options, context);
-  const renew = async (): Promise<NodeOutcome[]> => {
-    await assets.change(() => renewLeaves(cluster.plan, assets.directory, ports, () => true));
-    const how = { order: "one by one", force: true, forceQuorumLoss: false } as const;
-    return await renewNodes(session.runs, nodes, how);
-  };
-  return await session.watch(() =>
+  const outcomes = await session.watch(() =>
     runUpgrade(session.runs, plan, coordinator.node.nodeName, {
       drainSeconds: options.drainTimeout,
-      renew,
+      renew: () => renewAll(session, assets, ports),
     })
   );
+  if (outcomes.every(({ state }) => state === "ok")) {
+    await recordVersions(ports, assets.directory, definition);
+  }
+  return outcomes;
+}
+
+async function renewAll(
+  { runs, cluster: { plan } }: ClusterSession,
+  assets: ChangeableAssets,
+  ports: Ports,
+): Promise<NodeOutcome[]> {
+  await assets.change(() => renewLeaves(plan, assets.directory, ports, () => true));
+  const how = { order: "one by one", force: true, forceQuorumLoss: false } as const;
+  return await renewNodes(runs, allNodes(plan.definition), how);
 }
 
 /** @throws PreconditionError or ConnectionError when the cluster cannot be upgraded in its current state */

@@ -1,0 +1,82 @@
+import { isDeepStrictEqual } from "node:util";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import { completeDefinition } from "../definition/complete_definition.ts";
+import type { DefinitionInput, NodeInput } from "../definition/definition_schema.ts";
+import { formatEndpoint } from "../definition/endpoint.ts";
+import { hookKinds } from "../definition/hook_references.ts";
+import { writtenDefinition } from "../definition/written_definition.ts";
+import { isObject } from "../json.ts";
+import { releaseCatalog } from "../plan/release_catalog.ts";
+import { jsonDigest } from "./digest.ts";
+import { isEarlierDigest } from "./earlier_releases/digests.ts";
+import type { Manifest } from "./manifest.ts";
+import { versionsOf } from "./versions.ts";
+
+/** Whether the assets were rendered from this definition, by this hakube or an earlier one. */
+export function isRenderedFrom(
+  { definitionSha256, versions }: Manifest,
+  definition: ClusterDefinition,
+): boolean {
+  if (versions === undefined) return isEarlierDigest(definitionSha256, definition);
+  return definitionSha256 === definitionDigest(definition) &&
+    isDeepStrictEqual(versionsOf(versions), versionsOf(definition));
+}
+
+/**
+ * SHA-256 of what the user wrote: the values that are not defaults, and the texts of hooks and CAs. So a hakube with
+ * more keys or other default versions has the same digest. Comments, spaces and the order of keys make no difference.
+ *
+ * The manifest has the versions in their own field. `ignorePreflight` does not affect the assets.
+ */
+export function definitionDigest(definition: ClusterDefinition): string {
+  const required = requiredValues(definition);
+  const defaults = completeDefinition({ ...required, ...versionsOf(definition) }, {
+    releases: releaseCatalog,
+    hookText: () => undefined,
+    fileText: () => undefined,
+    localPath: (path) => path,
+  });
+  const written = writtenDefinition({ ...definition, ignorePreflight: [] });
+  return jsonDigest({
+    required,
+    others: difference(written, writtenDefinition(defaults)),
+    files: fileTexts(definition),
+  });
+}
+
+function requiredValues(
+  { masters, workers, masterLoadBalancerAddress }: ClusterDefinition,
+): DefinitionInput {
+  const address = ({ nodeName, privateIPs }: NodeDefinition): NodeInput => ({
+    nodeName,
+    privateIP: privateIPs.join(","),
+  });
+  return {
+    masters: masters.map(address),
+    workers: workers.map(address),
+    masterLoadBalancerAddress: formatEndpoint(masterLoadBalancerAddress),
+  };
+}
+
+/** The parts of a value that differ from the default. A list becomes an object, with the indexes as keys. */
+function difference(value: unknown, standard: unknown): unknown {
+  const hasParts = (one: unknown): one is Record<string, unknown> =>
+    isObject(one) || Array.isArray(one);
+  if (!hasParts(value) || !hasParts(standard)) return value === standard ? undefined : value;
+  const parts = Object.entries(value)
+    .map(([key, part]) => [key, difference(part, standard[key])] as const)
+    .filter(([, part]) => part !== undefined);
+  return parts.length === 0 ? undefined : Object.fromEntries(parts);
+}
+
+function fileTexts({ hooks, trustedCAs, mirrors, snapshots }: ClusterDefinition): object {
+  const { manifests, images, ...single } = mirrors;
+  const mirrorCAs = [single, manifests, images].flatMap((group) => Object.entries(group))
+    .map(([name, mirror]) => [`mirrors.${name}`, mirror?.ca]);
+  return Object.fromEntries([
+    ...hookKinds.map((kind) => [`hooks.${kind}`, hooks[kind]?.text || undefined]),
+    ...trustedCAs.map(({ pem }, index) => [`trustedCAs.${index}`, pem]),
+    ...mirrorCAs,
+    ["snapshots", snapshots?.s3.ca],
+  ]);
+}

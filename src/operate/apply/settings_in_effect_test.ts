@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { stringify } from "yaml";
+import { firstReleaseAnswer } from "../../../tests/fakes/first_release.ts";
+import { controlPlaneManifests } from "../../../tests/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import {
+  assertFixedSettings,
+  clusterSettings,
+  hasOtherSettings,
+  oldAddresses,
+  settingChanges,
+} from "../../assets/cluster_settings.ts";
+import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import { manualSettings } from "./manual_settings.ts";
+import { correctedSettings } from "./settings_in_effect.ts";
+
+const plan = planCluster(resolvedDefinition());
+const settings = clusterSettings(plan);
+const first = new Map([["m0", firstReleaseAnswer()], ["m1", firstReleaseAnswer()]]);
+
+const current = {
+  manifests: "compared",
+  controlPlane: controlPlaneManifests(settings),
+  cluster: stringify(settings),
+  kubelet: stringify(settings["kubelet"]),
+  kubeProxy: stringify(settings["kubeProxy"]),
+};
+
+function planWith(kubeadm: Partial<ClusterDefinition["kubeadm"]>) {
+  return planCluster(resolvedDefinition({ kubeadm: { ...plan.definition.kubeadm, ...kubeadm } }));
+}
+
+for (const [title, record] of [["no", {}], ["wished", { settings }]] as const) {
+  Deno.test(`correctedSettings() finds each new default of a first cluster with ${title} recorded settings`, () => {
+    const corrected = correctedSettings(record, plan, first) ?? assert.fail();
+    const changes = settingChanges(corrected, plan);
+    assert.deepEqual(changes.map(({ name }) => name.split(".").at(-1)).sort(), [
+      "audit-log-compress",
+      "audit-log-maxbackup",
+      "cluster-signing-cert-file",
+      "goaway-chance",
+      "kubelet-certificate-authority",
+      "podPidsLimit",
+      "service-account-extend-token-expiration",
+      "shutdown-delay-duration",
+      "shutdown-send-retry-after",
+      "tls-cipher-suites",
+      "tlsCipherSuites",
+    ]);
+    assert.deepEqual(changes.filter((change) => !isNewDefault(change, plan)), []);
+  });
+}
+
+Deno.test("manualSettings() does not take an earlier default for the work of a person", () => {
+  assert.deepEqual(manualSettings({ answers: first, plan, applied: [{}] }), []);
+});
+
+Deno.test("isNewDefault() is false for a value that the user wrote, or that a person set", () => {
+  const name = "kubelet.podPidsLimit";
+  const own = planWith({ kubeletConfiguration: { podPidsLimit: 100 } });
+  assert.equal(isNewDefault({ name, from: undefined }, plan), true);
+  assert.equal(isNewDefault({ name, from: undefined }, own), false);
+  assert.equal(isNewDefault({ name, from: 100 }, plan), false);
+});
+
+Deno.test("correctedSettings() leaves a record that is right, or that no master can check", () => {
+  const silent = { manifests: "", controlPlane: "", cluster: "", kubelet: "", kubeProxy: "" };
+  const answers = new Map([["m0", current], ["new", silent]]);
+  assert.equal(correctedSettings({ settings }, plan, answers), undefined);
+  assert.equal(correctedSettings({}, plan, new Map([["m0", silent]])), undefined);
+  assert.equal(correctedSettings({ settings, unfinished: [settings] }, plan, first), undefined);
+});
+
+Deno.test("correctedSettings() finds one master that lacks the flags, unless the user has patches", () => {
+  const { controlPlane } = firstReleaseAnswer();
+  const answers = new Map([["m0", current], ["m1", { ...current, controlPlane }]]);
+  const corrected = correctedSettings({ settings }, plan, answers) ?? assert.fail();
+  assert.equal(settingChanges(corrected, plan).length, 9);
+  const patched = planWith({ initConfiguration: { patches: { directory: "/etc/patches" } } });
+  assert.equal(correctedSettings({ settings }, patched, answers), undefined);
+});
+
+Deno.test("correctedSettings() has all nodes checked if nothing was recorded", () => {
+  const corrected = correctedSettings({}, plan, new Map([["m0", current]])) ?? assert.fail();
+  assert.equal(hasOtherSettings(corrected, plan), true);
+});
+
+Deno.test("correctedSettings() takes the ranges and the address from the cluster, not from the definition", () => {
+  const other = planCluster(resolvedDefinition({
+    serviceCIDR: "10.112.0.0/12",
+    masterLoadBalancerAddress: { host: "10.88.0.8", port: 6443 },
+  }));
+  const corrected = correctedSettings({}, other, first) ?? assert.fail();
+  assert.deepEqual(oldAddresses(corrected, other), ["10.88.0.9:6443"]);
+  assert.throws(
+    () => assertFixedSettings({ ...corrected, clusterName: "lab" }, other, "assets"),
+    ({ hints }) => hints[0].startsWith("serviceCIDR: the cluster has 10.96.0.0/12"),
+  );
+});

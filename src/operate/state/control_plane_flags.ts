@@ -1,0 +1,32 @@
+import { z } from "zod";
+import { parseYaml } from "./parse_yaml.ts";
+
+/** The programs of a control plane, by their keys in kubeadm's ClusterConfiguration. */
+export const controlPlanePrograms = ["apiServer", "controllerManager", "scheduler"] as const;
+
+export type ControlPlaneProgram = typeof controlPlanePrograms[number];
+
+/** An argument of a program, without the dashes. */
+export type Flag = Readonly<{ name: string; value: string }>;
+
+/** The flags in the manifests of one master. A program is absent if its manifest cannot be read. */
+export type ControlPlaneFlags = Readonly<Partial<Record<ControlPlaneProgram, readonly Flag[]>>>;
+
+const pod = z.object({
+  spec: z.object({ containers: z.array(z.object({ command: z.array(z.string()).default([]) })) }),
+});
+
+/** @param text as `control_plane_manifests` in `state.sh` prints it */
+export function parseControlPlaneFlags(text: string): ControlPlaneFlags {
+  const manifests = text.split("\x1e").slice(1);
+  return Object.fromEntries(controlPlanePrograms.flatMap((program, index) => {
+    const [container] = pod.safeParse(parseYaml(manifests[index] ?? "")).data?.spec.containers ??
+      [];
+    return container === undefined ? [] : [[program, container.command.flatMap(parseFlag)]];
+  }));
+}
+
+function parseFlag(word: string): Flag[] {
+  const [, name, value = ""] = /^--([^=]+)=(.*)$/s.exec(word) ?? [];
+  return name === undefined ? [] : [{ name, value }];
+}
