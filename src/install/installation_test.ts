@@ -121,3 +121,33 @@ Deno.test("Installation.run() learns only from masters that the cluster exists",
     assert.equal(record !== undefined, isRecorded, name);
   }
 });
+
+/** Assets with the record of the first release, which has no settings. */
+async function earlierAssets(): Promise<Rendering<MemoryFiles>> {
+  const rendering = new Rendering(new MemoryFiles());
+  await rendering.render();
+  const { clusterName, clusterId } = (await rendering.check()).manifest;
+  const created = { etcdClusterId: "123", initialisedAt: "", initialisedBy: "" };
+  const record = JSON.stringify({ clusterName, clusterId, ...created });
+  rendering.files.edit("/assets/cluster.json", record);
+  return rendering;
+}
+
+const running = { initialised: "yes", etcdData: true, controlPlane: true, joined: true } as const;
+
+Deno.test("Installation.plan() leaves new scripts for a cluster of the first release to apply", async () => {
+  const facts = { ...running, scriptSha256: "a".repeat(64) };
+  await assert.rejects(
+    planInstallation({}, facts, undefined, {}, await earlierAssets()),
+    ({ message, hints }) => /cannot update "m0"/.test(message) && /hakube apply/.test(hints[0]),
+  );
+});
+
+Deno.test("Installation.run() records no settings for a control plane of the first release", async () => {
+  const rendering = await earlierAssets();
+  const output = '{"hakube":"started"}\n\x1e{"event":"fact","name":"initialized","value":"yes"}\n' +
+    '\x1e{"event":"end","result":"success","exit":"0"}\n';
+  await using planned = await planInstallation({}, running, undefined, { m0: output }, rendering);
+  assert.equal((await planned.installation.run())[0]?.state, "ok");
+  assert.equal((await rendering.check()).clusterRecord?.settings, undefined);
+});

@@ -10,6 +10,7 @@ import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
 import { sha256 } from "../assets/digest.ts";
 import { getNodePlan } from "../plan/plan.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
+import { hakubeVersion } from "../version.ts";
 import {
   type BootInputs,
   bundleSecrets,
@@ -62,7 +63,7 @@ Deno.test("packBundle() packs script, settings and secrets with mode 0600", asyn
   for (const [name, { mode }] of entries) assert.equal(mode, 0o600, name);
   const text = (name: string) => new TextDecoder().decode(entries.get(name)?.bytes);
   assert.equal(text("script.sh"), script);
-  assert.deepEqual(JSON.parse(text("run.json")), settings);
+  assert.deepEqual(JSON.parse(text("run.json")), { ...settings, format: "2", hakubeVersion });
   for (const [path, bytes] of secrets) {
     assert.deepEqual(entries.get(`secrets/${path}`)?.bytes, bytes);
   }
@@ -72,7 +73,11 @@ Deno.test("packBundle() writes one setting per line, because the script reads th
   const entries = await unpack((await packBundle(script, settings, secrets)).bytes);
   const lines = new TextDecoder().decode(entries.get("run.json")?.bytes).trim().split("\n");
   const read = lines.slice(1, -1).map((line) => /^ *"(\w+)": "([^"]*)",?$/.exec(line)?.slice(1, 3));
-  assert.deepEqual(Object.fromEntries(read.filter((pair) => pair !== undefined)), settings);
+  assert.deepEqual(Object.fromEntries(read.filter((pair) => pair !== undefined)), {
+    ...settings,
+    format: "2",
+    hakubeVersion,
+  });
 });
 
 Deno.test("packBundle() returns the same bytes for the same content, with their checksums", async () => {

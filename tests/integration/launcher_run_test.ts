@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { sha256 } from "../../src/assets/digest.ts";
+import { hakubeVersion } from "../../src/version.ts";
 import { LauncherProcess } from "./launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 
@@ -224,7 +225,8 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
     "leave is not a boot script",
   );
   const { stdout } = await node.shell("cd /var/lib/hakube; stat -c '%a %n' *");
-  assert.equal(stdout, "600 journal.jsonl\n600 script.sh\n600 unfinished\n");
+  assert.equal(stdout, "600 journal.jsonl\n600 script.sh\n600 unfinished\n600 version\n");
+  assert.equal(launcher.facts.hakubeVersion, hakubeVersion);
   await assertCleanedUp(node);
 });
 

@@ -83,6 +83,7 @@ Deno.test("the launcher reports a master's state, and whether etcd knows the clu
     // The package was removed, but its configuration files still exist.
     containerdVersion: "",
     scriptSha256: "",
+    hakubeVersion: "",
     sharedKeys: "",
     unfinished: false,
   });

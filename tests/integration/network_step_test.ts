@@ -114,6 +114,24 @@ Deno.test("the network step creates cilium's manifest from its chart, and applie
   assert.doesNotMatch(await Deno.readTextFile(`${node.directory}/run/kubectl`), / apply /);
 });
 
+Deno.test("the network step gives a running flannel its policy, and nothing else", async () => {
+  await using node = await makeNodeNamespace();
+  await writeScript(node, resolvedDefinition());
+  const withoutPolicy = `#!/bin/bash
+printf '%s\\n' "$*" >>/run/kubectl
+[[ $* != *' get validatingadmissionpolicy/'* ]]
+`;
+  await Deno.writeTextFile(`${node.directory}/usr/local/bin/kubectl`, withoutPolicy, {
+    mode: 0o755,
+  });
+  const { code, stderr } = await node.shell("/bin/bash /run/boot.sh apply_network_if_missing");
+  assert.equal(code, 0, stderr);
+  const calls = await Deno.readTextFile(`${node.directory}/run/kubectl`);
+  assert.deepEqual(calls.match(/ apply .*/g), [
+    " apply --filename=/etc/hakube/network/node-policy.yaml",
+  ]);
+});
+
 Deno.test("the network step runs no downloaded file that has the wrong checksum", async () => {
   await using node = await makeNodeNamespace();
   await using mirror = new MirrorServer();
