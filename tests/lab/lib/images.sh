@@ -51,6 +51,7 @@ crane() { "$bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "crane $*:
 
 # common_images: builds the images that all releases share
 common_images() {
+  local tag
   gcc -DVERSION="\"$pause\"" -Os -static -s -o "$work/pause-program" "$lab/files/pause.c"
   program_layer pause pause "$work/pause-program"
   program_layer coredns coredns "$bin/coredns"
@@ -58,9 +59,11 @@ common_images() {
   layer network-tools
   install -D --mode=755 "$bin/flannel-install-conf" "$work/flannel/opt/bin/install-conf"
   program_layer flannel opt/bin/flanneld "$bin/flanneld"
-  listed_image "flannel-io/flannel:v$flannel" /opt/bin/flanneld network-tools flannel
+  for tag in "v$flannel" "v$older_flannel"; do listed_image "flannel-io/flannel:$tag" /opt/bin/flanneld network-tools flannel; done
   program_layer flannel-cni flannel "$bin/cni-flannel"
-  listed_image "flannel-io/flannel-cni-plugin:$flannel_cni_tag" /bin/sh network-tools flannel-cni
+  for tag in "$flannel_cni_tag" "$older_flannel_cni_tag"; do
+    listed_image "flannel-io/flannel-cni-plugin:$tag" /bin/sh network-tools flannel-cni
+  done
 }
 
 # release_images KUBERNETES PROGRAMS COREDNS PAUSE: all tags of CoreDNS and pause have the same program

@@ -19,7 +19,7 @@ make_mirror() {
   step 'Rocky Linux packages' rocky_packages
   step "$distribution packages" distribution_packages
   step 'etcd releases' each_etcd etcd_release
-  step 'flannel manifest' flannel_manifest
+  step 'flannel manifests' flannel_manifests
   if has_cilium; then step 'Cilium chart' cilium_chart; fi
   step 'images' with_registry "$site/images" all_images
   mirror_recipe "$@" >"$site/.made-of"

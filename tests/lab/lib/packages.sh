@@ -81,9 +81,11 @@ etcd_release() {
   (cd "$to" && sha256sum "$release.tar.gz" >SHA256SUMS)
 }
 
-# flannel_manifest: copies upstream's manifest to flannel/vVERSION/
-flannel_manifest() {
-  local source
-  source=$(module_source "github.com/flannel-io/flannel@v$flannel")
-  install -D --mode=644 "$source/Documentation/kube-flannel.yml" "$site/flannel/v$flannel/kube-flannel.yml"
+# flannel_manifests: copies upstream's manifests to flannel/vVERSION/
+flannel_manifests() {
+  local source version
+  for version in "$flannel" "$older_flannel"; do
+    source=$(module_source "github.com/flannel-io/flannel@v$version")
+    install -D --mode=644 "$source/Documentation/kube-flannel.yml" "$site/flannel/v$version/kube-flannel.yml"
+  done
 }

@@ -5,6 +5,8 @@
 kubernetes=1.37.3 coredns=1.14.6 etcd=3.6.14 pause=3.10.2
 containerd=2.3.6 runc=1.5.1 cni_plugins=1.9.1
 flannel=0.28.11 flannel_cni_tag=v1.10.0-flannel1 flannel_cni_source=0.9.1
+# What the first release of hakube installs. Its images have the current programs.
+older_flannel=0.28.10 older_flannel_cni_tag=v1.9.1-flannel3
 crane=0.22.1
 # An S3 server, which tests start.
 versitygw=1.8.0
