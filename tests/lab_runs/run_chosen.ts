@@ -1,3 +1,5 @@
+import { expectSuccess } from "../e2e/administrator.ts";
+import { labProgram, run } from "../e2e/lab.ts";
 import { Chance } from "./chance.ts";
 
 /** A test that runs in the lab, for example a fault or an operation. */
@@ -6,8 +8,8 @@ export interface LabTest {
   readonly id: string;
   /** Describes what the test does. */
   readonly what: string;
-  /** What not every run has, such as an older release or 15 minutes. Such tests are not selected at random. */
-  readonly needs?: string;
+  /** Arguments of `lab build` for what the test needs in addition, such as an older release. */
+  readonly build?: readonly string[];
 }
 
 export interface LabResult {
@@ -36,16 +38,20 @@ export interface LabTests<Test extends LabTest> {
 }
 
 /**
- * Runs `deno task NAME [all|NUMBER|ID...] [--seed=NUMBER] [--write]`: the selected tests, one after the other. Then it
- * exits. A number selects this many tests at random, depending on the seed. `--write` records the results.
+ * Runs `deno task NAME [all|ID...] [--seed=NUMBER] [--write] [--list]`: the selected tests, one after the other. Then it
+ * exits. The seed decides when and where a fault occurs. `--write` records the results. `--list` only prints the IDs.
  */
 export async function runChosen<Test extends LabTest>(tests: LabTests<Test>): Promise<never> {
   const seedArgument = Deno.args.find((word) => word.startsWith("--seed="));
-  const words = Deno.args.filter((word) => word !== seedArgument && word !== "--write");
+  const words = Deno.args.filter((word) => ![seedArgument, "--write", "--list"].includes(word));
   const seed = seedArgument === undefined
     ? crypto.getRandomValues(new Uint16Array(1))[0] ?? 0
     : Number(seedArgument.slice("--seed=".length));
-  const selected = selectTests(tests, words, seed);
+  const selected = selectTests(tests, words);
+  if (Deno.args.includes("--list")) {
+    await print(selected.map(({ id }) => id).join("\n"));
+    Deno.exit(0);
+  }
   await print(`to repeat: deno task ${tests.task} ${words.join(" ") || "all"} --seed=${seed}`);
   const results: LabResult[] = [];
   for (const test of selected) results.push(await attempt(test, tests.attempt, seed));
@@ -71,16 +77,9 @@ export function outcomeText({ date, results }: LabRun, id: string): string | und
 function selectTests<Test extends LabTest>(
   { all, noun }: LabTests<Test>,
   words: readonly string[],
-  seed: number,
 ): readonly Test[] {
   const [first = "all"] = words;
   if (first === "all") return all;
-  if (/^\d+$/.test(first)) {
-    return new Chance(seed).choose(
-      all.filter(({ needs }) => needs === undefined),
-      Number(first),
-    );
-  }
   const known = all.map(({ id }) => id);
   const unknown = words.filter((id) => !known.includes(id));
   if (unknown.length > 0) {
@@ -94,11 +93,15 @@ async function attempt<Test extends LabTest>(
   work: LabTests<Test>["attempt"],
   seed: number,
 ): Promise<LabResult> {
-  const { id, what } = test;
+  const { id, what, build } = test;
   await print(`${id}: ${what} ...`);
-  const start = performance.now();
+  let start = performance.now();
   let ok = true;
   try {
+    if (build !== undefined) {
+      await expectSuccess(run(labProgram, ["build", ...build], { seconds: 3600 }));
+      start = performance.now();
+    }
     await work(test, new Chance(seed));
   } catch (error) {
     ok = false;

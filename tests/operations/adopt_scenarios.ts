@@ -20,20 +20,20 @@ export const adoptScenarios: readonly Scenario[] = [{
     "kubeadm has created a cluster of three masters with stacked etcd. It runs a service. hakube takes it over while " +
     "clients use the API and the service. It is killed on the second master, and continues. Then hakube upgrades the " +
     "cluster to the next minor version. The first master is wiped and reinstalled, and a drill stops each master",
-  needs: `20 minutes, tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  build: [oldRelease.kubernetesVersion],
   run: adoptMasters,
 }, {
   id: "adopt-upgrade",
   title: "Upgrade a cluster of kubeadm",
   what:
     "A cluster of kubeadm with one master is taken over, and upgraded to the next minor version",
-  needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  build: [oldRelease.kubernetesVersion],
   run: adoptAndUpgrade,
 }, {
   id: "adopt-newest",
   title: "Take over a cluster of the newest kubeadm",
   what: "A cluster with one master is taken over with the etcd that the newest kubeadm installs",
-  needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  build: [oldRelease.kubernetesVersion],
   run: adoptNewest,
 }];
 

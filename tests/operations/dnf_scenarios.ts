@@ -30,7 +30,7 @@ export const dnfScenarios: readonly Scenario[] = [
     id: "dnf-upgrade",
     title: "Upgrade nodes with dnf",
     what: "The same cluster is upgraded to the next minor version of Kubernetes",
-    needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+    build: [oldRelease.kubernetesVersion],
     run: upgrade,
   },
   {

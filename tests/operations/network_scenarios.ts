@@ -17,7 +17,7 @@ export const networkScenarios: readonly Scenario[] = [
       "A cluster is installed with Cilium. `verify` connects all pods with each other and with a " +
       "service. A network policy blocks a client, and allows it again. A master loses power, and a pod must " +
       "reach the API again within 10 seconds. Then all nodes are reset",
-    needs: "tests/lab/lab build --cilium",
+    build: ["--cilium"],
     run: testCilium,
   },
 ];

@@ -27,7 +27,6 @@ export const oldSnapshotScenarios: readonly Scenario[] = [{
   what:
     "After a snapshot, hakube replaces all keys and the CAs, and changes settings. Then it restores the snapshot, is " +
     "killed, and continues. A client reads and writes. The restore takes its writes back, and it loses none afterwards",
-  needs: "30 minutes",
   run: restoreRotated,
 }, {
   id: "restore-address",

@@ -12,7 +12,7 @@ export const problemScenarios: readonly Scenario[] = [{
   what:
     "On a cluster with one master, 200 programs follow the logs of 50 pods on a worker. Then an upgrade " +
     "fails because the new API server starts too late, and succeeds with a longer time limit",
-  needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  build: [oldRelease.kubernetesVersion],
   run: haveProblems,
 }];
 

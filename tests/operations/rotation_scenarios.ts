@@ -18,7 +18,6 @@ export const rotationScenarios: readonly Scenario[] = [{
   what:
     "hakube replaces the SSH keys, the key that encrypts Secrets, and the key that signs tokens, " +
     "while a client reads and writes. It is killed once, and continues",
-  needs: "15 minutes",
   run: rotate,
 }, {
   id: "rotate-ca",
@@ -26,7 +25,6 @@ export const rotationScenarios: readonly Scenario[] = [{
   what:
     "hakube replaces the CAs of Kubernetes, etcd and the front proxy while a client reads and writes. It is " +
     "killed in each of the two runs, and continues. Afterwards, certificates from the old CAs are refused",
-  needs: "15 minutes",
   run: rotateCAs,
 }];
 

@@ -31,7 +31,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     what:
       "`hakube apply` schedules snapshots, and a master uploads one to an S3 server. The encryption key is " +
       "replaced. All masters lose their disks, and hakube restores the first snapshot to the empty machines",
-    needs: "tests/lab/lab build --programs",
+    build: ["--programs"],
     run: restoreFromS3,
   },
   {

@@ -17,7 +17,7 @@ export const upgradeScenarios: readonly Scenario[] = [{
   what:
     "A cluster is upgraded to the next minor version of Kubernetes and etcd while a client reads and " +
     "writes. hakube is killed during the upgrade, and continues when it is started again",
-  needs: `tests/lab/lab build ${oldRelease.kubernetesVersion}`,
+  build: [oldRelease.kubernetesVersion],
   run: upgrade,
 }];
 

@@ -15,7 +15,6 @@ export const userDataScenarios: readonly Scenario[] = [
     what:
       "A new machine boots with the output of `hakube user-data` and the cloud-init of its distribution. An " +
       "intruder with the same user data tries to become another node. After five minutes, the user data is refused",
-    needs: "the distribution's packages",
     run: joinWithUserData,
   },
 ];

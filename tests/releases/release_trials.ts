@@ -25,9 +25,12 @@ const withThreeMasters = "1.33";
 export const releaseTrials: readonly ReleaseTrial[] = versions.map((kubernetesVersion, index) => {
   const id = minorVersion(kubernetesVersion);
   const next = versions[index + 1];
+  const older = olderReleases.slice(index, index + 2);
   return {
     id,
     what: `install, operate and upgrade Kubernetes ${kubernetesVersion}`,
+    // Other versions of etcd come with any older release.
+    build: older.length > 0 ? older : olderReleases.slice(0, 1),
     from: { kubernetesVersion },
     to: next === undefined
       ? { kubernetesVersion, etcdVersion: newerEtcd }

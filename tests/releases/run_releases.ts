@@ -1,11 +1,9 @@
-import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { labProgram, run } from "../e2e/lab.ts";
-import { olderReleases } from "../e2e/lab_versions.ts";
+import { Administrator } from "../e2e/administrator.ts";
 import { print, runChosen } from "../lab_runs/run_chosen.ts";
 import { measureSeconds } from "../operations/running_cluster.ts";
 import { releaseSteps } from "./release_steps.ts";
 import { type ReleaseResult, writeResults } from "./release_table.ts";
-import { type ReleaseTrial, releaseTrials } from "./release_trials.ts";
+import { releaseTrials } from "./release_trials.ts";
 
 /**
  * `deno task test:releases [MINOR...] [--write]` installs, operates and upgrades each supported release of Kubernetes.
@@ -19,7 +17,6 @@ await runChosen({
   noun: "release",
   all: releaseTrials,
   attempt: async (trial) => {
-    await addToMirror(trial);
     const passed: string[] = [];
     results[trial.id] = { from: trial.from, to: trial.to, passed };
     await using admin = await Administrator.withFreshMachines(trial.machines);
@@ -31,12 +28,3 @@ await runChosen({
   },
   write: () => writeResults(results),
 });
-
-/** Builds what the trial needs, unless the mirror has it. */
-async function addToMirror({ from, to }: ReleaseTrial): Promise<void> {
-  const older = [from, to].map(({ kubernetesVersion }) => kubernetesVersion)
-    .filter((version) => olderReleases.includes(version));
-  // Other versions of etcd come with any older release.
-  const wanted = older.length > 0 ? older : olderReleases.slice(0, 1);
-  await expectSuccess(run(labProgram, ["build", ...wanted], { seconds: 3600 }));
-}
