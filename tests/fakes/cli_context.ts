@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import type { CliContext } from "../../src/cli/cli_context.ts";
 import { runProgram } from "../../src/cli/program.ts";
-import type { Files, Prompter, Ssh } from "../../src/ports.ts";
+import type { Files, Ports, Prompter, Ssh } from "../../src/ports.ts";
 import { FakeTerminal } from "./fake_terminal.ts";
 import { FixedClock } from "./fixed_clock.ts";
 import { MemoryFiles } from "./memory_files.ts";
@@ -51,14 +51,7 @@ export async function runInProcess(
 ): Promise<ProgramResult> {
   const terminal = new FakeTerminal();
   const context: CliContext = {
-    ports: {
-      files,
-      ssh,
-      installedSsh: { connect: rejectConnection },
-      prompter,
-      clock: new FixedClock(now),
-      random: new SeededRandom(),
-    },
+    ports: { ...offlinePorts(files, now), ssh, prompter },
     openTerminal: () => terminal,
     readInput: () => Promise.resolve(new TextEncoder().encode(stdin)),
     startedBy: () => "me@here",
@@ -70,6 +63,18 @@ export async function runInProcess(
   };
   const code = await runProgram(args, context);
   return { code, stdout: terminal.stdout, stderr: terminal.stderr };
+}
+
+/** Ports without a terminal and without a network. @param now the fixed time of the clock */
+export function offlinePorts(files: Files, now?: string): Ports {
+  return {
+    files,
+    ssh: noNetwork,
+    installedSsh: { connect: rejectConnection },
+    prompter: noTerminal,
+    clock: new FixedClock(now),
+    random: new SeededRandom(),
+  };
 }
 
 const rejectConnection = (): Promise<never> =>
