@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { readInteger } from "../property/fixed_seed.ts";
 
 /** The default number of runs per property. All properties together take only seconds. */
 const defaultRuns = 100;
@@ -13,18 +14,6 @@ export async function fuzz<Inputs extends [unknown, ...unknown[]]>(
   share = 1,
 ): Promise<void> {
   const totalRuns = readInteger("HAKUBE_FUZZ_RUNS") ?? defaultRuns;
-  const seed = readInteger("HAKUBE_FUZZ_SEED");
   const numRuns = Math.max(1, Math.round(totalRuns * share));
-  await fc.assert(property as fc.IAsyncProperty<Inputs>, {
-    numRuns,
-    ...(seed === undefined ? {} : { seed }),
-  });
-}
-
-/** Reads an integer from an environment variable. @throws Error when the value is not an integer */
-function readInteger(variable: string): number | undefined {
-  const text = Deno.env.get(variable);
-  if (text === undefined || text === "") return undefined;
-  if (!/^-?\d{1,10}$/.test(text)) throw new Error(`${variable} is not an integer: ${text}`);
-  return Number(text);
+  await fc.assert(property as fc.IAsyncProperty<Inputs>, { numRuns });
 }
