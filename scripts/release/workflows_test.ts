@@ -54,8 +54,9 @@ Deno.test("only the job that publishes a release has write permissions", () => {
 });
 
 Deno.test("workflows use the same Deno as .ci/run, and existing tasks", async () => {
-  const [, version] = /deno@([\d.]+)/.exec(await Deno.readTextFile(`${repositoryRoot}.ci/run`)) ??
-    [];
+  const [, version] =
+    /deno@([\d.]+)/.exec(await Deno.readTextFile(`${repositoryRoot}.ci/stages.sh`)) ??
+      [];
   const versions = steps.map((step) => step.with["deno-version"]).filter((one) =>
     one !== undefined
   );

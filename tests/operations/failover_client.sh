@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # failover_client.sh HOST:PORT MASTER FILE: uses the API from w0 while a master loses power. FILE gets content when the
 # client is connected to this master. Each line of the output has an event and its time in seconds since 1970.
 readonly server=$1 master=$2 watch_file=$3

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # What someone with root on a worker can try. The test runs `bash -c TEXT intruder FUNCTION ARGUMENT...` there.
 set -eu
 kept=/run/intruder

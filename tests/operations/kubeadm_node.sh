@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Makes a node of a cluster with kubeadm, as its documentation says, and without hakube.
 # The lab's servers are at GATEWAY. All other settings come as arguments.
 set -euo pipefail

@@ -1,0 +1,97 @@
+# shellcheck shell=bash
+# What .ci/run and .ci/nightly share: stages with time limits, and their results
+
+exec </dev/null
+export CI=true DEBIAN_FRONTEND=noninteractive
+deno=(npx --yes deno@2.9.6)
+passed=0 failed=0 times=() errors=()
+logs=$(mktemp --directory)
+
+# Go's compiler needs a quarter less time if it collects garbage less often.
+lab_build=(env GOGC=400 GOMEMLIMIT=2GiB tests/lab/lab build)
+
+clean_up() {
+  local job
+  for job in $(jobs -pr); do kill "$job"; done
+  if [ -n "${cluster_begun:-}" ]; then tests/lab/lab down; fi
+  if [ -e demo ]; then "${deno[@]}" task demo:down; fi
+  rm -rf "$logs"
+}
+trap clean_up EXIT
+
+# stage NAME SECONDS COMMAND...: runs the command with a time limit, and records the result. If `not_run_code`
+# is set, this exit code means that the check was not possible.
+stage() {
+  local name=$1 limit=$2 start=$SECONDS log=$logs/$1 result=ok before=$failed code
+  shift 2
+  printf '\n=== %s: %s\n' "$name" "$*"
+  timeout --kill-after=30 "$limit" "$@" 2>&1 | tee "$log"
+  code=$?
+  count "$log"
+  if [ "$code" = "${not_run_code:-}" ]; then
+    result='not run'
+  elif [ "$code" != 0 ] && [ "$failed" = "$before" ]; then
+    failed=$((failed + 1))
+  fi
+  if [ "$failed" != "$before" ]; then
+    result=FAILED
+    errors+=("$(errors_in "$log")")
+  fi
+  add_row "$name" "$result" $((SECONDS - start))
+}
+
+add_row() { times+=("$(printf '%-24s %-7s %5d s' "$@")"); }
+
+# count LOG: adds up the last lines of `deno test`, such as `ok | 3 passed (2 steps) | 0 failed (9s)`, and of the task `test`.
+# Every test must run here, so an ignored test counts as failed.
+count() {
+  local kind number
+  while read -r number kind; do
+    case $kind in
+      passed) passed=$((passed + number)) ;;
+      failed | ignored) failed=$((failed + number)) ;;
+    esac
+  done < <(sed 's/\x1b\[[0-9;]*m//g' "$1" | grep --extended-regexp '^(ok|FAILED) \| [0-9]+ passed|^[0-9]+ passed, [0-9]+ failed$' |
+    grep --extended-regexp --only-matching '[0-9]+ (passed|failed|ignored)')
+}
+
+# errors_in LOG: the errors that `deno test` lists, or the last lines. They are repeated at the end, because the
+# output in between is too long to read, and some services cut it.
+errors_in() {
+  local text
+  text=$(sed 's/\x1b\[[0-9;]*m//g' "$1")
+  { sed -n '/^ ERRORS/,$p' <<<"$text" | grep . || tail --lines=20 <<<"$text"; } | head --lines=60
+}
+
+# prepare: installs the programs that the tests and the lab need, and a proxy for the lab's machines
+prepare() {
+  local name
+  # Remove machines that an earlier run left here when it was killed.
+  for name in lab demotest; do HAKUBE_LAB_NAME=$name tests/lab/lab down; done
+  # shellcheck disable=SC2046 # one word per package
+  stage packages 600 scripts/install_packages.sh --install-recommends ca-certificates e2fsprogs git gpg nftables \
+    python3-pip python3-venv shellcheck strace tinyproxy-bin $(tests/lab/lab packages)
+}
+
+# compile_when_idle [K8S-VERSION]: compiles the lab's programs in the background. It only gets processor time that
+# the stages leave unused, so tests with time limits do not notice it. `build_lab` waits for it, and shows any error.
+compile_when_idle() {
+  timeout 3600 chrt --idle 0 "${lab_build[@]}" --programs "$@" >/dev/null 2>&1 &
+}
+
+# build_lab NAME [K8S-VERSION]: a stage that builds what the lab still lacks
+build_lab() {
+  stage "$1" 2400 bash -c "${lab_build[*]} --programs ${2:-} && ${lab_build[*]} ${2:-}"
+}
+
+# finish: prints the results, and fails if a stage has failed
+finish() {
+  clean_up
+  trap - EXIT
+  add_row all '' $SECONDS
+  printf '\n'
+  if [ "$failed" != 0 ]; then printf '%s\n\n' "${errors[@]}"; fi
+  printf '%s\n' "${times[@]}" ''
+  printf '%d passed, %d failed\n' "$passed" "$failed"
+  [ "$failed" = 0 ]
+}
