@@ -2,6 +2,7 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import assert from "node:assert/strict";
 import { relative } from "node:path";
 import { parse } from "jsonc-parser";
+import { parse as parseYaml, stringify } from "yaml";
 import {
   type CodeBlock,
   commandLines,
@@ -27,19 +28,21 @@ import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
  * and there is no terminal. If a command needs them, its block must explain why it is not tested here:
  * `<!-- not run: REASON -->`. scripts/rules/command_line_rules.ts requires the same for other programs.
  *
- * Each page starts with an installed cluster: cluster.json is a copy of samples/ha.json. With
- * `<!-- begins with nothing -->`, a page starts without definition and assets. `age.key` contains the identity of every
- * age recipient in the documentation. A comment above a code block explains its purpose:
+ * Each page starts with an installed cluster: cluster.yaml has the content of samples/ha.json. For infra-providers, which
+ * print JSON, the file is cluster.json. The blocks below `<!-- begins with a cluster -->` start again in the same way,
+ * those below `<!-- begins with a definition -->` without assets, and those below `<!-- begins with nothing -->` without
+ * both. `age.key` contains the identity of every age recipient in the documentation. A comment above a code block
+ * explains its purpose:
  *
  * - `<!-- file: NAME -->`: the content of this file
- * - `<!-- keys of NAME -->`: keys to set in this definition
+ * - `<!-- keys of NAME -->`: keys to set in this definition, in YAML
  * - `<!-- said -->`: lines, or parts of lines, that the commands before it printed
  */
 
 const files = await repositoryFiles();
 const pages = files.filter(({ path, text }) =>
-  /^(docs\/(?!adr\/).*|infra-providers\/.*|[A-Z]+)\.md$/.test(path) &&
-  findCodeBlocks(text).some(hasCommands)
+  /^(docs\/.*|infra-providers\/.*|[A-Z]+)\.md$/.test(path) &&
+  findCodeBlocks(text).some((block) => hasCommands(block) || block.note.startsWith("keys of "))
 );
 const needsUserOrMachine =
   /tried to connect to a machine|not confirmed: |choose how to encrypt the file/;
@@ -70,15 +73,20 @@ class Site {
     for (const { path, text } of files) if (path.startsWith("samples/")) this.write(path, text);
   }
 
-  static async for({ text }: Pick<SourceFile, "text">): Promise<Site> {
+  /** @param start `nothing`, `a definition` or `a cluster` */
+  static async with(start: string, isJson: boolean): Promise<Site> {
+    assert.match(start, /^(nothing|a definition|a cluster)$/);
     const site = new Site();
-    if (!text.includes("\n<!-- begins with nothing -->\n")) await site.#installCluster();
+    if (start === "nothing") return site;
+    const sample = site.#files.text("samples/ha.json");
+    if (isJson) site.write("cluster.json", sample);
+    else site.write("cluster.yaml", stringify(parse(sample)));
+    if (start === "a cluster") await site.#installCluster();
     return site;
   }
 
   async #installCluster(): Promise<void> {
-    this.write("cluster.json", this.#files.text("samples/ha.json"));
-    await this.type("hakube render cluster.json");
+    await this.type("hakube render");
     await markInstalled({ files: this.#files, clock: new FixedClock() }, "assets");
     const snapshot = { bytes: sealedSnapshot(512), mode: 0o600 };
     this.#files.files.set("snapshots/demo-20261128T093000Z.db", snapshot);
@@ -91,8 +99,12 @@ class Site {
 
   /** Sets keys in a definition, which must be valid afterwards. */
   async merge(name: string, keys: string): Promise<void> {
-    const definition = { ...parse(this.#files.text(name)), ...parse(`{${keys}}`) };
-    this.write(name, JSON.stringify(definition));
+    const isJson = name.endsWith(".json");
+    const definition = {
+      ...(isJson ? parse : parseYaml)(this.#files.text(name)),
+      ...parseYaml(keys),
+    };
+    this.write(name, isJson ? JSON.stringify(definition) : stringify(definition));
     await this.type(`hakube validate ${name}`);
   }
 
@@ -156,9 +168,16 @@ async function runBlock(block: CodeBlock, site: Site): Promise<void> {
   assert.equal(isRun, reason === undefined, `the block at line ${block.line}: ${advice}`);
 }
 
-async function runPage(page: Pick<SourceFile, "text">): Promise<void> {
-  const site = await Site.for(page);
-  for (const block of findCodeBlocks(page.text)) await applyBlock(block, site);
+async function runPage(page: SourceFile): Promise<void> {
+  const isJson = page.path.startsWith("infra-providers/");
+  const starts = page.text.split("\n").map((line) => /^<!-- begins with (.*) -->$/.exec(line)?.[1]);
+  const sites = new Map<number, Site>();
+  for (const block of findCodeBlocks(page.text)) {
+    const index = starts.slice(0, block.line).findLastIndex((start) => start !== undefined);
+    const site = sites.get(index) ?? await Site.with(starts[index] ?? "a cluster", isJson);
+    sites.set(index, site);
+    await applyBlock(block, site);
+  }
 }
 
 for (const page of pages) {
@@ -172,15 +191,18 @@ Deno.test("there are pages with commands", () => {
 Deno.test("wrong documentation fails the test", async () => {
   const block = (note: string, ...lines: readonly string[]) =>
     ["", `<!-- ${note} -->`, "```sh", ...lines, "```", ""].join("\n");
-  const render = block("", "hakube render cluster.json");
+  const render = block("", "hakube render cluster.yaml");
   const pages: readonly (readonly [string, RegExp])[] = [
     [block("", "hakube render gone.json"), /file not found: "gone\.json"/],
-    [block("", "hakube status cluster.json"), /at line 4: explain why it is not run/],
-    [block("not run: machines", "hakube validate cluster.json"), /remove "not run: machines"/],
-    [block("not run: machines", "hakube install cluster.json worker9"), /no node "worker9"/],
-    [`\n<!-- begins with nothing -->\n${render}`, /file not found: "cluster\.json"/],
+    [block("", "hakube status"), /at line 4: explain why it is not run/],
+    [block("not run: machines", "hakube validate"), /remove "not run: machines"/],
+    [block("not run: machines", "hakube install worker9"), /no node "worker9"/],
+    [`\n<!-- begins with nothing -->\n${render}`, /file not found: "cluster\.yaml"/],
+    [`${render}\n<!-- begins with nothing -->\n${render}`, /file not found: "cluster\.yaml"/],
     [render + block("said", "rendered by magic"), /"rendered by magic" is not in/],
-    [block("keys of cluster.json", '"masterz": []'), /unknown key/i],
+    [block("keys of cluster.yaml", "masterz: []"), /unknown key/i],
   ];
-  for (const [text, message] of pages) await assert.rejects(runPage({ text }), { message });
+  for (const [text, message] of pages) {
+    await assert.rejects(runPage({ path: "a.md", text }), { message });
+  }
 });
