@@ -1,11 +1,11 @@
 import { fileURLToPath } from "node:url";
+import { writeSection } from "../lab_runs/page_sections.ts";
 import { benchGoals, type BenchPart } from "./bench_goals.ts";
 import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
-import { replaceResult } from "./performance_page.ts";
 import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
 
@@ -47,18 +47,9 @@ const programs = await findPrograms();
 if (programs.binary?.[0] !== undefined) Deno.env.set("HAKUBE_BIN", programs.binary[0]);
 const environment = `${await describeMachine()}; ${programs.description}`;
 for (const part of chosen) {
-  const start = performance.now();
   await print(`${part} ...`);
   const samples = await parts[part](programs);
-  const minutes = ((performance.now() - start) / 60_000).toFixed(1);
-  const date = new Date().toISOString().slice(0, 10);
-  const result = [
-    `Measured on ${date}, in ${minutes} minutes: ${environment}.\n`,
-    goalsTable(benchGoals[part], samples),
-    samplesTable(samples),
-  ].join("\n");
-  await print(`\n${result}`);
-  if (write) {
-    await Deno.writeTextFile(page, replaceResult(await Deno.readTextFile(page), part, result));
-  }
+  const result = `Measured on ${environment}.\n\n${samplesTable(samples)}`;
+  await print(`\n${result}\n${goalsTable(benchGoals[part], samples)}`);
+  if (write) await writeSection(page, part, result);
 }

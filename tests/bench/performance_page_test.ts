@@ -1,33 +1,39 @@
 import assert from "node:assert/strict";
+import { findSection, replaceSection, tableRows } from "../lab_runs/page_sections.ts";
 import { benchGoals } from "./bench_goals.ts";
-import { findResult, replaceResult } from "./performance_page.ts";
+import { goalsTable } from "./bench_tables.ts";
+import type { Samples } from "./measure.ts";
 
-const read = (path: string) => Deno.readTextFile(new URL(`../../${path}`, import.meta.url));
+const page = await Deno.readTextFile(new URL("../../docs/performance.md", import.meta.url));
 
-const parts = Object.entries(benchGoals);
+/** Reads the measurements of one part back from its table. */
+function samplesIn(part: string): Samples {
+  return new Map(
+    tableRows(findSection(page, part)).slice(2).map(([name = "", ...cells]) => {
+      const [, wall = NaN, , cpu = NaN, megabytes = NaN] = cells.map(parseFloat);
+      return [name, [{ wall, cpu, megabytes }]];
+    }),
+  );
+}
 
-Deno.test("replaceResult() replaces the result of one part, and nothing else", async () => {
-  const page = await read("docs/performance.md");
-  const once = replaceResult(page, "render", "first");
-  const twice = replaceResult(once, "render", "second");
-  assert.equal(findResult(twice, "render"), "second");
-  assert.equal(twice.replace("second", "first"), once);
-  assert.equal(findResult(twice, "install"), findResult(page, "install"));
-  assert.throws(() => replaceResult(page, "nothing", ""), /no <!-- begin: deno task bench nothing/);
-  assert.throws(() => findResult(page, "nothing"), /no <!-- begin: deno task bench nothing/);
+Deno.test("replaceSection() replaces one section, and nothing else", () => {
+  const once = replaceSection(page, "render", "first");
+  const twice = replaceSection(once, "render", "second");
+  assert.equal(findSection(twice, "render"), "second");
+  assert.equal(twice.replace("\nsecond\n", "\nfirst\n"), once);
+  assert.equal(findSection(twice, "install"), findSection(page, "install"));
+  assert.throws(() => replaceSection(page, "nothing", ""), /no <!-- begin: nothing/);
+  assert.throws(() => findSection(page, "nothing"), /no <!-- begin: nothing/);
 });
 
-Deno.test("docs/performance.md has a result for every goal, and explains each missed goal", async () => {
-  const page = await read("docs/performance.md");
-  const [, below = ""] = page.split("\n## Missed goals\n");
-  // The formatter may move line breaks.
-  const explained = below.replaceAll(/\s+/g, " ");
-  for (const [part, goals] of parts) {
-    const lines = findResult(page, part).split("\n");
-    for (const { what } of goals) {
-      const line = lines.find((line) => line.split("|")[1]?.trim() === what) ?? "";
-      assert.match(line, /\| +(met|missed) \|$/, what);
-      if (line.endsWith("missed |")) assert.ok(explained.includes(`**${what}**`), what);
+Deno.test("docs/performance.md has a result for every goal, and explains each missed goal", () => {
+  for (const [part, goals] of Object.entries(benchGoals)) {
+    const rows = tableRows(goalsTable(goals, samplesIn(part))).slice(2);
+    assert.equal(rows.length, goals.length);
+    for (const [what, measured = "", , , verdict = ""] of rows) {
+      assert.match(measured, /^\d/, what);
+      assert.match(verdict, /^(met|missed)$/, what);
+      if (verdict === "missed") assert.ok(page.includes(`<!-- explains: ${what} -->`), what);
     }
   }
 });

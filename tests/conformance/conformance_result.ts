@@ -42,24 +42,14 @@ export function readReport(text: string, names?: readonly string[]): Conformance
   };
 }
 
-export interface DatedResult extends ConformanceResult {
-  /** ISO 8601 date without a time. */
-  readonly date: string;
-  readonly kubernetesVersion: string;
-  readonly seconds: number;
-}
-
-/** Adds a row to the table in `docs/conformance.md`, newest first. @throws Error if there is no table */
-export function addResult(page: string, result: DatedResult): string {
-  const { date, kubernetesVersion, seconds, passed, repeated, failed } = result;
-  const cells = [
-    date,
-    kubernetesVersion,
-    `${passed.length} of ${passed.length + failed.length}`,
-    `${repeated.length}`,
-    `${Math.ceil(seconds / 60)} min`,
-  ];
-  const header = /^\| date .*\n\| -.*\n/m;
-  if (!header.test(page)) throw new Error("the page has no table of results");
-  return page.replace(header, (rows) => `${rows}| ${cells.join(" | ")} |\n`);
+/** Returns the section about conformance of `docs/test-results.md`. */
+export function conformanceSection(
+  { passed, repeated, failed }: ConformanceResult,
+  kubernetesVersion: string,
+  seconds: number,
+): string {
+  const retries = repeated.length === 0 ? "" : `, ${repeated.length} of them only after a retry`;
+  return `Kubernetes ${kubernetesVersion} passes ${passed.length} of ${
+    passed.length + failed.length
+  } tests in ${Math.ceil(seconds / 60)} min${retries}.`;
 }

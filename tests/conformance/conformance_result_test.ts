@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { addResult, readReport } from "./conformance_result.ts";
+import { findSection, resultsPage } from "../lab_runs/page_sections.ts";
+import { conformanceSection, readReport } from "./conformance_result.ts";
 
 function spec(name: string, State: string, NumAttempts = 1) {
   return { ContainerHierarchyTexts: ["[sig-x] Pods"], LeafNodeText: name, State, NumAttempts };
@@ -32,14 +33,12 @@ Deno.test("readReport() refuses a report without tests", () => {
   assert.throws(() => readReport('[{"SpecReports":null}]'), /no conformance test has run/);
 });
 
-Deno.test("addResult() adds the newest result at the top", async () => {
-  const page = await Deno.readTextFile(new URL("../../docs/conformance.md", import.meta.url));
+Deno.test("conformanceSection() counts passed, repeated and failed tests", async () => {
   const result = { passed: ["a", "b"], repeated: ["b"], failed: ["c"] };
-  const changed = addResult(page, {
-    date: "2027-01-02",
-    kubernetesVersion: "1.38.0",
-    seconds: 61,
-    ...result,
-  });
-  assert.match(changed, /\| -.*\n\| 2027-01-02 \| 1\.38\.0 \| 2 of 3 \| 1 \| 2 min \|\n\| 20/);
+  assert.equal(
+    conformanceSection(result, "1.38.0", 61),
+    "Kubernetes 1.38.0 passes 2 of 3 tests in 2 min, 1 of them only after a retry.",
+  );
+  const page = await Deno.readTextFile(resultsPage);
+  assert.match(findSection(page, "conformance"), /^Kubernetes [\d.]+ passes \d+ of \d+ tests/);
 });

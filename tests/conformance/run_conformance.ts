@@ -1,14 +1,13 @@
-import { fileURLToPath } from "node:url";
 import { cache, lab, labProgram, networkNamespace } from "../e2e/lab.ts";
+import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { installCluster } from "../operations/running_cluster.ts";
-import { addResult, readReport } from "./conformance_result.ts";
+import { conformanceSection, readReport } from "./conformance_result.ts";
 
 /**
  * `deno task test:conformance` installs a cluster in the lab, and runs the conformance tests of Kubernetes that would notice a
- * mistake of hakube. `--all` runs all of them, and names run only these. `--write` adds the result to `docs/conformance.md`.
+ * mistake of hakube. `--all` runs all of them, and names run only these. `--all --write` updates `docs/test-results.md`.
  */
 
-const page = fileURLToPath(new URL("../../docs/conformance.md", import.meta.url));
 const selection = new URL("standard_tests.txt", import.meta.url);
 const given = Deno.args.filter((arg) => !arg.startsWith("--"));
 /** undefined: all tests. */
@@ -18,6 +17,9 @@ const names = Deno.args.includes("--all")
   ? given
   : (await Deno.readTextFile(selection)).trim().split("\n");
 
+if (Deno.args.includes("--write") && names !== undefined) {
+  throw new Error("--write needs --all, because the page has only the result of all tests");
+}
 if (!await run(labProgram, "build", "--conformance")) {
   throw new Error("the lab cannot build the tests");
 }
@@ -38,10 +40,8 @@ await print([
   `${result.failed.length} failed (${seconds.toFixed(0)}s)`,
 ]);
 if (Deno.args.includes("--write")) {
-  const date = new Date().toISOString().slice(0, 10);
-  const text = await Deno.readTextFile(page);
-  await Deno.writeTextFile(page, addResult(text, { date, kubernetesVersion, seconds, ...result }));
-  await run(Deno.execPath(), "fmt", "--quiet", page);
+  const section = conformanceSection(result, kubernetesVersion, seconds);
+  await writeSection(resultsPage, "conformance", section);
 }
 if (result.failed.length > 0) Deno.exitCode = 1;
 

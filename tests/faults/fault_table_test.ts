@@ -1,24 +1,20 @@
 import assert from "node:assert/strict";
 import { Chance } from "../lab_runs/chance.ts";
-import { faultPage, faultRow } from "./fault_table.ts";
+import { findSection, resultsPage, tableRows, unformatted } from "../lab_runs/page_sections.ts";
+import { faultRow, faultSection } from "./fault_table.ts";
 import { labFaults } from "./lab_faults.ts";
-import { integrationFaults, untestedFaults } from "./integration_faults.ts";
+import { integrationFaults } from "./integration_faults.ts";
 
 const read = (path: string): Promise<string> =>
   Deno.readTextFile(new URL(`../../${path}`, import.meta.url));
 
-Deno.test("docs/faults.md lists every fault with its last result", async () => {
-  const page = await read("docs/faults.md");
-  for (const fault of labFaults) {
-    const line = page.split("\n").find((line) => line.startsWith(`${faultRow(fault)} `));
-    assert.match(
-      line ?? "",
-      /\| ok, \d+ s, \d{4}-\d\d-\d\d \|$/,
-      `deno task test:faults ${fault.id} --write`,
-    );
+Deno.test("docs/test-results.md lists every fault, and each one has passed", async () => {
+  const section = findSection(await Deno.readTextFile(resultsPage), "faults");
+  for (const { id, what } of labFaults) {
+    const outcome = tableRows(section).find(([first]) => first === what)?.at(-1);
+    assert.equal(outcome, "passed", `deno task test:faults ${id} --write`);
   }
-  for (const fault of integrationFaults) assert.ok(page.includes(faultRow(fault)), fault.id);
-  for (const { what } of untestedFaults) assert.ok(page.includes(what), what);
+  assert.deepEqual(unformatted(section), unformatted(faultSection([], section)));
 });
 
 Deno.test("every integration test that the page names exists", async () => {
@@ -32,19 +28,15 @@ Deno.test("fault IDs are unique", () => {
   assert.equal(new Set(ids).size, ids.length);
 });
 
-Deno.test("faultPage() shows failed faults and faults that did not run", () => {
+Deno.test("faultSection() shows failed faults and faults that did not run", () => {
   const [first, second] = labFaults;
-  const results = [{ id: first?.id ?? "", ok: false, seconds: 1.4 }];
-  const page = faultPage({ date: "2026-11-23T10:00:00Z", results }, "");
-  assert.ok(first && page.includes(`${faultRow(first)} **failed**, 1 s, 2026-11-23 |`));
-  assert.ok(second && page.includes(`${faultRow(second)} not run |`));
-  const later = {
-    date: "2027-01-01T00:00:00Z",
-    results: [{ id: second.id, ok: true, seconds: 9 }],
-  };
-  const next = faultPage(later, page);
-  assert.ok(next.includes(`${faultRow(first)} **failed**, 1 s, 2026-11-23 |`));
-  assert.ok(next.includes(`${faultRow(second)} ok, 9 s, 2027-01-01 |`));
+  assert.ok(first && second);
+  const section = faultSection([{ id: first.id, ok: false, seconds: 1.4 }], "");
+  assert.ok(section.includes(`${faultRow(first)} **failed** |`));
+  assert.ok(section.includes(`${faultRow(second)} not run |`));
+  const next = faultSection([{ id: second.id, ok: true, seconds: 9 }], section);
+  assert.ok(next.includes(`${faultRow(first)} **failed** |`));
+  assert.ok(next.includes(`${faultRow(second)} passed |`));
 });
 
 Deno.test("Chance makes the same choice for the same seed, without duplicates", () => {

@@ -1,17 +1,17 @@
-import { fileURLToPath } from "node:url";
+import { findSection, resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { runChosen } from "../lab_runs/run_chosen.ts";
-import { faultPage } from "./fault_table.ts";
+import { faultSection } from "./fault_table.ts";
 import { labFaults } from "./lab_faults.ts";
 
-/** `deno task test:faults` causes faults in the lab. `--write` updates the results in `docs/faults.md`. */
-
-const page = fileURLToPath(new URL("../../docs/faults.md", import.meta.url));
+/** `deno task test:faults` causes faults in the lab. `--write` updates the results in `docs/test-results.md`. */
 
 await runChosen({
   task: "test:faults",
   noun: "fault",
   all: labFaults,
   attempt: ({ inject }, chance) => inject(chance),
-  write: async (run) =>
-    await Deno.writeTextFile(page, faultPage(run, await Deno.readTextFile(page))),
+  write: async ({ results }) => {
+    const before = findSection(await Deno.readTextFile(resultsPage), "faults");
+    await writeSection(resultsPage, "faults", faultSection(results, before));
+  },
 });

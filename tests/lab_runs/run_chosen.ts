@@ -66,14 +66,6 @@ export async function runChosen<Test extends LabTest>(tests: LabTests<Test>): Pr
   Deno.exit(failed === 0 ? 0 : 1);
 }
 
-/** The result of one test for a table, for example `ok, 116 s, 2026-11-23`. Undefined if it did not run. */
-export function outcomeText({ date, results }: LabRun, id: string): string | undefined {
-  const result = results.find((result) => result.id === id);
-  if (result === undefined) return undefined;
-  const { ok, seconds } = result;
-  return `${ok ? "ok" : "**failed**"}, ${seconds.toFixed(0)} s, ${date.slice(0, 10)}`;
-}
-
 function selectTests<Test extends LabTest>(
   { all, noun }: LabTests<Test>,
   words: readonly string[],

@@ -1,119 +1,90 @@
-import { fileURLToPath } from "node:url";
 import { median } from "../bench/median.ts";
-import { outputOf } from "../run_program.ts";
+import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { labScenarios } from "./lab_scenarios.ts";
 import type { Metric, Scenario } from "./scenario.ts";
 import type { RecordedRun } from "./scenario_record.ts";
 import type { SoakRecord, SoakTotals } from "./soak_record.ts";
 import { soakSteps } from "./soak_steps.ts";
 
-/** Writes `docs/operations.md` from both records. */
+/** The metrics of the API client, which share one column in this order. */
+const clientMetrics = ["failed API requests", "lost writes", "longest time without a response"];
+
+/** Writes both records into `docs/test-results.md`. */
 export async function writeScenarioPage(): Promise<void> {
   const read = async (name: string) =>
     JSON.parse(await Deno.readTextFile(new URL(name, import.meta.url)));
-  const page = fileURLToPath(new URL("../../docs/operations.md", import.meta.url));
-  const text = scenarioPage(await read("scenario_record.json"), await read("soak_record.json"));
-  await Deno.writeTextFile(page, text);
-  await outputOf([Deno.execPath(), "fmt", "--quiet", page]);
+  await writeSection(
+    resultsPage,
+    "operations",
+    scenarioSection(await read("scenario_record.json")),
+  );
+  await writeSection(resultsPage, "soak", soakSection(await read("soak_record.json")));
 }
 
 /**
- * Returns the text of `docs/operations.md`.
+ * Returns a table with one row per scenario, and names those that have failed.
  * @param record the last runs of each scenario, oldest first
  */
-export function scenarioPage(record: readonly RecordedRun[], soak: SoakRecord): string {
-  const lines = [
-    "# Test results: upgrades, replacements, backups and drills",
-    "",
-    "How long does an upgrade take? Does the API stay available while you replace a master? This page has",
-    "the results of the last three test runs for each operation on a running cluster.",
-    "",
-    "- Times are medians, with the shortest and longest time in parentheses.",
-    "- Failed requests are added up. Failed runs do not count, unless all runs failed.",
-    "- The clusters run in containers on one Debian 12 host. Times on your machines will differ. Some runs",
-    "  failed because this host was also busy with other work.",
-    "- Before 2026-12-25, the client compared each write only with the next read, so it could miss a later loss. This",
-    "  includes the first 3.1 hours of the soak test. Now a write succeeds only if the previous one is still there.",
-    "- In most tests, a power cut kills all processes, and the host's kernel closes their connections. Clients notice a real",
-    "  power cut later. `local-load-balancer` and `cilium` unplug the cable first, so the connections hang.",
-    "",
-    "To repeat a test, run `deno task test:operations NAME`. Most take two to ten minutes.",
-    "",
-    ...soakSection(soak),
-    ...labScenarios.flatMap((scenario) => section(scenario, record)),
-  ];
-  return lines.join("\n");
-}
-
-function section({ id, title, what }: Scenario, record: readonly RecordedRun[]): string[] {
-  const runs = record.filter(({ scenario }) => scenario === id);
-  const metrics = metricsOf(runs);
+export function scenarioSection(record: readonly RecordedRun[]): string {
+  const runsOf = ({ id }: Scenario) => record.filter(({ scenario }) => scenario === id);
+  const failing = labScenarios.filter((scenario) => runsOf(scenario).some(({ ok }) => !ok));
+  const names = failing.map(({ id }) => `\`${id}\``).join(", ");
   return [
-    `## ${title}`,
-    "",
-    `${what}.`,
-    "",
-    `\`${id}\`: ${outcomeOf(runs)}`,
-    "",
-    ...metrics.map(([name, text]) => `- ${name}: ${text}`),
-    ...metrics.length > 0 ? [""] : [],
-  ];
-}
-
-function soakSection({ runs, date, seconds, steps }: SoakRecord): string[] {
-  const results = Object.values(steps);
-  const sum = (key: keyof SoakTotals) => results.reduce((total, step) => total + step[key], 0);
-  const hours = (seconds / 3600).toFixed(1);
-  return [
-    "## Soak test: hours of operations and faults",
-    "",
-    "Each run installs a new cluster. Every few minutes, hakube changes it, or a node has a fault. In the meantime, a",
-    "client writes, reads and watches. After each step, `hakube verify` must pass, and the client must have seen all",
-    "its writes. To repeat this test, run `deno task test:soak --minutes=60`.",
-    "",
-    "A run upgrades its cluster at most once, because hakube refuses to go back to an older version.",
-    "",
-    runs === 0 ? "Not run." : `${hours} hours in ${runs} runs. Last run: ${date}.`,
-    "",
-    ...runs === 0 ? [] : [
-      `- operations and faults: ${sum("count")}, of which ${sum("failed")} failed`,
-      // The client writes and reads in turn.
-      `- writes: about ${Math.round(sum("requests") / 2)}, and as many reads`,
-      `- failed API requests: ${sum("failedRequests")} of ${sum("requests")}`,
-      `- lost writes: ${sum("lostWrites")}`,
-      `- missed watch events: ${sum("missedEvents")}`,
-      "",
-      "How often each step ran, its failed API requests, and the longest time without a response:",
-      "",
-      ...soakSteps.flatMap(({ id, what }) => {
-        const step = steps[id];
-        if (step === undefined) return [];
-        const { count, failedRequests, requests, longestGap } = step;
-        return `- ${what}: ${count}; ${failedRequests} of ${requests}; ${digits(longestGap)} s`;
-      }),
+    ...failing.length === 0 ? [] : [
+      `**Limit: these scenarios do not pass in every run, and the cause is not known:** ${names}.`,
       "",
     ],
+    "| scenario | passed | API | other results |",
+    "| --- | --- | --- | --- |",
+    ...labScenarios.map((scenario) => row(scenario, runsOf(scenario))),
+  ].join("\n");
+}
+
+function row({ id, title }: Scenario, runs: readonly RecordedRun[]): string {
+  const metrics = metricsOf(runs);
+  const client = clientMetrics.map((name) => metrics.get(name) ?? "–");
+  const others = [...metrics].filter(([name]) => !clientMetrics.includes(name));
+  const cells = [
+    `\`${id}\`: ${title}`,
+    outcomeOf(runs),
+    clientMetrics.some((name) => metrics.has(name)) ? client.join("; ") : "",
+    others.map(([name, text]) => `${name}: ${text}`).join("; "),
   ];
+  return `| ${cells.join(" | ")} |`;
+}
+
+/** Returns the totals of the soak test. */
+export function soakSection({ runs, seconds, steps }: SoakRecord): string {
+  if (runs === 0) return "Not run.";
+  const results = Object.values(steps);
+  const sum = (key: keyof SoakTotals) => results.reduce((total, step) => total + step[key], 0);
+  const gap = Math.max(...results.map(({ longestGap }) => longestGap));
+  const slowest = soakSteps.find(({ id }) => steps[id]?.longestGap === gap);
+  return [
+    `- duration: ${(seconds / 3600).toFixed(1)} hours in ${runs} runs`,
+    `- operations and faults: ${sum("count")}, of which ${sum("failed")} failed`,
+    `- failed API requests: ${sum("failedRequests")} of ${sum("requests")}`,
+    `- lost writes: ${sum("lostWrites")}`,
+    `- missed watch events: ${sum("missedEvents")}`,
+    `- longest time without a response: ${digits(gap)} s (${slowest?.what})`,
+  ].join("\n");
 }
 
 /** The metrics of the last run, combined over all successful runs. If there are none, over the failed ones. */
-function metricsOf(runs: readonly RecordedRun[]): (readonly [name: string, text: string])[] {
+function metricsOf(runs: readonly RecordedRun[]): Map<string, string> {
   const used = runs.some(({ ok }) => ok) ? runs.filter(({ ok }) => ok) : runs;
-  return Object.keys(runs.at(-1)?.metrics ?? {}).map((name) => {
-    const values = used.map(({ metrics }) => metrics[name]).filter((value) => value !== undefined);
-    return [name, formatMetric(values)];
-  });
+  return new Map(
+    Object.keys(used.at(-1)?.metrics ?? {}).map((name) => {
+      const values = used.map(({ metrics }) => metrics[name]);
+      return [name, formatMetric(values.filter((value) => value !== undefined))];
+    }),
+  );
 }
 
 function outcomeOf(runs: readonly RecordedRun[]): string {
-  const last = runs.at(-1);
-  if (last === undefined) return "Not run.";
-  const failed = runs.filter(({ ok }) => !ok).length;
-  const outcome = failed === 0
-    ? `${runs.length} of ${runs.length} runs passed`
-    : `**${failed} of ${runs.length} runs failed**`;
-  const duration = formatMetric(runs.map(({ seconds }) => seconds));
-  return `${outcome}. Duration: ${duration}. Last run: ${last.date}.`;
+  if (runs.length === 0) return "not run";
+  const passed = runs.filter(({ ok }) => ok).length;
+  return passed === runs.length ? `${passed} of ${passed}` : `**${passed} of ${runs.length}**`;
 }
 
 /** Formats the values of one metric from one or several runs. */
@@ -135,3 +106,5 @@ export function formatMetric(values: readonly Metric[]): string {
 function digits(seconds: number): string {
   return seconds.toFixed(seconds < 10 ? 1 : 0);
 }
+
+if (import.meta.main) await writeScenarioPage();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { findSection, resultsPage, unformatted } from "../lab_runs/page_sections.ts";
 import { labScenarios } from "./lab_scenarios.ts";
-import { scenarioPage } from "./scenario_page.ts";
+import { scenarioSection, soakSection } from "./scenario_page.ts";
 import { addRun, type RecordedRun } from "./scenario_record.ts";
 import { addSoakResult, type SoakRecord } from "./soak_record.ts";
 
@@ -15,25 +16,28 @@ function run(seconds: number, ok = true): RecordedRun {
   return { scenario: id, date: "2026-11-28", ok, seconds, metrics };
 }
 
-Deno.test("scenarioPage() shows medians of times, sums of failures, and the latest text", () => {
-  const page = scenarioPage([run(9), run(30), run(20)], noSoak);
-  assert.ok(
-    page.includes("3 of 3 runs passed. Duration: 20 s (9.0–30). Last run: 2026-11-28.\n"),
-    page,
-  );
-  assert.ok(page.includes("- back: 20 s (9.0–30)\n- requests: 3 of 59\n- what: in 20\n"), page);
-  assert.match(scenarioPage([run(10), run(30)], noSoak), /- back: 20 s \(10–30\)/);
+Deno.test("scenarioSection() shows medians of times, sums of failures, and the latest text", () => {
+  const section = scenarioSection([run(9), run(30), run(20)]);
+  const cells = "| 3 of 3 |  | back: 20 s (9.0–30); requests: 3 of 59; what: in 20 |\n";
+  assert.ok(section.includes(cells), section);
+  assert.doesNotMatch(section, /2026|Limit/);
+  assert.match(scenarioSection([run(10), run(30)]), /back: 20 s \(10–30\)/);
+  assert.match(scenarioSection([]), /\| not run \|/);
 });
 
-Deno.test("scenarioPage() shows failed runs, and ignores their metrics", () => {
-  const page = scenarioPage([run(5, false), run(20)], noSoak);
-  assert.match(page, /\*\*1 of 2 runs failed\*\*/);
-  assert.match(page, /- back: 20 s\n- requests: 1 of 20\n/);
+Deno.test("scenarioSection() has one column for the results of the API client", () => {
+  const metrics = { "lost writes": "0", "failed API requests": { failed: 1, of: 9 } };
+  assert.match(scenarioSection([{ ...run(1), metrics }]), /\| 1 of 1 \| 1 of 9; 0; – \| {2}\|/);
 });
 
-Deno.test("scenarioPage() shows the metrics of failed runs if no run passed", () => {
-  const page = scenarioPage([run(5, false)], noSoak);
-  assert.match(page, /- back: 5\.0 s\n- requests: 1 of 5\n/);
+Deno.test("scenarioSection() states failed runs as a limit, and ignores their metrics", () => {
+  const section = scenarioSection([run(20), { ...run(5, false), metrics: { back: 5 } }]);
+  assert.match(section, new RegExp(`^\\*\\*Limit: .* \`${id}\`\\.$`, "m"));
+  assert.match(section, /\| \*\*1 of 2\*\* \| {2}\| back: 20 s; requests: 1 of 20;/);
+});
+
+Deno.test("scenarioSection() shows the metrics of failed runs if no run passed", () => {
+  assert.match(scenarioSection([run(5, false)]), /back: 5\.0 s; requests: 1 of 5;/);
 });
 
 Deno.test("addRun() keeps the last three runs of a scenario, and all runs of others", () => {
@@ -48,7 +52,7 @@ Deno.test("addRun() keeps the last three runs of a scenario, and all runs of oth
   assert.deepEqual(added, [other, run(2), run(3), last]);
 });
 
-Deno.test("scenarioPage() adds up the results of the soak test", () => {
+Deno.test("soakSection() adds up the results of the soak test", () => {
   const client = {
     requests: 100,
     failed: ["a"],
@@ -66,23 +70,28 @@ Deno.test("scenarioPage() adds up the results of the soak test", () => {
     (record, result, index) => addSoakResult(record, result, "2026-12-24T09:30:00Z", index !== 1),
     noSoak,
   );
-  const page = scenarioPage([], soak);
-  assert.match(page, /^1\.5 hours in 2 runs\. Last run: 2026-12-24\.$/m);
+  const page = soakSection(soak);
+  assert.match(page, /^- duration: 1\.5 hours in 2 runs$/m);
   assert.match(page, /^- operations and faults: 3, of which 1 failed$/m);
   assert.match(
     page,
     /^- failed API requests: 3 of 300\n- lost writes: 0\n- missed watch events: 1$/m,
   );
-  assert.match(page, /^- reboot a node .*: 2; 2 of 200; 3\.0 s$/m);
+  assert.match(page, /^- longest time without a response: 3\.0 s \(reboot a node .*\)$/m);
 });
 
-Deno.test("docs/operations.md matches the record", async () => {
+Deno.test("docs/test-results.md matches the records", async () => {
   const read = async (name: string) => JSON.parse(await Deno.readTextFile(new URL(name, here)));
-  const page = await Deno.readTextFile(new URL("../../docs/operations.md", here));
-  // The formatter may move line breaks.
-  const words = (text: string) => text.split(/\s+/);
-  assert.deepEqual(
-    words(page),
-    words(scenarioPage(await read("scenario_record.json"), await read("soak_record.json"))),
-  );
+  const page = await Deno.readTextFile(resultsPage);
+  const sections = {
+    operations: scenarioSection(await read("scenario_record.json")),
+    soak: soakSection(await read("soak_record.json")),
+  };
+  for (const [name, text] of Object.entries(sections)) {
+    assert.deepEqual(
+      unformatted(findSection(page, name)),
+      unformatted(text),
+      "run: deno run -P=tests tests/operations/scenario_page.ts",
+    );
+  }
 });

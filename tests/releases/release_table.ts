@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { findRelease, releases } from "../../src/plan/release_catalog.ts";
+import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { outputOf } from "../run_program.ts";
 import { releaseSteps } from "./release_steps.ts";
 import { releaseTrials, type Versions } from "./release_trials.ts";
@@ -16,9 +17,6 @@ export interface ReleaseResult {
 export type ReleaseResults = Readonly<Record<string, ReleaseResult>>;
 
 const recordFile = new URL("release_record.json", import.meta.url);
-export const releasePage = fileURLToPath(
-  new URL("../../docs/kubernetes-versions.md", import.meta.url),
-);
 
 export async function readResults(): Promise<ReleaseResults> {
   return JSON.parse(await Deno.readTextFile(recordFile));
@@ -28,10 +26,8 @@ export async function readResults(): Promise<ReleaseResults> {
 export async function writeResults(added: ReleaseResults): Promise<void> {
   const all = { ...await readResults(), ...added };
   await Deno.writeTextFile(recordFile, `${JSON.stringify(all, null, 2)}\n`);
-  const page = await Deno.readTextFile(releasePage);
-  const table = /^\| Kubernetes +\| etcd .*\n(\|.*\n)+/m;
-  await Deno.writeTextFile(releasePage, page.replace(table, releaseTable(all)));
-  await outputOf([Deno.execPath(), "fmt", "--quiet", releasePage, fileURLToPath(recordFile)]);
+  await outputOf([Deno.execPath(), "fmt", "--quiet", fileURLToPath(recordFile)]);
+  await writeSection(resultsPage, "releases", releaseTable(all));
 }
 
 /** One row per supported release, newest first. */

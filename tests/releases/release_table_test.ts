@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { releases } from "../../src/plan/release_catalog.ts";
-import { readResults, releasePage, releaseTable } from "./release_table.ts";
+import { findSection, resultsPage, tableRows, unformatted } from "../lab_runs/page_sections.ts";
+import { readResults, releaseTable } from "./release_table.ts";
 import { releaseTrials } from "./release_trials.ts";
-
-const withoutPadding = (text: string) => text.replaceAll(/ +/g, " ").replaceAll(/-{3,}/g, "---");
 
 Deno.test("each release that validate accepts has a trial", () => {
   assert.deepEqual(releaseTrials.map(({ id }) => id), releases.map(({ minor }) => minor));
@@ -12,7 +11,16 @@ Deno.test("each release that validate accepts has a trial", () => {
 Deno.test("each release that validate accepts has passed all steps, and the docs say so", async () => {
   const table = releaseTable(await readResults());
   assert.doesNotMatch(table, /failed|not run/);
-  assert.ok(withoutPadding(await Deno.readTextFile(releasePage)).includes(table), table);
+  const section = findSection(await Deno.readTextFile(resultsPage), "releases");
+  assert.deepEqual(unformatted(section), unformatted(table));
+});
+
+Deno.test("docs/requirements.md has the end of life and the oldest containerd of each release", async () => {
+  const page = await Deno.readTextFile(new URL("../../docs/requirements.md", import.meta.url));
+  assert.deepEqual(
+    tableRows(page).filter(([first = ""]) => /^1\.\d+$/.test(first)),
+    releases.toReversed().map((one) => [one.minor, one.endOfLife, one.minimumContainerd]),
+  );
 });
 
 Deno.test("releaseTable() shows the step that failed, and what did not run", () => {
