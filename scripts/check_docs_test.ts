@@ -152,8 +152,18 @@ Deno.test("commandLineFindings() accepts valid commands, explained exceptions an
     "kubectl get nodes",
     "```",
   ].join("\n");
-  const old = { path: "docs/adr/0001-old.md", text: "`hakube gone`" };
+  const old = { path: "CHANGELOG.md", text: "`hakube gone`" };
   assert.deepEqual(commandLineFindings([tasks, old, { path: "a.md", text }]), []);
+});
+
+Deno.test("commandLineFindings() accepts a missing definition, but no other missing argument", () => {
+  const lines = ["etcd recover m0", "etcd recover", "etcd recover a.yaml", "assets import"];
+  const text = ["```sh", ...lines.map((line) => `hakube ${line}`), "```"].join("\n");
+  assert.deepEqual(commandLineFindings([{ path: "a.md", text }]).map(({ line }) => line), [
+    3,
+    4,
+    5,
+  ]);
 });
 
 Deno.test("dependencyFindings() requires exact versions and explanations", () => {
@@ -164,14 +174,15 @@ Deno.test("dependencyFindings() requires exact versions and explanations", () =>
     "d": "npm:d@1.2.3"
   }
 }`;
-  const reasons = "| `@std/x` | `d` | there |\n| package | reason |\n| `a`, `@b/c` | why |\n";
+  const reasons = "## Tasks\n| `d` | a task |\n## Dependencies\n" +
+    "| `@std/x` | `d` | there |\n| package | reason |\n| `a`, `@b/c` | why |\n";
   const files = [
     { path: "deno.json", text: config },
-    { path: "docs/adr/0001-stand-ins-for-std-and-cliffy.md", text: reasons },
+    { path: "CONTRIBUTING.md", text: reasons },
   ];
   assert.deepEqual(dependencyFindings(files).map(({ line, message }) => `${line} ${message}`), [
     "4 @b/c needs an exact version",
-    "5 d is not explained in docs/adr/0001-stand-ins-for-std-and-cliffy.md",
+    "5 d is not explained in CONTRIBUTING.md",
   ]);
 });
 

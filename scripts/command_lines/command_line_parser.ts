@@ -1,5 +1,7 @@
 import { CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typings";
+import { parseWords } from "../../src/cli/commands/about/complete.ts";
 import { buildProgram } from "../../src/cli/program.ts";
+import { hasDefinitionName } from "../../src/definition/file_format.ts";
 import { UsageError } from "../../src/errors.ts";
 import { stubContext } from "../reference/commands_reference.ts";
 
@@ -28,11 +30,17 @@ export class CommandLineParser {
       if (error instanceof CommanderError) return undefined;
       if (!(error instanceof UsageError)) throw error;
       // Without a definition, a command uses the one in the current directory.
-      if (error.message.endsWith("argument 'definition'")) {
+      if (error.message.startsWith("missing required argument") && this.#lacksDefinition(args)) {
         return this.findError([...args, "cluster.json"], isPartial);
       }
       return isPartial && incomplete.test(error.message) ? undefined : error.message;
     }
+  }
+
+  #lacksDefinition(args: readonly string[]): boolean {
+    const { command, positionals } = parseWords(this.#program, [...args, ""]);
+    return command.registeredArguments[0]?.name() === "definition" &&
+      !positionals.some(hasDefinitionName);
   }
 }
 

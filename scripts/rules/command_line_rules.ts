@@ -16,8 +16,8 @@ import {
 import type { Finding } from "../finding.ts";
 import type { SourceFile } from "../source_file.ts";
 
-/** Old decisions and changes may mention commands that no longer exist. */
-const historicalPages = /^(docs\/adr\/|CHANGELOG\.md$)/;
+/** Old changes may mention commands that no longer exist. */
+const changelog = "CHANGELOG.md";
 
 /**
  * Checks the command lines in Markdown. hakube's own parser must accept them, and tasks must exist.
@@ -29,7 +29,7 @@ export function commandLineFindings(files: readonly SourceFile[]): Finding[] {
     tasks: tasksOf(files),
     paths: new Set(files.map(({ path }) => path)),
   };
-  return files.filter(({ path }) => path.endsWith(".md") && !historicalPages.test(path))
+  return files.filter(({ path }) => path.endsWith(".md") && path !== changelog)
     .flatMap(({ path, text }) =>
       [
         ...findCodeBlocks(text).flatMap((fence) =>

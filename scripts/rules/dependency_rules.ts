@@ -3,12 +3,13 @@ import type { Finding } from "../finding.ts";
 import type { SourceFile } from "../source_file.ts";
 
 /** The page that explains each dependency. */
-const explanations = "docs/adr/0001-stand-ins-for-std-and-cliffy.md";
+const explanations = "CONTRIBUTING.md";
 
 /** Checks that every dependency in `deno.json` has an exact version and an explanation. */
 export function dependencyFindings(files: readonly SourceFile[]): Finding[] {
   const config = files.find(({ path }) => path === "deno.json")?.text ?? "{}";
-  const text = files.find(({ path }) => path === explanations)?.text ?? "";
+  const page = files.find(({ path }) => path === explanations)?.text ?? "";
+  const text = page.split(/^## /m).find((section) => section.startsWith("Dependencies\n")) ?? "";
   const tree = parseTree(config);
   const imports = tree === undefined ? undefined : findNodeAtLocation(tree, ["imports"]);
   return (imports?.children ?? []).flatMap(({ offset, children = [] }) => {
@@ -27,7 +28,7 @@ export function dependencyFindings(files: readonly SourceFile[]): Finding[] {
   });
 }
 
-/** Explanations are in a table with two columns. The page also contains another table, with three columns. */
+/** Explanations are in a table with two columns. */
 function isExplained(text: string, name: string): boolean {
   return text.split("\n").some((line) => {
     const cells = line.split("|").slice(1, -1);
