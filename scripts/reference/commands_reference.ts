@@ -2,7 +2,8 @@ import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import type { CliContext, CommandContext } from "../../src/cli/cli_context.ts";
 import { buildProgram } from "../../src/cli/program.ts";
 import { type SafeText } from "../../src/safe_text.ts";
-import { generatedNote } from "./markdown.ts";
+import { generatedNote, table } from "./markdown.ts";
+import { findSharedOptions, optionsOf, shortenHelp } from "./shared_options.ts";
 
 /** Width of the help texts, independent of the terminal. */
 const helpWidth = 100;
@@ -16,6 +17,12 @@ export function commandsReference(): string {
     command.configureOutput({ getOutHelpWidth: () => helpWidth }).outputHelp();
     return output.trim();
   };
+  const global = optionsOf(helpOf(program));
+  const commands = sections(program).map(({ title, command }) => ({
+    title,
+    help: helpOf(command),
+  }));
+  const shared = findSharedOptions(commands.map(({ help }) => help), global);
   return [
     "# Commands",
     generatedNote("src/cli/"),
@@ -23,7 +30,15 @@ export function commandsReference(): string {
     "and messages to standard error. See also the [exit codes](exit-codes.md) and the " +
     "[cluster definition](definition.md).",
     fenced(helpOf(program)),
-    ...sections(program).flatMap(({ title, command }) => [title, fenced(helpOf(command))]),
+    "## Shared options",
+    "Commands accept the options above, unless they have their own with the same name. " +
+    "Each command below lists which of these options it also has:",
+    table(["option", "meaning"], shared.map(({ flags, meaning }) => [`\`${flags}\``, meaning])),
+    ...commands.flatMap(({ title, help }) => {
+      const { text, sharedNames } = shortenHelp(help, global, shared);
+      const names = sharedNames.map((name) => `\`${name}\``).join(", ");
+      return [title, fenced(text), ...names === "" ? [] : [`Shared options: ${names}`]];
+    }),
   ].join("\n\n") + "\n";
 }
 

@@ -5,12 +5,14 @@ import { commandsReference } from "./commands_reference.ts";
 import { markdownPage } from "./markdown.ts";
 import { jsonReference } from "./json_reference.ts";
 import { jsonSchemaText } from "./json_schema.ts";
+import { preflightReference } from "./preflight_reference.ts";
 
 /** Generates all reference pages and JSON Schemas in `docs/`. */
 export function referencePages(): SourceFile[] {
   return [
     { path: "docs/definition.schema.json", text: definitionJsonSchemaText() },
     { path: "docs/reference/commands.md", text: commandsReference() },
+    { path: "docs/reference/preflight.md", text: preflightReference() },
     ...topicPages().map((page) => ({
       path: `docs/reference/${page.name}.md`,
       text: markdownPage(page),

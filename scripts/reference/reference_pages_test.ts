@@ -15,6 +15,19 @@ Deno.test("commandsReference() contains the help and an example of every command
   assert.equal(page.split("Example:").length - 1, helps);
 });
 
+Deno.test("commandsReference() describes a shared option once, and names it where it applies", () => {
+  const page = commandsReference();
+  const section = (name: string) => page.split(`\n## hakube ${name}\n`)[1]?.split("\n## ")[0] ?? "";
+  for (const text of ["trust unknown host keys without asking", "print errors only"]) {
+    assert.equal(page.split(text).length - 1, 1, text);
+  }
+  assert.match(section("install"), /^Shared options: .*`--accept-new-host-keys`/m);
+  assert.match(section("install"), /^ {2}--open-firewall /m);
+  assert.doesNotMatch(section("validate"), /--accept-new-host-keys|options:\n\n/);
+  // The same name as a global option, with another meaning.
+  assert.match(section("kubeconfig"), /^ {2}-o, --output <file> /m);
+});
+
 Deno.test("definitionKeys() finds every key of a definition", () => {
   const paths = definitionKeys().map(({ path }) => path);
   for (const key of Object.keys(validDefinition())) assert.ok(paths.includes(key), key);
