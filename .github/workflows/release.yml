@@ -1,6 +1,6 @@
 # The tag v0.1.0 creates a draft of release 0.1.0, which a maintainer reviews and publishes. If you start this workflow
 # manually, it tests the release on any branch, but publishes nothing. The steps are in scripts/release/ and
-# scripts/compile/. docs/adr/0012-release.md explains the reasons.
+# scripts/compile/. CONTRIBUTING.md explains the reasons.
 name: release
 
 on:

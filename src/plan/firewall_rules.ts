@@ -18,7 +18,7 @@ export interface FirewallRule {
 }
 
 /**
- * Lists what the firewall of a node has to accept in addition to SSH, as docs/getting-started/requirements.md does.
+ * Lists what the firewall of a node has to accept in addition to SSH, as docs/requirements.md does.
  * Only other nodes and pods may connect, except to the API server: the definition contains neither the addresses of the
  * people who use kubectl, nor those from which a load balancer connects.
  */

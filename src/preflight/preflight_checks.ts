@@ -1,7 +1,7 @@
 /** `info`: hakube fixes the problem itself, or could not measure something. */
 export type Severity = "error" | "warning" | "info";
 
-/** A check, as docs/preflight.md explains it. */
+/** A check, as docs/reference/preflight.md explains it. */
 export interface PreflightCheck {
   /** The worst severity that its findings can have. */
   readonly severity: Severity;

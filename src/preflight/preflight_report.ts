@@ -10,7 +10,7 @@ import {
 } from "./preflight_checks.ts";
 
 const findingSchema = z.object({
-  id: z.string().describe("The check: see [preflight](../preflight.md)."),
+  id: z.string().describe("The check: see [preflight](../reference/preflight.md)."),
   severity: z.enum(["error", "warning", "info", "ignored"])
     .describe("Only an error stops an installation."),
   nodes: z.array(z.string()).describe("The nodes with this finding, in the definition's order."),

@@ -66,8 +66,8 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
     const healthy = await call("members_are_healthy");
     assert.equal(healthy.code, 0, healthy.stderr);
   });
-  await t.step("the commands in docs/how-to/monitoring.md free space", async () => {
-    const page = await Deno.readTextFile("docs/how-to/monitoring.md");
+  await t.step("the commands in docs/backup.md free space", async () => {
+    const page = await Deno.readTextFile("docs/backup.md");
     const commands = page.split("```sh\n").slice(1).map((text) => text.split("```")[0] ?? "")
       .filter((text) => /^(revision=|etcdctl alarm)/.test(text) || text.includes("etcdctl defrag"));
     const [defragment = "", compact = "", disarm = ""] = commands;

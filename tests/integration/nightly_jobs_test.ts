@@ -7,7 +7,7 @@ import { type ProgramResult, runProgram } from "../run_program.ts";
 
 /** Returns the only code block of a guide that contains a text. */
 async function findScript(guide: string, text: string): Promise<string> {
-  const page = await Deno.readTextFile(`${repositoryRoot}docs/how-to/${guide}`);
+  const page = await Deno.readTextFile(`${repositoryRoot}docs/${guide}`);
   const found = findCodeBlocks(page).map(({ lines }) => lines.join("\n"))
     .filter((script) => script.includes(text));
   assert.equal(found.length, 1);
@@ -47,7 +47,7 @@ Deno.test("if hakube user-data fails, the old user data stays", async () => {
   const home = await Deno.makeTempDir();
   try {
     const script = "PATH=$HOME/.local/bin:$PATH\n" +
-      await findScript("autoscaling.md", "hakube user-data");
+      await findScript("clouds.md", "hakube user-data");
     const file = `${home}/user-data.gz`;
     assert.equal((await runInCron(home, script, "echo new")).code, 0);
     const before = await Deno.readFile(file);

@@ -102,7 +102,7 @@ async function assertKeyMatches(key: string, certificate: string): Promise<void>
 
 Deno.test("renderAssets() keeps the CA that the docs create with openssl", async () => {
   const page = await Deno.readTextFile(
-    new URL("../../docs/how-to/own-ca.md", import.meta.url),
+    new URL("../../docs/customize.md", import.meta.url),
   );
   const block = findCodeBlocks(page).find(({ lines }) =>
     lines.some((line) => /openssl/.test(line))

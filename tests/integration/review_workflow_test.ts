@@ -7,9 +7,9 @@ import { repositoryRoot } from "../../scripts/repository_files.ts";
 import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { outputOf, runProgram } from "../run_program.ts";
 
-/** Runs the review jobs of docs/how-to/ci.md in a clone with a changed definition. */
+/** Runs the review jobs of docs/ci.md in a clone with a changed definition. */
 
-const page = await Deno.readTextFile(`${repositoryRoot}docs/how-to/ci.md`);
+const page = await Deno.readTextFile(`${repositoryRoot}docs/ci.md`);
 const [github, gitlab] = findCodeBlocks(page).map(({ lines }) => lines.join("\n"))
   .filter((text) => /^(?: {2})?review:$/m.test(text)).map((text) => parse(text));
 const steps: readonly { readonly name?: string; readonly run?: string }[] =

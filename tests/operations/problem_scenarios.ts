@@ -5,7 +5,7 @@ import { until } from "../e2e/timeline.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
-/** Repeats problems that other people have reported. See `docs/common-problems.md`. */
+/** Repeats problems that other people have reported. See `docs/troubleshooting.md`. */
 export const problemScenarios: readonly Scenario[] = [{
   id: "problems",
   title: "Problems of a small cluster",

@@ -7,7 +7,7 @@ import { addRun } from "./scenario_record.ts";
 
 /**
  * `deno task test:operations` tests operations on running clusters. `--write` adds the results to the record and
- * updates `docs/operations.md`.
+ * updates `docs/test-results.md`.
  */
 
 const recordFile = fileURLToPath(new URL("scenario_record.json", import.meta.url));

@@ -12,7 +12,7 @@ import { assertNothingLost } from "./steady_client.ts";
 /**
  * `deno task test:soak [STEP...] [--minutes=N] [--seed=N] [--write] [--keep]`: a cluster is used for some time, while it is
  * changed or has a fault every few minutes. Without names, all steps run in random order. `--write` adds the result of
- * each step to the record and to `docs/operations.md`. `--keep` does not delete the machines after a failure.
+ * each step to the record and to `docs/test-results.md`. `--keep` does not delete the machines after a failure.
  */
 
 const recordFile = fileURLToPath(new URL("soak_record.json", import.meta.url));

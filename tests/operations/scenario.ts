@@ -2,7 +2,7 @@ import type { LabTest } from "../lab_runs/run_chosen.ts";
 
 /** An operation on a running cluster, tested on machines in the lab. */
 export interface Scenario extends LabTest {
-  /** Heading in `docs/operations.md`. */
+  /** Heading in `docs/test-results.md`. */
   readonly title: string;
   /** Runs the operation, adds metrics, and throws if the result is not as expected. */
   readonly run: (addMetric: AddMetric) => Promise<void>;

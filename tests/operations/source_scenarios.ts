@@ -133,7 +133,7 @@ const startUpdate =
 /** Runs the commands on nodes that the pages about failures recommend. */
 async function runDocumentedCommands(admin: Administrator): Promise<void> {
   const pages = await Promise.all(
-    ["troubleshooting.md", "how-to/logs-and-failures.md"]
+    ["troubleshooting.md", "install.md"]
       .map((page) => Deno.readTextFile(new URL(`../../docs/${page}`, import.meta.url))),
   );
   const commands = [...pages.join("").matchAll(/sudo ((?:ctr|crictl|sh -c) [^`\n]*)/g)];

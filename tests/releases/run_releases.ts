@@ -7,7 +7,7 @@ import { releaseTrials } from "./release_trials.ts";
 
 /**
  * `deno task test:releases [MINOR...] [--write]` installs, operates and upgrades each supported release of Kubernetes.
- * `--write` updates the table in `docs/kubernetes-versions.md`.
+ * `--write` updates the table in `docs/test-results.md`.
  */
 
 const results: Record<string, ReleaseResult> = {};

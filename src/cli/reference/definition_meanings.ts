@@ -59,7 +59,7 @@ const mirrorMeanings: Meanings = {
   "mirrors": {
     meaning: "Your own servers for packages, archives, manifests and images, for example at an " +
       "air-gapped site. Each mirror is a URL, or an object with `url` and more keys. " +
-      "See [sites.md](../sites.md).",
+      "See [air-gapped.md](../air-gapped.md).",
     default: "the servers of the projects",
   },
   "mirrors.kubernetesPackages": {
@@ -108,7 +108,7 @@ const packageManagerMeaning: Meanings = {
   "packageManager": withDefault(
     "packageManager",
     "`dnf` on Red Hat Enterprise Linux 9 and its relatives, `apt` on Debian and Ubuntu. " +
-      "See [systems.md](../systems.md#red-hat-enterprise-linux).",
+      "See [requirements.md](../requirements.md#red-hat-enterprise-linux).",
   ),
 };
 
@@ -142,7 +142,7 @@ const loadBalancerMeanings: Meanings = {
     meaning:
       "`local`: hakube installs a small load balancer on each node. `external`: your own load " +
       "balancer. `keepalived`: the masters share a virtual IP, which must be a free address in " +
-      "their network. See [all options](../getting-started/requirements.md#load-balancer).",
+      "their network. See [all options](../load-balancer.md).",
     default: "`external` with `masterLoadBalancerAddress` or a single master, otherwise `local`",
   },
   "loadBalancer.interface": {
@@ -158,7 +158,7 @@ const loadBalancerMeanings: Meanings = {
 const snapshotMeanings: Meanings = {
   "snapshots": {
     meaning: "Back up etcd to S3. The masters take turns. See " +
-      "[backup.md](../how-to/backup.md#back-up-etcd-to-s3).",
+      "[backup.md](../backup.md#back-up-etcd-to-s3).",
     default: "none",
   },
   "snapshots.every": {
@@ -195,7 +195,7 @@ const snapshotMeanings: Meanings = {
 
 const autoscalingMeanings: Meanings = {
   "autoscaling": {
-    meaning: "Let new workers join by themselves. See [autoscaling.md](../how-to/autoscaling.md).",
+    meaning: "Let new workers join by themselves. See [clouds.md](../clouds.md).",
     default: "none",
   },
   "autoscaling.namePrefix": {
@@ -210,7 +210,7 @@ const kubeadmMeanings: Meanings = {
       "replaced, arguments and volumes are merged by `name`. An empty key changes nothing. Nodes keep their " +
       "own taints, and API servers the plugin `NodeRestriction`. You cannot change settings that " +
       "hakube controls. hakube checks keys, types, flags, feature gates and admission plugins for your version of " +
-      "Kubernetes. See [kubeadm-settings.md](../kubeadm-settings.md).",
+      "Kubernetes. See [customize.md](../customize.md).",
   },
   "kubeadm.clusterConfiguration": { meaning: "Merged into `ClusterConfiguration`." },
   "kubeadm.initConfiguration": {
@@ -343,13 +343,13 @@ export const clusterMeanings: Meanings = {
   ...autoscalingMeanings,
   "ignorePreflight": {
     meaning: "Checks of `hakube preflight` whose problems are listed, but do not stop an " +
-      "installation. See [preflight.md](../preflight.md).",
+      "installation. See [preflight.md](../reference/preflight.md).",
     default: "none",
   },
   ...hookMeanings,
   "proxy": {
     meaning: "The proxy that nodes use to download packages, files and images. " +
-      "See [sites.md](../sites.md).",
+      "See [air-gapped.md](../air-gapped.md).",
     default: "none",
   },
   "proxy.http": { meaning: "Proxy for http downloads.", default: "none" },

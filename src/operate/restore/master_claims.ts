@@ -29,7 +29,7 @@ export interface ClaimOptions {
 
 /**
  * Claims masters for an operation that stops etcd. Without etcd there is no lock in etcd, so each master keeps a file
- * that names the operation and refuses others (docs/adr/0017).
+ * that names the operation and refuses others (docs/design.md).
  */
 export class MasterClaims {
   private constructor(

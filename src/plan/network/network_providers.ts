@@ -37,7 +37,7 @@ export function networkRelease(
 /** The pod networks by name, in the form that the checks of a definition need. */
 export const knownNetworks: Readonly<Record<string, KnownNetwork>> = Object.fromEntries(
   networkProviders.map((provider) => [provider.name, {
-    // See the test status in docs/networks.md.
+    // See the test status in docs/test-results.md.
     isTested: [flannel, cilium].includes(provider),
     registries: provider.registries,
     podsPerNode: provider.podsPerNode,

@@ -70,7 +70,7 @@ function describeLogins(nodes: readonly NodeDefinition[]): string {
   return [...groups].map(([login, names]) => `${listNames(names, 3)}: ${login}`).join("; ");
 }
 
-/** Decisions about the whole cluster, and who makes them (docs/adr/0004-who-decides-what.md). */
+/** Decisions about the whole cluster, and who makes them (docs/design.md). */
 export const decisions: readonly { readonly question: string; readonly answer: string }[] = [
   {
     question: "Is a new etcd created?",
