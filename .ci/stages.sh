@@ -73,15 +73,15 @@ prepare() {
     python3-pip python3-venv shellcheck strace tinyproxy-bin $(tests/lab/lab packages)
 }
 
-# compile_when_idle [K8S-VERSION]: compiles the lab's programs in the background. It only gets processor time that
+# compile_when_idle: compiles the lab's programs in the background. It only gets processor time that
 # the stages leave unused, so tests with time limits do not notice it. `build_lab` waits for it, and shows any error.
 compile_when_idle() {
-  timeout 3600 chrt --idle 0 "${lab_build[@]}" --programs "$@" >/dev/null 2>&1 &
+  timeout 3600 chrt --idle 0 "${lab_build[@]}" --programs >/dev/null 2>&1 &
 }
 
-# build_lab NAME [K8S-VERSION]: a stage that builds what the lab still lacks
+# build_lab: a stage that builds what the lab still lacks
 build_lab() {
-  stage "$1" 2400 bash -c "${lab_build[*]} --programs ${2:-} && ${lab_build[*]} ${2:-}"
+  stage lab 2400 bash -c "${lab_build[*]} --programs && ${lab_build[*]}"
 }
 
 # finish: prints the results, and fails if a stage has failed

@@ -16,3 +16,6 @@ export const olderImages = [...settings.matchAll(/\[([\d.]+)\]='([\d.]+) ([\d.]+
 export const olderReleases = olderImages.map(({ version }) => version);
 export const olderEtcd = labVersion("older_etcd");
 export const newerEtcd = labVersion("newer_etcd");
+
+/** The older releases that conda-forge has built, oldest first. */
+export const condaReleases = /^conda_releases='(.*)'/m.exec(settings)?.[1]?.split(" ") ?? [];

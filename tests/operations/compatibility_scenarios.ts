@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import { newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { lab, masters, onMachine, run } from "../e2e/lab.ts";
-import { labVersion } from "../e2e/lab_versions.ts";
+import { condaReleases, labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { outputOf } from "../run_program.ts";
 import {
@@ -18,7 +17,6 @@ import {
   untilDeploymentRuns,
   untilVerified,
 } from "./inherited_cluster.ts";
-import { oldRelease } from "./old_release.ts";
 import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
@@ -38,6 +36,14 @@ const first: Release = {
 };
 const previous: Release = { commit: "efc52e53", changedSettings: [], needsApplyToRotate: false };
 
+/** The lab does not have to compile these. */
+const [installed = "", upgraded = ""] = condaReleases.slice(-2);
+
+/** With etcd 3.6, because the previous release cannot operate 3.5. */
+function previousWith(kubernetesVersion: string): Origin {
+  return { ...previous, kubernetesVersion, etcdVersion: labVersion("etcd") };
+}
+
 /** Tests the current code with clusters that released versions of hakube have installed. */
 export const compatibilityScenarios: readonly Scenario[] = [
   {
@@ -47,7 +53,7 @@ export const compatibilityScenarios: readonly Scenario[] = [
       "The previous release of hakube installs a cluster and takes a snapshot. The current code " +
       "applies its settings, upgrades Kubernetes by a minor release, replaces the key that encrypts " +
       "Secrets, replaces a master, and restores the snapshot",
-    build: [oldRelease.kubernetesVersion],
+    build: [installed, upgraded],
     run: lifeCycle,
   },
   ...[first, previous].map((release): Scenario => ({
@@ -67,7 +73,7 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
     addMetric(name, await measureSeconds(work));
   await step(
     "old release installs",
-    () => installWithRelease(admin, { ...previous, ...oldRelease }),
+    () => installWithRelease(admin, previousWith(installed)),
   );
   await assertWorksWithoutRender(admin);
   await step("apply", () => renderAndApply(admin));
@@ -94,22 +100,21 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
 }
 
 async function upgrade(admin: Administrator): Promise<void> {
-  const origin = { ...previous, kubernetesVersion: newestKubernetes };
-  await admin.define(await inheritedDefinition(admin.key, origin));
+  await admin.define(await inheritedDefinition(admin.key, previousWith(upgraded)));
   await expectSuccess(admin.hakube("render", "cluster.json"));
   await expectSuccess(admin.hakube("upgrade", "cluster.json", "--yes"));
   await assertVersions(admin);
 }
 
 async function assertVersions(admin: Administrator): Promise<void> {
-  const wanted = inheritedNodes.map(() => `v${newestKubernetes}`).join(" ");
-  await until(60, `all kubelets to report ${newestKubernetes}`, async () => {
+  const wanted = inheritedNodes.map(() => `v${upgraded}`).join(" ");
+  await until(60, `all kubelets to report ${upgraded}`, async () => {
     const output = "--output=jsonpath={.items[*].status.nodeInfo.kubeletVersion}";
     const { stdout, stderr } = await admin.kubectl("get", "nodes", output);
     return stdout === wanted ? undefined : `${stdout}${stderr}`;
   });
   const version = await expectSuccess(admin.kubectl("get", "--raw=/version"));
-  assert.equal(JSON.parse(version).gitVersion, `v${newestKubernetes}`);
+  assert.equal(JSON.parse(version).gitVersion, `v${upgraded}`);
 }
 
 async function updateFrom(release: Release, addMetric: AddMetric): Promise<void> {

@@ -16,18 +16,21 @@ export interface Origin {
   readonly commit: string;
   /** Only if the lab does not have the default of the release. */
   readonly kubernetesVersion?: string;
+  readonly etcdVersion?: string;
   /** Only if it is not the current one. */
   readonly flannel?: string;
 }
 
 /** The lab's definition, with as few versions as possible. */
 export async function inheritedDefinition(keyFile: string, origin: Origin): Promise<object> {
-  const { kubernetesVersion, flannel = labVersion("flannel") } = origin;
+  const { kubernetesVersion, etcdVersion, flannel = labVersion("flannel") } = origin;
   const definition = JSON.stringify(await labDefinition(keyFile, inheritedNodes))
-    .replace(`/flannel/v${labVersion("flannel")}/`, `/flannel/v${flannel}/`);
+    .replace(`/flannel/v${labVersion("flannel")}/`, `/flannel/v${flannel}/`)
+    // The releases cannot replace an expired key.
+    .replace(':8000/kubernetes"', ':8000/extended"');
   // The default of the releases is a version that Docker has never published.
   const containerdVersion = labVersion("containerd");
-  return { ...JSON.parse(definition), kubernetesVersion, containerdVersion };
+  return { ...JSON.parse(definition), kubernetesVersion, etcdVersion, containerdVersion };
 }
 
 /** With the release: installs the cluster, creates a Secret and a Deployment, and takes the snapshot `old.db`. */

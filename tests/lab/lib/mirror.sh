@@ -15,6 +15,7 @@ make_mirror() {
   make_signing_keys
   step 'Kubernetes packages' each_release kubernetes_of_release
   expired_packages
+  extended_packages
   step 'containerd packages' containerd_of_release
   step 'Rocky Linux packages' rocky_packages
   step "$distribution packages" distribution_packages

@@ -39,6 +39,16 @@ expired_packages() {
   abandon "$to/deb"
 }
 
+# extended_packages: builds extended/, in which each repository has the valid key
+extended_packages() {
+  local key
+  cp --archive --link "$site/kubernetes" "$site/extended"
+  for key in "$site"/extended/core:/stable:/*/deb/Release.key; do
+    rm "$key" # a hard link
+    public_key "$kubernetes_signer" >"$key"
+  done
+}
+
 # containerd_packages: builds docker/linux/DISTRIBUTION/
 containerd_packages() {
   local tree=$work/containerd.io program to=$site/docker/linux/$distribution

@@ -28,7 +28,7 @@ defaults
   timeout server 10m
 listen mirror
   bind $gateway:8000
-  http-request redirect code 302 prefix http://%[req.hdr(host),regsub(:8000,:8001)] if { path_beg /kubernetes/ /expired/ /etcd/ /flannel/ }
+  http-request redirect code 302 prefix http://%[req.hdr(host),regsub(:8000,:8001)] if { path_beg /kubernetes/ /expired/ /extended/ /etcd/ /flannel/ }
   server s $gateway:8001
 listen registry
   bind $gateway:5000
