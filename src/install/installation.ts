@@ -51,7 +51,10 @@ export class Installation {
   static async plan(options: InstallationOptions): Promise<Installation> {
     const bootstrap = await planForNodes(options, options.runs);
     const { etcd, hadQuorum, initialized } = bootstrap;
-    options.onEvent({ kind: "decided", etcd, hadQuorum, initialized });
+    const first = options.nodes.find(({ role }) => role === "master") ??
+      options.plan.definition.masters[0];
+    const initMaster = initialized ? "" : first?.nodeName ?? "";
+    options.onEvent({ kind: "decided", etcd, hadQuorum, initialized, initMaster });
     const installation = new Installation(options, bootstrap);
     if (installation.#hasUnknownSettings) await installation.#assertOnlyNewNodes();
     return installation;

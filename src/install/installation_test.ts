@@ -97,6 +97,17 @@ Deno.test("Installation.plan() reports only the described fields when a removed 
   assert.deepEqual(decided, { kind: "decided", ...progressEventSchemas.decided.parse(decided) });
 });
 
+Deno.test("Installation.plan() names a first master only for a new cluster", async () => {
+  const running = { initialised: "yes", etcdData: true, controlPlane: true } as const;
+  const names: string[] = [];
+  for (const facts of [{}, running]) {
+    await using _ = await planInstallation({}, facts, (event) => {
+      if (event.kind === "decided") names.push(event.initMaster);
+    });
+  }
+  assert.deepEqual(names, ["m0", ""]);
+});
+
 Deno.test("Installation.plan() reports problems of reachable nodes first", async () => {
   await assert.rejects(
     planInstallation({ m0: refusedKey }, { caSha256: "d".repeat(64) }),

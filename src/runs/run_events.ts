@@ -48,6 +48,11 @@ export const progressEventSchemas = {
       .describe("Whether members without data start a new etcd cluster or join an existing one."),
     hadQuorum: z.boolean().describe("Whether etcd has ever had quorum."),
     initialized: z.boolean().describe("Whether the cluster exists already."),
+    initMaster: z.string().meta({
+      description: "The first master to install; empty if the cluster exists. All masters run " +
+        "`kubeadm init` at the same time.",
+      deprecated: true,
+    }),
   }).describe("All masters were asked, and the bootstrap is planned."),
   "run-started": z.object({
     node,

@@ -146,6 +146,7 @@ const events: Readonly<
     etcd: "new",
     hadQuorum: false,
     initialized: false,
+    initMaster: "m0",
   },
   "run-started": { kind: "run-started", node: "m0", phase: "node", attached: false },
   "connection-lost": { kind: "connection-lost", node: "m0", message: "reset", retryIn: 2 },

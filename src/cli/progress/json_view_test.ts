@@ -41,7 +41,7 @@ Deno.test("JsonRunView prints one document per line on standard output", () => {
 
 Deno.test("JsonRunView renames the kind of an event to `event`", () => {
   const terminal = new FakeTerminal();
-  const bootstrap = { initialized: false, hadQuorum: false };
+  const bootstrap = { initialized: false, hadQuorum: false, initMaster: "m0" };
   const decided = { etcd: "new", ...bootstrap } as const;
   new JsonRunView(terminal, new FixedClock(), "run-1").show({ kind: "decided", ...decided });
   const { kind, event, etcd } = JSON.parse(terminal.stdout);

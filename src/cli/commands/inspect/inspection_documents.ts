@@ -86,6 +86,10 @@ export const inspectionDocument = jsonDocument("Inspection", {
   }).describe("State of the assets."),
   nodes: z.array(nodeShape).describe("The selected nodes."),
   cluster: z.object({
+    before: z.array(stepShape).meta({
+      description: "Always empty: no step runs before the nodes start.",
+      deprecated: true,
+    }),
     after: z.array(stepShape).describe("After all nodes are done."),
   }).describe("Steps that run once per cluster, on one master."),
   certificates: z.array(certificateShape).describe("Certificates that hakube issues, CAs first."),

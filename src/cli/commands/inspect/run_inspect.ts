@@ -85,7 +85,7 @@ function inspectionFields(inspection: Inspection): Fields {
     containerdVersion,
     assets: { directory, filesToRender },
     nodes: inspection.nodes.map(nodeFields),
-    cluster: { after: inspection.clusterSteps.map(stepFields) },
+    cluster: { before: [], after: inspection.clusterSteps.map(stepFields) },
     certificates: inspection.certificates.map(({ current, ...certificate }) => ({
       ...certificate,
       ...(current === undefined
