@@ -2,6 +2,7 @@ import { allDocuments } from "./json_documents.ts";
 import type { JsonDocument } from "../../src/cli/output/json_document.ts";
 import { documentSchemas, type JsonSchema } from "./json_schema.ts";
 import { generatedNote, table } from "./markdown.ts";
+import { olderNamesSection } from "./older_names_reference.ts";
 
 /** Fields that are described once for all documents. */
 const common = ["apiVersion", "kind", "time", "runId", "event"];
@@ -16,7 +17,8 @@ export function jsonReference(): string {
     "Commands that take longer print one event per line instead. `--output yaml` prints the same " +
     "documents as YAML. Only `--help` and `--version` still print text.",
     "Ignore fields that you do not know: `hakube/v1` never removes fields, but can get new ones. " +
-    "[json.schema.json](json.schema.json) describes the same documents as JSON Schema.",
+    "[json.schema.json](json.schema.json) describes the same documents as JSON Schema. " +
+    "Renamed fields are printed under their [older names](#older-names) too.",
     table(["field", "type", "meaning"], [
       ["`apiVersion`", '`"hakube/v1"`', "Version of the format. Part of every document."],
       [
@@ -37,6 +39,7 @@ export function jsonReference(): string {
       ["`event`", "string", "In events: the type of the event."],
     ]),
     ...allDocuments.flatMap((document) => sectionOf(document, schemas[document.kind] ?? {})),
+    ...olderNamesSection(),
   ].join("\n\n") + "\n";
 }
 
@@ -65,7 +68,9 @@ function fieldRows({ properties = {}, required = [] }: JsonSchema, prefix: strin
   return Object.entries(properties).flatMap(([name, field]) => {
     const path = prefix + name;
     const type = typeOf(field) + (required.includes(name) ? "" : ", or absent");
-    return [[`\`${path}\``, type, field.description ?? ""], ...innerRows(field, path)];
+    const meaning = field.description ?? "";
+    if (field.deprecated) return [[`\`${path}\``, type, `Deprecated. ${meaning}`]];
+    return [[`\`${path}\``, type, meaning], ...innerRows(field, path)];
   });
 }
 

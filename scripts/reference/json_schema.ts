@@ -1,5 +1,7 @@
 import { z } from "zod";
+import { olderNames } from "../../src/cli/output/older_names.ts";
 import { allDocuments } from "./json_documents.ts";
+import { olderKindSchema, withDeprecatedNames } from "./older_schemas.ts";
 
 /** The parts of JSON Schema that hakube's documents use. */
 export interface JsonSchema {
@@ -7,6 +9,7 @@ export interface JsonSchema {
   readonly const?: string | number | boolean;
   readonly enum?: readonly (string | number)[];
   readonly description?: string;
+  readonly deprecated?: boolean;
   readonly properties?: Readonly<Record<string, JsonSchema>>;
   readonly required?: readonly string[];
   readonly items?: JsonSchema;
@@ -15,7 +18,7 @@ export interface JsonSchema {
   readonly additionalProperties?: JsonSchema | boolean;
 }
 
-/** Returns the schema of each document by its kind. It allows unknown fields, because later versions may add some. */
+/** Returns the schema of each document by its kind, without older names. It allows unknown fields, because later versions may add some. */
 export function documentSchemas(): Record<string, JsonSchema> {
   return Object.fromEntries(allDocuments.map(({ kind, meaning, schema }) => {
     // `input` allows unknown fields.
@@ -24,9 +27,21 @@ export function documentSchemas(): Record<string, JsonSchema> {
   }));
 }
 
+/** Returns the schemas of {@link documentSchemas} with the older kinds, fields and values. */
+export function publishedSchemas(): Record<string, JsonSchema> {
+  return Object.fromEntries(
+    Object.entries(documentSchemas()).flatMap(([kind, current]): [string, JsonSchema][] => {
+      const older = olderNames[kind] ?? {};
+      const schema = withDeprecatedNames(current, older);
+      if (older.kind === undefined) return [[kind, schema]];
+      return [[kind, schema], [older.kind, olderKindSchema(schema, kind, older.kind)]];
+    }),
+  );
+}
+
 /** Creates `docs/reference/json.schema.json`, which matches every document and every event. */
 export function jsonSchemaText(): string {
-  const schemas = documentSchemas();
+  const schemas = publishedSchemas();
   const document = {
     $schema: "https://json-schema.org/draft/2020-12/schema",
     title: "Output of hakube with --json",

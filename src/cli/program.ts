@@ -41,7 +41,8 @@ import { addVerifyCommand } from "./commands/verify/verify_command.ts";
 import { addFileOptions, ConfigurableCommand, defaultDirectory, runsProgram } from "./options.ts";
 import { clusterArguments, exitCodeOf, reportError } from "./output/error_report.ts";
 import { example, helpConfiguration } from "./output/help_configuration.ts";
-import { convertDocuments, type Terminal } from "./output/terminal.ts";
+import { assertJsonNames, selectedJsonNames } from "./output/json_names.ts";
+import { convertDocuments, type Terminal, withJsonNames } from "./output/terminal.ts";
 import { helpTopics } from "./reference/help_topics.ts";
 
 /**
@@ -51,7 +52,10 @@ import { helpTopics } from "./reference/help_topics.ts";
  */
 export async function runProgram(args: readonly string[], context: CliContext): Promise<number> {
   const noColor = args.includes("--no-color") || Boolean(context.environment("NO_COLOR"));
-  const terminal = context.openTerminal(noColor);
+  const terminal = withJsonNames(
+    context.openTerminal(noColor),
+    selectedJsonNames(context.environment),
+  );
   const code = await runCommand(args.length === 0 ? ["--help"] : args, context, terminal);
   const { failure } = terminal;
   if (failure === undefined) return code;
@@ -93,6 +97,7 @@ async function runCommand(
       definition = clusterArguments(path, assetsDir);
     });
   try {
+    if (json) assertJsonNames(context.environment);
     const words = await withDefaultDefinition(program, args, context);
     await program.parseAsync(words, { from: "user" });
     return code;

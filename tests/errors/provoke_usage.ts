@@ -1,7 +1,8 @@
 import { ProgramFiles } from "../fakes/cli_context.ts";
+import { assertJsonNames } from "../../src/cli/output/json_names.ts";
 import type { Prompter } from "../../src/ports.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
-import { byCommand, type Provocation, secretFile } from "./provocation.ts";
+import { byCall, byCommand, type Provocation, secretFile } from "./provocation.ts";
 
 const cluster = "/site/cluster.json";
 const where = ["--assets-dir", "/site/assets"];
@@ -69,6 +70,7 @@ export const usageErrors: readonly Provocation[] = [
   byCommand("option of another tool", ["render", "--dry-run"]),
   byCommand("unknown --output format", ["validate", cluster, "--output", "table"], site()),
   byCommand("--output for ssh", ["ssh", cluster, "m0", "id", "--output", "table"], site()),
+  byCall("wrong HAKUBE_JSON_NAMES", () => assertJsonNames(() => "old")),
   byCommand("missing definition argument", ["validate"]),
   byCommand("two definitions to choose from", ["validate"], () => {
     const files = new ProgramFiles();

@@ -1,6 +1,8 @@
 import { AssetsError, type HakubeError } from "../../errors.ts";
 import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
 import type { DocumentFields, JsonDocument } from "./json_document.ts";
+import { withOlderNames } from "./json_names.ts";
+import type { JsonNames } from "./older_names.ts";
 
 /** Standard output and standard error. Data goes to `out`, messages for people to `err`. */
 export interface Terminal {
@@ -18,6 +20,8 @@ export interface Terminal {
   readonly isOutOpen: boolean;
   /** Why `out` is incomplete, for example because the disk is full. */
   readonly failure: HakubeError | undefined;
+  /** The kinds and values in JSON documents. Default: the current ones. */
+  readonly jsonNames?: JsonNames | undefined;
 }
 
 /** In characters. */
@@ -150,12 +154,28 @@ export function convertDocuments(
   convert: (json: string) => string,
 ): Terminal {
   let separator = "";
-  return {
+  return changeTerminal(terminal, {
     out(text) {
       if (!String(text).startsWith("{")) return terminal.out(text);
       terminal.out(safeDocument(separator + convert(String(text))));
       separator = "---\n";
     },
+  });
+}
+
+/** Returns a terminal that prints JSON documents with these kinds and values. */
+export function withJsonNames(terminal: Terminal, jsonNames: JsonNames): Terminal {
+  return changeTerminal(terminal, { jsonNames });
+}
+
+function changeTerminal(
+  terminal: Terminal,
+  changes: Partial<Pick<Terminal, "out" | "jsonNames">>,
+): Terminal {
+  return {
+    out: (text) => terminal.out(text),
+    jsonNames: terminal.jsonNames,
+    ...changes,
     err: (text) => terminal.err(text),
     color: terminal.color,
     outColor: terminal.outColor,
@@ -170,10 +190,11 @@ export function convertDocuments(
   };
 }
 
-/** Prints a JSON document as one line on standard output. */
+/** Prints a JSON document as one line on standard output, with the names of all releases. */
 export function printDocument<Document extends JsonDocument>(
-  terminal: Pick<Terminal, "out">,
+  terminal: Pick<Terminal, "out" | "jsonNames">,
   fields: DocumentFields<Document>,
 ): void {
-  terminal.out(safeJson({ apiVersion: "hakube/v1", ...fields }));
+  const document = { apiVersion: "hakube/v1", ...fields };
+  terminal.out(safeJson(withOlderNames(document, terminal.jsonNames ?? "current")));
 }

@@ -1,7 +1,13 @@
 import { configurableOptions, variableFor } from "../../options.ts";
+import { jsonNamesVariable, olderRelease } from "../../output/older_names.ts";
 import type { ReferencePage } from "../reference_page.ts";
 
 const otherVariables = [
+  [
+    `\`${jsonNamesVariable}\``,
+    `With \`${olderRelease}\`, JSON output has the ` +
+    "[older kinds and values](json.md#older-names) of that release.",
+  ],
   ["`NO_COLOR`", "If it is set, hakube prints no colors."],
   ["`CI`", "If it is set, long-running commands print plain lines instead of a live view."],
   ["`SSH_AUTH_SOCK`", "The socket of your SSH agent."],
