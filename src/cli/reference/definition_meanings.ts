@@ -288,7 +288,8 @@ export const clusterMeanings: Meanings = {
   },
   "workers": { meaning: "The workers.", default: "none" },
   "kubernetesVersion": {
-    meaning: `Version of Kubernetes, from ${releases.at(0)?.minor} to ${releases.at(-1)?.minor}.`,
+    meaning: `Version of Kubernetes, from ${releases.at(0)?.minor} to ${releases.at(-1)?.minor}. ` +
+      "Without it, a running cluster [keeps its version](../updating.md#your-cluster-keeps-its-versions).",
     ...fixedDefault(newestKubernetes),
   },
   "etcdVersion": {

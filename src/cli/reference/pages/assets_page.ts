@@ -17,7 +17,11 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
   [`${scriptsDir}/NODE.sh`, "0644", "Boot script of a node. It contains no secrets."],
   [assetPaths.knownHosts, "0644", "SSH host keys that you accepted."],
   [assetPaths.manifest, "0644", "Checksums of all files and of the definition."],
-  [assetPaths.cluster, "0644", "Identity of the running cluster. `hakube install` writes it."],
+  [
+    assetPaths.cluster,
+    "0644",
+    "Identity, versions and settings of the running cluster. `hakube install` writes it.",
+  ],
   [assetPaths.gitignore, "0644", "Excludes the secrets from Git."],
 ];
 
