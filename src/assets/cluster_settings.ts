@@ -5,6 +5,7 @@ import { valueAt } from "../definition/json_path.ts";
 import { AssetsError } from "../errors.ts";
 import { isObject } from "../json.ts";
 import { initDocuments, usesKubeProxy } from "../plan/kubeadm_documents.ts";
+import { knownSettings } from "../plan/known_settings.ts";
 import { argumentValues } from "../plan/merged_settings.ts";
 import { nodePaths } from "../plan/node_paths.ts";
 import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
@@ -42,7 +43,7 @@ const notKept = ["timeouts"] as const;
  * `clusterName` has its own check. Directories and names of CAs are checked together with the CAs.
  */
 export function clusterSettings({ definition, release }: ClusterPlan): ClusterSettings {
-  const { masterLoadBalancerAddress: endpoint, hooks, kubeadm, masters } = definition;
+  const { masterLoadBalancerAddress: endpoint, hooks, masters } = definition;
   const { reference, source } = hooks.networkProvider;
   const [, cluster, kubelet, kubeProxy] = masters.slice(0, 1)
     .flatMap((master) => initDocuments(definition, release, master));
@@ -56,8 +57,14 @@ export function clusterSettings({ definition, release }: ClusterPlan): ClusterSe
     // The path of a custom script may change.
     "hooks.networkProvider": source === "file" ? "custom" : reference,
     "hooks.cloudProvider": hooks.cloudProvider ?? null,
-    "kubeadm.clusterConfiguration": without(kubeadm.clusterConfiguration, ...changeable),
-    "kubeadm.initConfiguration": without(kubeadm.initConfiguration, ...notKept),
+    "kubeadm.clusterConfiguration": without(
+      knownSettings(definition, "clusterConfiguration"),
+      ...changeable,
+    ),
+    "kubeadm.initConfiguration": without(
+      knownSettings(definition, "initConfiguration"),
+      ...notKept,
+    ),
     // `hakube install` updates the names in certificates.
     apiServer: without(cluster?.["apiServer"], "certSANs"),
     controllerManager: without(cluster?.["controllerManager"]),

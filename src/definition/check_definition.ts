@@ -144,10 +144,10 @@ function checkShape(value: unknown): Shape {
 function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   return [
     ...checkMasters(draft, facts.allowTwoMasters),
-    ...checkAddresses(draft),
+    ...checkAddresses(draft, facts),
     ...checkLogin(draft),
     ...checkNodeMarks(draft),
-    ...checkNetworks(draft),
+    ...checkNetworks(draft, facts),
     ...checkVersions(draft, facts),
     ...checkCertificates(draft),
     ...checkDirectories(draft),

@@ -5,6 +5,7 @@ import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import { quote } from "../definition/quote.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
+import { checkKubeletCertificate } from "./kubelet_certificates.ts";
 import { type ApiServerSettings, apiServerSettings, argumentValues } from "./merged_settings.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
 import { leafValidityHours } from "./plan_certificates.ts";
@@ -22,6 +23,7 @@ export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
     ...checkTaints(definition),
     ...checkServices(definition),
     ...checkKubeletAccess(definition),
+    ...checkKubeletCertificate(definition),
     ...checkValidity(definition),
   ];
 }

@@ -5,6 +5,7 @@ import type {
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
+import { ownKubeletCertificate } from "./kubelet_certificates.ts";
 import { nodePaths } from "./node_paths.ts";
 import type { Release } from "./release_catalog.ts";
 
@@ -71,8 +72,10 @@ function apiServer(definition: ClusterDefinition): JsonObject {
     certSANs: certificateNames(definition),
     extraArgs: [
       argument("profiling", "false"),
-      // CIS 1.2.5. hakube signs the kubelets' certificates.
-      argument("kubelet-certificate-authority", `${nodePaths.kubernetesPKI}/ca.crt`),
+      // CIS 1.2.5. hakube signs the kubelets' certificates, unless the site has its own.
+      ...(ownKubeletCertificate(definition) === undefined
+        ? [argument("kubelet-certificate-authority", `${nodePaths.kubernetesPKI}/ca.crt`)]
+        : []),
       argument("tls-cipher-suites", tlsCiphers.join(",")),
       // CIS 1.2.30. Otherwise, a stolen token of a pod is valid for a year instead of an hour.
       argument("service-account-extend-token-expiration", "false"),

@@ -4,10 +4,11 @@ import type {
   NodeDefinition,
   Taint,
 } from "../definition/cluster_definition.ts";
-import { kubeProxyPhase } from "../definition/checks/check_kubeadm.ts";
+import { type KubeadmDocument, kubeProxyPhase } from "../definition/checks/check_kubeadm.ts";
 import { apiServerPort } from "../definition/endpoint.ts";
 import { isObject } from "../json.ts";
 import { clusterConfiguration, tlsCiphers } from "./cluster_configuration.ts";
+import { knownSettings } from "./known_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 import { criSocket, nodePaths } from "./node_paths.ts";
 import { bundleDirectory } from "./plan.ts";
@@ -22,7 +23,8 @@ export function initDocuments(
   release: Release,
   node: NodeDefinition,
 ): JsonObject[] {
-  const { kubeadm } = definition;
+  const merge = (own: JsonObject, name: KubeadmDocument): JsonObject =>
+    mergeConfiguration(own, knownSettings(definition, name));
   const initConfiguration: JsonObject = {
     apiVersion: `kubeadm.k8s.io/${release.kubeadmApi}`,
     kind: "InitConfiguration",
@@ -33,10 +35,10 @@ export function initDocuments(
     ...selinuxPatches(node),
   };
   return [
-    mergeConfiguration(initConfiguration, kubeadm.initConfiguration),
-    mergeConfiguration(clusterConfiguration(definition, release), kubeadm.clusterConfiguration),
-    mergeConfiguration(kubeletConfiguration, kubeadm.kubeletConfiguration),
-    mergeConfiguration(kubeProxyConfiguration, kubeadm.kubeProxyConfiguration),
+    merge(initConfiguration, "initConfiguration"),
+    merge(clusterConfiguration(definition, release), "clusterConfiguration"),
+    merge(kubeletConfiguration, "kubeletConfiguration"),
+    merge(kubeProxyConfiguration, "kubeProxyConfiguration"),
   ];
 }
 
@@ -61,7 +63,7 @@ export function joinDocuments(
       : {}),
     ...selinuxPatches(node),
   };
-  return [mergeConfiguration(joinConfiguration, definition.kubeadm.joinConfiguration)];
+  return [mergeConfiguration(joinConfiguration, knownSettings(definition, "joinConfiguration"))];
 }
 
 /**
@@ -74,7 +76,8 @@ export function upgradeDocuments(
   release: Release,
   node: NodeDefinition,
 ): JsonObject[] {
-  const { ignorePreflightErrors, initConfiguration } = definition.kubeadm;
+  const { ignorePreflightErrors } = definition.kubeadm;
+  const initConfiguration = knownSettings(definition, "initConfiguration");
   const { patches, timeouts } = mergeConfiguration(selinuxPatches(node), initConfiguration);
   const common = {
     // kubeadm's default. Masters turn it off while the CA is being replaced.

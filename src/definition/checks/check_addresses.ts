@@ -7,20 +7,22 @@ import {
   type LocatedNode,
   type NodeDraft,
 } from "../definition_draft.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
 import { parseEndpoint } from "../endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { quote } from "../quote.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks that names and addresses of nodes are unique, and that other machines can reach the addresses. */
-export function checkAddresses(draft: DefinitionDraft): Finding[] {
+export function checkAddresses(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const nodes = draftNodes(draft);
   return [
     ...duplicateNames(nodes),
     ...duplicateAddresses(nodes),
     ...duplicateLogins(draft, nodes),
     ...unreachableAddresses(nodes),
-    ...checkLoadBalancerAddress(draft, nodes),
+    ...checkLoadBalancerAddress(draft, nodes, facts),
   ];
 }
 
@@ -112,6 +114,7 @@ function locatedAddresses(node: NodeDraft): { key: "privateIP" | "publicIP"; add
 function checkLoadBalancerAddress(
   draft: DefinitionDraft,
   nodes: readonly LocatedNode[],
+  facts: DefinitionFacts,
 ): Finding[] {
   const written = draft.masterLoadBalancerAddress;
   if (written === undefined || draft.loadBalancer?.type === "local") return [];
@@ -125,7 +128,9 @@ function checkLoadBalancerAddress(
     } cannot be reached from other machines`;
     const hint =
       'for a load balancer on each node, write "loadBalancer": { "type": "local" } instead';
-    return [errorAt(path, "unusable-address", message, hint)];
+    const error = errorAt(path, "unusable-address", message, hint);
+    // A site can run its own proxy on every node.
+    return [localNames.test(host) ? whenApplied(error, facts) : error];
   }
   if (owner === undefined || draft.masters === undefined || draft.masters.length < 2) return [];
   const message =

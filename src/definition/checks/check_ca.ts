@@ -6,6 +6,7 @@ import type { JsonPath } from "../json_path.ts";
 import { quote } from "../quote.ts";
 import { pathHint } from "./path_hint.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks that a file contains valid CA certificates and no private key. */
 export function checkCA(
@@ -33,18 +34,24 @@ export function checkCA(
     }`;
     return [errorAt(path, "ca-format", message, hint)];
   }
-  return blocks.flatMap((pem) => checkCertificate(path, subject, pem, facts.today));
+  return blocks.flatMap((pem) => checkCertificate(path, subject, pem, facts));
 }
 
-function checkCertificate(path: JsonPath, subject: string, pem: string, today: string): Finding[] {
+function checkCertificate(
+  path: JsonPath,
+  subject: string,
+  pem: string,
+  facts: DefinitionFacts,
+): Finding[] {
   const certificate = parse(pem);
   if (certificate === undefined) {
     return [errorAt(path, "ca-format", `a certificate in ${subject} is damaged`)];
   }
   // The format is "Nov 23 12:00:00 2036 GMT".
   const expiry = new Date(certificate.validTo).toISOString().slice(0, 10);
-  if (expiry < today) {
-    return [errorAt(path, "ca-expired", `a certificate in ${subject} expired on ${expiry}`)];
+  if (expiry < facts.today) {
+    const message = `a certificate in ${subject} expired on ${expiry}`;
+    return [whenApplied(errorAt(path, "ca-expired", message), facts)];
   }
   if (certificate.ca) return [];
   // Some programs trust a server certificate that is listed here, others do not.

@@ -11,6 +11,7 @@ import {
 import { quote } from "../quote.ts";
 import { didYouMean } from "../suggest.ts";
 import { pathHint } from "./path_hint.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the hooks exist and are bash scripts. */
 export function checkHooks(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
@@ -39,7 +40,8 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
   if (hookText === undefined) return [missingHook(kind, reference, facts)];
   const problem = hookTextProblem(hookText);
   if (problem === undefined) return [];
-  return [errorAt(path, "hook-text", `hook ${quote(reference)} ${problem}`)];
+  const error = errorAt(path, "hook-text", `hook ${quote(reference)} ${problem}`);
+  return [scriptProblem(hookText) === undefined ? whenApplied(error, facts) : error];
 }
 
 function missingHook(kind: HookKind, reference: string, facts: DefinitionFacts): Finding {
@@ -67,6 +69,15 @@ const secrets: readonly (readonly [RegExp, string])[] = [
  * @returns the end of the sentence `hook "x" ...`, or undefined if the text is usable
  */
 export function hookTextProblem(text: string): string | undefined {
+  return scriptProblem(text) ?? secretProblem(text);
+}
+
+function secretProblem(text: string): string | undefined {
+  const secret = secrets.find(([pattern]) => pattern.test(text))?.[1];
+  return secret && `contains ${secret}, but boot scripts are not kept secret`;
+}
+
+function scriptProblem(text: string): string | undefined {
   if (text.trim() === "") return "is empty";
   if (text.includes("\0")) return "contains a NUL character";
   // The decoder's replacement for invalid bytes.
@@ -75,8 +86,6 @@ export function hookTextProblem(text: string): string | undefined {
   if (directionMark.test(text)) {
     return "contains invisible characters that change the text direction";
   }
-  const secret = secrets.find(([pattern]) => pattern.test(text))?.[1];
-  if (secret !== undefined) return `contains ${secret}, but boot scripts are not kept secret`;
   const interpreter = /^#!\s*(.*)/.exec(text)?.[1];
   if (interpreter !== undefined && !/\b(?:ba|da)?sh\b/.test(interpreter)) {
     return "is not a bash script, according to its first line";

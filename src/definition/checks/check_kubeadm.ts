@@ -6,8 +6,9 @@ import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote, unprintable } from "../quote.ts";
 import { typeFinding } from "../schema_findings.ts";
 import { closestMatch } from "../suggest.ts";
-import { compareVersions, minorVersion } from "../version.ts";
-import { fieldTypes, newFields } from "./kubeadm_fields.ts";
+import { minorVersion } from "../version.ts";
+import { fieldType, fieldTypes, goType, laterRelease } from "./kubeadm_fields.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks that kubeadm knows the settings, and that they do not change what hakube controls. */
 export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
@@ -19,12 +20,12 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
       const document = draft.kubeadm?.[name];
       if (document === undefined) return [];
       return [
-        ...checkValue([], goType(name), document, { name, release }),
+        ...checkValue([], goType(name), document, { name, release, facts }),
         ...checkTexts(["kubeadm", name], document),
       ];
     }),
     ...checkIgnored(draft),
-    ...checkSkipped(draft),
+    ...[...checkSkipped(draft), ...checkDns(draft)].map((one) => whenApplied(one, facts)),
     ...checkKubeletCertificates(draft),
   ];
 }
@@ -33,10 +34,11 @@ interface DocumentContext {
   readonly name: KubeadmDocument;
   /** Minor version of Kubernetes; undefined if it is invalid. */
   readonly release: string | undefined;
+  readonly facts: DefinitionFacts;
 }
 
 /**
- * Checks a value and everything in it. kubeadm reports wrong types only on the first master, and ignores unknown keys.
+ * Checks a value and everything in it. kubeadm would report wrong types only on the first master.
  * @param setting path in the document
  * @param type as in `kubeadm_fields.ts`
  */
@@ -48,10 +50,14 @@ function checkValue(
 ): Finding[] {
   const path = ["kubeadm", context.name, ...setting];
   if (value === null || type === "any") return [];
-  if (Object.hasOwn(scalars, type)) return checkScalar(path, type as ScalarType, value);
+  // hakube reads arguments itself, so every command needs them in the right form.
+  const isArgument = setting.some((key) => /^(?:kubeletE|e)xtraArgs$/.test(`${key}`));
+  const report = (error: Finding): Finding =>
+    isArgument ? error : whenApplied(error, context.facts);
+  if (Object.hasOwn(scalars, type)) return checkScalar(path, type as ScalarType, value).map(report);
   const reportType = (expected: string): Finding[] => {
     const finding = typeFinding(path, expected, value);
-    return [type.endsWith("Arg") ? { ...finding, hint: argumentHint } : finding];
+    return [report(type.endsWith("Arg") ? { ...finding, hint: argumentHint } : finding)];
   };
   if (type.startsWith("[]")) {
     if (!Array.isArray(value)) return reportType("a list");
@@ -82,17 +88,23 @@ function checkField(
     const message = `${name}.${setting.join(".")} cannot be set: ${reason}`;
     return [errorAtKey(path, "reserved-setting", message)];
   }
-  const type = parentType.startsWith("{}") ? parentType.slice(2) : fieldTypes(parentType)?.get(key);
+  const type = fieldType(parentType, key);
   if (type === undefined) {
     const hint = suggests ? unknownKeyHint(setting, parentType, name) : undefined;
-    return [errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, hint)];
+    return [leftOut(path, `hakube ignores the unknown key ${quote(key)}`, hint)];
   }
-  const since = setting.length === 1 && value !== null ? valueOf(newFields, key) : undefined;
-  if (since !== undefined && release !== undefined && compareVersions(release, since) < 0) {
-    const message = `${key} needs Kubernetes ${since} or newer`;
-    return [errorAtKey(path, "unknown-key", message, "remove it, or change kubernetesVersion")];
+  const isTopLevel = setting.length === 1 && value !== null;
+  const since = isTopLevel && release !== undefined ? laterRelease(key, release) : undefined;
+  if (since !== undefined) {
+    const message = `hakube ignores ${key}, which needs Kubernetes ${since} or newer`;
+    return [leftOut(path, message, "remove it, or change kubernetesVersion")];
   }
   return checkValue(setting, type, value, context);
+}
+
+/** A warning about a key that `knownSettings()` keeps from the nodes. */
+function leftOut(path: JsonPath, message: string, hint: string | undefined): Finding {
+  return { ...warningAt(path, "unknown-key", message, hint), at: "key" };
 }
 
 function valueOf(texts: Readonly<Record<string, string>>, key: string): string | undefined {
@@ -147,7 +159,7 @@ const argumentHint = 'write each argument as {"name": "profiling", "value": "fal
 function checkArgument(
   setting: JsonPath,
   argument: object,
-  { name }: DocumentContext,
+  { name, facts }: DocumentContext,
 ): Finding[] {
   const path = ["kubeadm", name, ...setting];
   const missing = ["name", "value"].filter((key) => !Object.hasOwn(argument, key))
@@ -156,10 +168,13 @@ function checkArgument(
   const text = `${[...setting.slice(0, -1), argumentName].join(".")}=${
     valueAt(argument, ["value"])
   }`;
-  const reserved = reservedArguments.find(([pattern]) => pattern.test(text));
+  const matchesText = ([pattern]: ArgumentRule): boolean => pattern.test(text);
+  const harmful = harmfulArguments.find(matchesText);
+  const reserved = harmful ?? reservedArguments.find(matchesText);
   if (reserved === undefined) return missing;
   const message = `argument ${quote(argumentName)} cannot be set: ${reserved[1]}`;
-  return [...missing, errorAt(path, "reserved-setting", message)];
+  const error = errorAt(path, "reserved-setting", message);
+  return [...missing, harmful === undefined ? error : whenApplied(error, facts)];
 }
 
 /** Rejects invisible characters, although these documents have no schema. */
@@ -192,14 +207,34 @@ function checkIgnored(draft: DefinitionDraft): Finding[] {
 /** The phase of `kubeadm init` that a definition may skip. */
 export const kubeProxyPhase = "addon/kube-proxy";
 
+/** Phases that do nothing in hakube's clusters, or that only check. */
+const harmlessPhases: readonly string[] = [
+  "etcd",
+  "etcd/local",
+  "preflight",
+  "show-join-command",
+  "upload-certs",
+];
+
 function checkSkipped(draft: DefinitionDraft): Finding[] {
   const phases = draft.kubeadm?.initConfiguration?.["skipPhases"];
   return (Array.isArray(phases) ? phases : []).flatMap((phase, index) => {
     if (typeof phase !== "string" || phase === kubeProxyPhase) return [];
     const path = ["kubeadm", "initConfiguration", "skipPhases", index];
+    if (harmlessPhases.includes(phase)) {
+      const message = `skipping ${quote(phase)} has no effect, because hakube chooses the phases`;
+      return [warningAt(path, "reserved-setting", message)];
+    }
     const message = `hakube needs the phase ${quote(phase)}`;
     return [errorAt(path, "reserved-setting", message, `only ${kubeProxyPhase} can be skipped`)];
   });
+}
+
+function checkDns({ kubeadm }: DefinitionDraft): Finding[] {
+  const setting = ["clusterConfiguration", "dns", "disabled"];
+  if (valueAt(kubeadm, setting) !== true) return [];
+  const message = `${setting.join(".")} cannot be true: hakube always installs CoreDNS`;
+  return [errorAt(["kubeadm", ...setting], "reserved-setting", message, "remove it")];
 }
 
 /**
@@ -213,7 +248,7 @@ function checkKubeletCertificates(draft: DefinitionDraft): Finding[] {
     ["kubeadm", "kubeletConfiguration", "serverTLSBootstrap"],
     "kubelet-certificates",
     "with serverTLSBootstrap, kubectl logs and exec fail until you approve each kubelet's certificate",
-    `remove it: ${signedKubelets}`,
+    "remove it: hakube signs the certificates of the kubelets",
   )];
 }
 
@@ -227,11 +262,6 @@ export const kubeadmDocuments = [
 ] as const;
 
 export type KubeadmDocument = typeof kubeadmDocuments[number];
-
-/** The name of the document's Go type, which is also its `kind`. */
-function goType(name: KubeadmDocument): string {
-  return name.charAt(0).toUpperCase() + name.slice(1);
-}
 
 /** The page on kubernetes.io that lists all fields of a document. */
 const documentPages: Readonly<Record<KubeadmDocument, string>> = {
@@ -250,7 +280,6 @@ const removedSettings: Readonly<Record<string, string>> = {
 };
 
 const fixedType = "hakube sets it";
-const signedKubelets = "hakube signs the certificates of the kubelets";
 const useNodeName = "use nodeName of the node";
 const fixedRuntime = "hakube always uses containerd";
 const useIgnoreList = "use kubeadm.ignorePreflightErrors";
@@ -271,7 +300,6 @@ export const reservedSettings: Readonly<Record<KubeadmDocument, Readonly<Record<
       certificatesDir: "the boot scripts use a fixed directory",
       encryptionAlgorithm: "all keys are ECDSA P-256",
       "apiServer.certSANs": "use masterFQDNs",
-      "dns.disabled": "hakube always installs CoreDNS",
       "networking.podSubnet": "use podNetworkCIDR",
       "networking.serviceSubnet": "use serviceCIDR",
       "networking.dnsDomain": "use dnsDomain",
@@ -302,8 +330,6 @@ export const reservedSettings: Readonly<Record<KubeadmDocument, Readonly<Record<
       staticPodPath: "kubeadm needs the default for the control plane",
       clusterDNS: "it is derived from serviceCIDR",
       clusterDomain: "use dnsDomain",
-      tlsCertFile: signedKubelets,
-      tlsPrivateKeyFile: signedKubelets,
     },
     kubeProxyConfiguration: {
       apiVersion: fixedType,
@@ -312,13 +338,18 @@ export const reservedSettings: Readonly<Record<KubeadmDocument, Readonly<Record<
     },
   };
 
-/** Arguments that hakube controls, as `LIST.ARGUMENT=VALUE`, and the reason or alternative. */
-const reservedArguments: readonly (readonly [RegExp, string])[] = [
+/** A pattern for `LIST.ARGUMENT=VALUE`, and the reason or alternative. */
+type ArgumentRule = readonly [RegExp, string];
+
+/** Arguments that a running cluster may have, but that hakube does not apply. */
+const harmfulArguments: readonly ArgumentRule[] = [[
+  /^apiServer\.extraArgs\.anonymous-auth=false$/,
+  "kubelets and load balancers check API servers without a login",
+]];
+
+/** Arguments that hakube controls. */
+const reservedArguments: readonly ArgumentRule[] = [
   [/^apiServer\.extraArgs\.etcd-/, "each API server uses the etcd member on the same master"],
-  [
-    /^apiServer\.extraArgs\.anonymous-auth=false$/,
-    "kubelets and load balancers check API servers without a login",
-  ],
   [/^nodeRegistration\.kubeletExtraArgs\.node-ip=/, "use privateIP of the node"],
   [/^nodeRegistration\.kubeletExtraArgs\.hostname-override=/, useNodeName],
 ];

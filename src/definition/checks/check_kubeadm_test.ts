@@ -39,7 +39,7 @@ Deno.test("checkKubeadm() accepts the settings of kubeadm", () => {
   deepEqual(brokenRules({ kubeadm: { kubeletConfiguration } }), []);
 });
 
-Deno.test("checkKubeadm() rejects unknown keys, with a suggestion", () => {
+Deno.test("checkKubeadm() warns about unknown keys, with a suggestion", () => {
   const hintFor = (kubeadm: unknown) => {
     const text = JSON.stringify(validDefinition({ dockerVersion: undefined, kubeadm }));
     return textProblems(text).map(({ rule, hint }) => [rule, hint]);
@@ -87,7 +87,7 @@ Deno.test("checkKubeadm() rejects skipping what hakube needs", () => {
   ]);
 });
 
-Deno.test("checkKubeadm() rejects fields that the Kubernetes version does not have", () => {
+Deno.test("checkKubeadm() warns about fields that the Kubernetes version does not have", () => {
   const kubeadm = { kubeletConfiguration: { memoryReservationPolicy: "None" } };
   const rules = (kubernetesVersion: string) =>
     brokenRules({
@@ -96,10 +96,10 @@ Deno.test("checkKubeadm() rejects fields that the Kubernetes version does not ha
       etcdVersion: undefined,
       containerdVersion: undefined,
     })
-      .filter((rule) => !rule.startsWith("warning:"));
+      .filter((rule) => rule.includes("/kubeadm/"));
   deepEqual(rules("1.36.0"), []);
   deepEqual(rules("1.34.11"), [
-    "unknown-key /kubeadm/kubeletConfiguration/memoryReservationPolicy",
+    "warning:unknown-key /kubeadm/kubeletConfiguration/memoryReservationPolicy",
   ]);
 });
 

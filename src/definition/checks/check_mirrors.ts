@@ -86,6 +86,7 @@ function checkManifestNames(draft: DefinitionDraft, manifests: readonly string[]
     if (mirror === undefined || manifests.includes(name)) return [];
     const message = `there is no manifest ${quote(name)}`;
     const path = ["mirrors", "manifests", name];
+    if (name === "none") return [warningAt(path, "unknown-manifest", message, "remove it")];
     return [errorAtKey(path, "unknown-manifest", message, didYouMean(name, manifests))];
   });
 }

@@ -14,7 +14,7 @@ Deno.test("checkMirrors() rejects unknown manifests", () => {
   const manifests = { flannel: "https://a/b", flanel: "https://a/b", none: "https://a/b" };
   deepEqual(brokenRules({ mirrors: { manifests } }), [
     "unknown-manifest /mirrors/manifests/flanel",
-    "unknown-manifest /mirrors/manifests/none",
+    "warning:unknown-manifest /mirrors/manifests/none",
   ]);
 });
 

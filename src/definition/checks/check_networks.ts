@@ -1,10 +1,12 @@
 import { contains, isAddress, networkOf, overlap, unreachableRanges } from "../address.ts";
 import { defaultRange } from "../definition_defaults.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
 import { parseEndpoint } from "../endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote } from "../quote.ts";
+import { whenApplied } from "./when_applied.ts";
 
 interface Network {
   readonly key: "podNetworkCIDR" | "serviceCIDR";
@@ -43,7 +45,7 @@ export function nodePrefix({ kubeadm }: DefinitionDraft, family: "ipv4" | "ipv6"
 }
 
 /** Checks form and size of the pod and service ranges, and that they do not contain other addresses. */
-export function checkNetworks(draft: DefinitionDraft): Finding[] {
+export function checkNetworks(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const keys = (["podNetworkCIDR", "serviceCIDR"] as const).filter((key) => !isInvalid(draft, key));
   const networks = keys.flatMap((key) =>
     (draft[key] ?? defaultRange(key, draft.masters?.[0]?.privateIP)).split(",")
@@ -51,9 +53,9 @@ export function checkNetworks(draft: DefinitionDraft): Finding[] {
   );
   return [
     ...checkFamilies(draft),
-    ...networks.flatMap((network) => checkForm(draft, network)),
+    ...networks.flatMap((network) => checkForm(draft, network, facts)),
     ...checkOverlap(draft, networks),
-    ...checkPodNetworkSize(draft, networks),
+    ...checkPodNetworkSize(draft, networks).map((error) => whenApplied(error, facts)),
     ...checkMachines(draft, networks),
   ];
 }
@@ -100,7 +102,7 @@ function familiesOf(addresses: string): string {
   return addresses.split(",").map((one) => one.includes(":") ? "IPv6" : "IPv4").join(" and ");
 }
 
-function checkForm(draft: DefinitionDraft, network: Network): Finding[] {
+function checkForm(draft: DefinitionDraft, network: Network, facts: DefinitionFacts): Finding[] {
   const { key, range } = network;
   if (draft[key] === undefined) return [];
   const canonical = networkOf(range);
@@ -114,7 +116,9 @@ function checkForm(draft: DefinitionDraft, network: Network): Finding[] {
     const message = `${key} ${
       quote(range)
     } must have a prefix length from /${shortest} to /${longest}`;
-    findings.push(errorAt([key], "prefix-range", message));
+    const error = errorAt([key], "prefix-range", message);
+    // For pods, the limits depend on an argument that only affects new nodes.
+    findings.push(key === "podNetworkCIDR" ? whenApplied(error, facts) : error);
   }
   if (overlap(unreachableRanges, range)) {
     const message = `${key} ${quote(range)} overlaps with a reserved range`;

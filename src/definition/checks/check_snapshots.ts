@@ -1,9 +1,10 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { durationHours } from "../duration.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type Finding } from "../finding.ts";
 import { quote } from "../quote.ts";
 import { checkCA } from "./check_ca.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks `snapshots`. */
 export function checkSnapshots(
@@ -17,15 +18,17 @@ export function checkSnapshots(
     findings.push(errorAt(["snapshots", "every"], "duration-range", message, 'write "1h" or more'));
   }
   // A running cluster with this typo must still be able to take and restore snapshots by hand.
-  const report = facts.changesSettings ? errorAt : warningAt;
   if (recipient !== undefined && !hasValidChecksum(recipient)) {
-    findings.push(report(
-      ["snapshots", "recipient"],
-      "age-checksum",
-      `snapshots.recipient ${
-        quote(recipient)
-      } has a wrong checksum, so the masters cannot encrypt snapshots`,
-      "copy the public key again: age-keygen -y FILE",
+    findings.push(whenApplied(
+      errorAt(
+        ["snapshots", "recipient"],
+        "age-checksum",
+        `snapshots.recipient ${
+          quote(recipient)
+        } has a wrong checksum, so the masters cannot encrypt snapshots`,
+        "copy the public key again: age-keygen -y FILE",
+      ),
+      facts,
     ));
   }
   return findings;

@@ -1,3 +1,5 @@
+import { compareVersions } from "../version.ts";
+
 /**
  * The fields of kubeadm's documents, by the Go type that has them, and then by their own type: `string`, `bool`, `int`,
  * `number`, `duration`, `quantity`, `any`, or another type here. `[]` means a list, and `{}` an object with any keys.
@@ -289,4 +291,20 @@ const typesByField = new Map(
 /** Returns the type of each field of a Go type; undefined for types without fields, such as `string`. */
 export function fieldTypes(type: string): ReadonlyMap<string, string> | undefined {
   return typesByField.get(type);
+}
+
+/** Returns the type of one field or key of an object; undefined if kubeadm does not know it. */
+export function fieldType(parentType: string, key: string): string | undefined {
+  return parentType.startsWith("{}") ? parentType.slice(2) : fieldTypes(parentType)?.get(key);
+}
+
+/** Returns the first release with a top-level field, if it is newer than this minor release. */
+export function laterRelease(key: string, release: string): string | undefined {
+  const since = Object.hasOwn(newFields, key) ? newFields[key] : undefined;
+  return since !== undefined && compareVersions(release, since) < 0 ? since : undefined;
+}
+
+/** The name of a document's Go type, which is also its `kind`. */
+export function goType(document: string): string {
+  return document.charAt(0).toUpperCase() + document.slice(1);
 }

@@ -75,7 +75,10 @@ async function runMigrate(
   const changes = migration.changes.filter(({ subject }) => !toYaml || subject !== "comments");
   const directory = output === undefined ? old.directory : dirname(output);
   const remaining = await findErrors(() =>
-    load.checkDefinitionText({ text, file, directory }, ports, { allowTwoMasters: false })
+    load.checkDefinitionText({ text, file, directory }, ports, {
+      allowTwoMasters: false,
+      changesSettings: true,
+    })
   );
   const result: MigrationResult = { text, changes, remaining, file };
   if (output !== undefined) {

@@ -74,7 +74,7 @@ export class DraftChecker {
   /** Checks the text of the definition. @throws DefinitionError */
   async check(text: string): Promise<CheckedDefinition> {
     const definition = { text, file: this.#file, directory: dirname(this.#file) };
-    const options = { allowTwoMasters: this.#allowTwoMasters };
+    const options = { allowTwoMasters: this.#allowTwoMasters, changesSettings: true };
     return await checkDefinitionText(definition, this.#ports, options);
   }
 }

@@ -1,0 +1,13 @@
+import type { DefinitionFacts } from "../definition_facts.ts";
+import type { Finding } from "../finding.ts";
+
+/**
+ * Makes an error stop only the commands that would apply the setting. A running cluster can have it from an earlier
+ * hakube, and still needs backups, restores and logins.
+ */
+export function whenApplied(
+  error: Finding,
+  { changesSettings }: Pick<DefinitionFacts, "changesSettings">,
+): Finding {
+  return changesSettings ? error : { ...error, severity: "warning" };
+}

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { brokenRules } from "../../../tests/fakes/definition_problems.ts";
+import { siteCA } from "../../../tests/fakes/site_ca.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+
+type Overrides = Record<string, unknown>;
+
+const cluster = (clusterConfiguration: unknown): Overrides => ({
+  kubeadm: { clusterConfiguration },
+});
+const kubelet = (kubeletConfiguration: unknown): Overrides => ({
+  kubeadm: { kubeletConfiguration },
+});
+const skipping = (...skipPhases: string[]): Overrides => ({
+  kubeadm: { initConfiguration: { skipPhases } },
+});
+const argument = (program: string, name: string, value: unknown): Overrides =>
+  cluster({ [program]: { extraArgs: [{ name, value }] } });
+
+function errors(overrides: Overrides, facts: Partial<DefinitionFacts>): string[] {
+  return brokenRules(overrides, facts).filter((rule) => !rule.startsWith("warning:"));
+}
+
+Deno.test("harmless settings that an earlier hakube accepted stop no command", () => {
+  const harmless = [
+    kubelet({ failSwapOn: false, memorySwap: { swapBehavior: "NoSwap" } }),
+    kubelet({ tlsCertFile: "/etc/site/kubelet.crt", tlsPrivateKeyFile: "/etc/site/kubelet.key" }),
+    kubelet({ maxPod: 1 }),
+    cluster({ dns: { disabled: false, type: "CoreDNS" } }),
+    skipping("preflight", "show-join-command"),
+    { mirrors: { manifests: { none: "https://mirror.example/none.yaml" } } },
+  ];
+  for (const overrides of harmless) {
+    assert.deepEqual(errors(overrides, { changesSettings: true }), []);
+  }
+});
+
+Deno.test("harmful settings that an earlier hakube accepted stop only commands that apply them", () => {
+  const cases: [Overrides, Partial<DefinitionFacts>?][] = [
+    [cluster({ dns: { disabled: true } })],
+    [cluster({ apiServer: "none", dns: [] })],
+    [skipping("addon/coredns")],
+    [argument("apiServer", "anonymous-auth", "false")],
+    [kubelet({ maxPods: "200", syncFrequency: "10" })],
+    [kubelet({ tlsCertFile: "/etc/site/kubelet.crt" })],
+    [{
+      ...argument("controllerManager", "node-cidr-mask-size", "25"),
+      podNetworkCIDR: "11.0.0.0/8",
+    }],
+    [{
+      ...argument("controllerManager", "node-cidr-mask-size", "16"),
+      podNetworkCIDR: "11.0.0.0/16",
+    }],
+    [{ masterLoadBalancerAddress: "localhost:16443" }],
+    [{ hooks: { postinstall: "./key.sh" } }, {
+      hookText: () => "grep 'PRIVATE KEY-----' /tmp/x\n",
+    }],
+    [{ trustedCAs: ["./ca.pem"] }, { today: "2200-01-01", fileText: () => siteCA }],
+  ];
+  for (const [overrides, facts] of cases) {
+    const name = JSON.stringify([overrides, facts]);
+    assert.notDeepEqual(errors(overrides, { ...facts, changesSettings: true }), [], name);
+    assert.deepEqual(errors(overrides, { ...facts, changesSettings: false }), [], name);
+  }
+});
+
+Deno.test("settings that no hakube has accepted stop every command", () => {
+  const invalid = [
+    cluster({ etcd: {} }),
+    argument("apiServer", "etcd-servers", "x"),
+    argument("apiServer", "v", 2),
+    { masterLoadBalancerAddress: "127.0.0.1" },
+    { serviceCIDR: "11.0.0.0/8" },
+  ];
+  for (const overrides of invalid) {
+    assert.notDeepEqual(errors(overrides, { changesSettings: false }), []);
+  }
+});
