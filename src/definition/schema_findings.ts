@@ -141,6 +141,14 @@ function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown
   const expected = listAlternatives(values.map(quote));
   if (input === undefined) return typeFinding(path, expected, input);
   const message = `${pathLabel(path)} must be ${expected}, not ${quote(input)}`;
+  if (
+    path[0] === "definitionVersion" && typeof input === "number" &&
+    input > Math.max(...values.map(Number))
+  ) {
+    const hint =
+      "this definition is for a newer hakube: update hakube, and leave the number as it is";
+    return errorAt(path, "unknown-value", message, hint);
+  }
   const match = typeof input === "string" ? closestMatch(input, values.map(String)) : undefined;
   const hint = match === undefined ? undefined : `did you mean ${quote(match)}?`;
   return errorAt(path, "unknown-value", message, hint);
