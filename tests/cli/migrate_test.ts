@@ -49,7 +49,7 @@ Deno.test("migrate lists all placeholders, and still prints the definition", asy
   const { code, stdout, stderr } = await runInProcess(["migrate", old], { files });
   equal(code, 0);
   match(stdout, /"masterFQDNs": {2}\["TODO: a name/);
-  match(stderr, /You still have to fix:\n[^\n]*:2:22: error: masterFQDNs\[0\] "TODO: a name/);
+  match(stderr, /You still have to fix:\n[^\n]*:3:22: error: masterFQDNs\[0\] "TODO: a name/);
   equal(stderr.match(/ is a placeholder\n/g)?.length, 6);
 });
 

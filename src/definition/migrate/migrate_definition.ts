@@ -14,8 +14,13 @@ import {
   weaveRule,
 } from "./hook_rules.ts";
 import { expiryRule, loadBalancerRule, masterFQDNRule, nullRule } from "./key_rules.ts";
-import type { MigrationFinding, MigrationRule } from "./old_definition.ts";
-import { dockerVersionRule, etcdVersionRule, kubernetesVersionRule } from "./version_rules.ts";
+import type { MigrationFinding, MigrationRule, OldDefinition } from "./old_definition.ts";
+import {
+  dockerVersionRule,
+  etcdVersionRule,
+  kubernetesVersionRule,
+  missingVersionRule,
+} from "./version_rules.ts";
 
 /** A change of the text, or a note about a value that means something else now. */
 export interface Change {
@@ -74,11 +79,20 @@ export function migrateDefinition(
   if (root?.type !== "object") return { text, changes: [] };
   const findings = rules.flatMap((rule) => rule({ text: comments.text, root, facts }));
   const edits = mergeEdits(findings.flatMap((finding) => finding.edits));
-  const changes = [...findings.map(toChange), ...commentChanges(comments.count)];
+  const converted = applyEdits(comments.text, edits);
+  // An up-to-date definition may belong to a running cluster with another version.
+  const added = edits.length === 0 ? [] : addedVersion(converted, facts);
+  const changes = [...[...findings, ...added].map(toChange), ...commentChanges(comments.count)];
   return {
-    text: mark + applyEdits(comments.text, edits),
+    text: mark + applyEdits(converted, added.flatMap((finding) => finding.edits)),
     changes: [...clusterNote(changes), ...changes],
   };
+}
+
+/** Comes after the other rules, which may remove properties. */
+function addedVersion(text: string, facts: OldDefinition["facts"]): MigrationFinding[] {
+  const root = parseTree(text, [], { allowTrailingComma: true });
+  return root === undefined ? [] : missingVersionRule({ text, root, facts });
 }
 
 /** Merges overlapping edits: two neighboring properties may both remove the comma or space between them. */

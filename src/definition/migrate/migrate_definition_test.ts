@@ -137,14 +137,20 @@ Deno.test("migrateDefinition() changes only outdated settings", () => {
 
 Deno.test("migrateDefinition() sets a cloud-controller-manager that is null", () => {
   const { text } = migrate('{"hooks": {"cloudProvider": "aws", "cloudControllerManager": null}}');
-  equal(text, '{"hooks": {"cloudProvider": "external", "cloudControllerManager": "aws"}}');
+  equal(
+    text,
+    '{"kubernetesVersion": "1.37.2","hooks": {"cloudProvider": "external", "cloudControllerManager": "aws"}}',
+  );
 });
 
 Deno.test("migrateDefinition() removes nulls, also neighboring ones at the end", () => {
   const text = '{\n  "masters": [{ "nodeName": "a", "publicIP": null, "sshLoginKey": null }],\n' +
     '  "sshLoginKey": null,\n  "workers": null\n}';
   const { text: migrated, changes } = migrate(text);
-  deepEqual(parse(stripComments(migrated)), { masters: [{ nodeName: "a" }] });
+  deepEqual(parse(stripComments(migrated)), {
+    kubernetesVersion: "1.37.2",
+    masters: [{ nodeName: "a" }],
+  });
   ok(changes.some(({ subject }) => subject === "masters[0].publicIP"));
 });
 

@@ -19,6 +19,22 @@ export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
   return [changeVersion(old, path, newest, `it ${tooOldReason(version, minors)}`)];
 }
 
+/** Writes the default version into a converted definition, because the next hakube has another default. */
+export function missingVersionRule(old: OldDefinition): MigrationFinding[] {
+  const path = ["kubernetesVersion"];
+  const [first] = old.root.children ?? [];
+  if (first === undefined || propertyAt(old, path) !== undefined) return [];
+  const version = quote(old.facts.releases.newest);
+  const space = /\r?\n[ \t]*$/.exec(old.text.slice(0, first.offset))?.[0] ?? "";
+  const content = `${space}"kubernetesVersion": ${version},`;
+  return [{
+    path,
+    what: `added ${version}`,
+    why: "otherwise the version would depend on the hakube that installs the cluster",
+    edits: [{ offset: old.root.offset + 1, length: 0, content }],
+  }];
+}
+
 /** Removes an etcd version that kubeadm rejects. A new one would have to change with every upgrade of Kubernetes. */
 export function etcdVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["etcdVersion"];

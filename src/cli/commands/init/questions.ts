@@ -3,7 +3,7 @@ import { contains, overlap, urlHost } from "../../../definition/address.ts";
 import { defaultRange, definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { parseEndpoint } from "../../../definition/endpoint.ts";
 import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
-import { newestKubernetes, releases } from "../../../plan/release_catalog.ts";
+import { releases } from "../../../plan/release_catalog.ts";
 import type { Choice } from "../../../ports.ts";
 import type { Draft } from "./draft.ts";
 import { haveNames, parseNodes, type SshConfigHost } from "./node_names.ts";
@@ -129,7 +129,8 @@ export const questions: readonly Question[] = [
     text: "Kubernetes version:",
     choices: versions.map((version) => ({ value: version, name: version })),
     isAsked: lacks("kubernetesVersion"),
-    apply: (draft, answer) => set(draft, "kubernetesVersion", answer, newestKubernetes),
+    // Also the default, because the next hakube has another one.
+    apply: (draft, answer) => ({ ...draft, kubernetesVersion: answer }),
   },
   {
     option: "loginUser",
