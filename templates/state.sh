@@ -99,7 +99,7 @@ master() { # LB:PORT HOST:PORT...
   answer units unit_states -- etcdWaits etcd_waits -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
     -- kubelet cat /var/lib/kubelet/config.yaml -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
     -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests \
-    -- controlPlane control_plane_manifests
+    -- controlPlane control_plane_manifests -- userKubeconfigs user_kubeconfigs
 }
 
 # Prints the size in bytes at which etcd refuses changes. Before 3.6.6, etcdctl does not know it.
@@ -152,6 +152,18 @@ certificate_ends() {
     if [ -z "$(certificate_in "$file")" ]; then continue; fi
     printf '%s\t%s\n' "$file" "$(certificate_in "$file" | openssl x509 -noout -enddate)"
   done < <(certificate_files)
+}
+
+# Prints each user for whom an earlier hakube made a kubeconfig, a tab, and its expiry date if the cluster accepts it.
+# The user owns the file, and could replace it with a pipe that never ends.
+user_kubeconfigs() {
+  local directory end
+  for directory in /etc/kubernetes/users/*; do
+    if [ ! -d "$directory" ]; then continue; fi
+    end=$(timeout 2 openssl verify -CAfile /etc/kubernetes/pki/ca.crt "$directory/config.crt" >/dev/null &&
+      timeout 2 openssl x509 -in "$directory/config.crt" -noout -enddate)
+    printf '%s\t%s\n' "${directory##*/}" "$end"
+  done
 }
 
 # Runs the load balancer's health check, without a certificate. Prints HOST:PORT and the HTTP status of

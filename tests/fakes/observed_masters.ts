@@ -67,6 +67,7 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
       virtualAddress: "",
       etcdQuota: "2.147483648e+09\n",
       sharedKeys: "",
+      userKubeconfigs: "",
       snapshots: "",
       controlPlane: controlPlaneManifests(clusterSettings(plan)),
     },

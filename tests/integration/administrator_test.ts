@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ScriptedNode } from "./scripted_node.ts";
 
-/** A master of an earlier version of hakube: ubuntu still exists, and ann was deleted. */
+/** A master of an earlier version of hakube, with kubeconfigs for ubuntu and ann. */
 async function masterWithOldCredentials(): Promise<ScriptedNode> {
   const master = await ScriptedNode.make("renew");
   for (
@@ -18,25 +18,33 @@ async function masterWithOldCredentials(): Promise<ScriptedNode> {
   return master;
 }
 
-Deno.test("only root stays an administrator on a master, even if a login user was deleted", async () => {
+Deno.test("super-admin.conf is removed, and the kubeconfigs of login users stay", async () => {
   await using master = await masterWithOldCredentials();
-  const before = await master.call("only_root_is_administrator");
-  assert.equal(before.code, 1);
-  const { code, stdout, stderr } = await master.call("make_root_only_administrator");
+  assert.equal((await master.call("root_is_administrator")).code, 1);
+  const { code, stderr } = await master.call("make_root_administrator");
   assert.equal(code, 0, stderr);
-  assert.match(stdout, /^removed the kubeconfig of ann .*\nremoved the kubeconfig of ubuntu /);
-  const after = await master.call("only_root_is_administrator");
+  const after = await master.call("root_is_administrator");
   assert.equal(after.code, 0, after.stderr);
-  const files = "ls /etc/kubernetes /run/ubuntu/.kube; cd /root && readlink .kube/config";
+  const files = "ls /etc/kubernetes; readlink -e /run/ubuntu/.kube/config ~root/.kube/config";
   assert.equal(
     (await master.node.shell(files)).stdout,
-    "/etc/kubernetes:\nadmin.conf\n\n/run/ubuntu/.kube:\n/etc/kubernetes/admin.conf\n",
+    "admin.conf\nusers\n/etc/kubernetes/users/ubuntu/config\n/etc/kubernetes/admin.conf\n",
   );
+});
+
+Deno.test("root gets admin.conf instead of a login user's kubeconfig, which expires", async () => {
+  await using master = await masterWithOldCredentials();
+  await master.node.shell(`rm /etc/kubernetes/super-admin.conf
+    mkdir ~root/.kube && ln -s /etc/kubernetes/users/ann/config ~root/.kube/config`);
+  assert.equal((await master.call("root_is_administrator")).code, 1);
+  assert.equal((await master.call("make_root_administrator")).code, 0);
+  const { stdout } = await master.node.shell("readlink ~root/.kube/config");
+  assert.equal(stdout, "/etc/kubernetes/admin.conf\n");
 });
 
 Deno.test("a kubeconfig that root created stays", async () => {
   await using master = await masterWithOldCredentials();
   await master.node.shell("cd /root && mkdir .kube && echo mine >.kube/config");
-  assert.equal((await master.call("make_root_only_administrator")).code, 0);
+  assert.equal((await master.call("make_root_administrator")).code, 0);
   assert.equal((await master.node.shell("cd /root && cat .kube/config")).stdout, "mine\n");
 });

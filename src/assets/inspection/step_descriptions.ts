@@ -84,8 +84,8 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
   },
   "file-modes": { does: "Makes the kubelet's unit and configuration readable only by root." },
   administrator: {
-    does: "Makes `sudo kubectl` work. Removes all other administrator credentials: the one that " +
-      "kubeadm init leaves, and those of login users from earlier versions of hakube.",
+    does: "Makes `sudo kubectl` work. Removes super-admin.conf, which kubeadm init leaves, and " +
+      "which bypasses RBAC.",
   },
   "known-masters": {
     does:

@@ -199,6 +199,14 @@ export interface MasterState {
   readonly hasVirtualAddress: boolean;
   /** Its last backup of etcd: `newest` has the name of a snapshot, and `error` a message. */
   readonly snapshots: Readonly<Record<string, string>>;
+  readonly userKubeconfigs: readonly UserKubeconfig[];
+}
+
+/** A kubeconfig that an earlier hakube made for a login user. */
+export interface UserKubeconfig {
+  readonly user: string;
+  /** undefined: it has expired, or its CA was replaced. */
+  readonly validUntil: Date | undefined;
 }
 
 /** What a master's etcd waited for while it answered a read. */
@@ -242,8 +250,14 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
     seenFingerprints: fingerprints("seen"),
     hasVirtualAddress: answer.virtualAddress.trim() !== "",
     snapshots: Object.fromEntries(parsePairs(answer.snapshots, " ")),
+    userKubeconfigs: parsePairs(answer.userKubeconfigs, "\t")
+      .filter(([user]) => userName.test(user))
+      .map(([user, text]) => ({ user, validUntil: parseNotAfter(text) })),
   };
 }
+
+/** The name becomes part of a command that people paste. */
+const userName = /^\w[\w.@-]{0,63}$/;
 
 /** @returns the HTTP status of `/readyz` by `HOST:PORT`; 0: no answer */
 export function parseReadyz(

@@ -53,6 +53,8 @@ const master = z.object({
   snapshots: output,
   /** The manifests of the API server, the controller manager and the scheduler, each after the character 0x1e. */
   controlPlane: output,
+  /** `USER`, a tab, and `notAfter=DATE` if the certificate is valid, one per line. */
+  userKubeconfigs: output,
 });
 
 const cluster = z.object({

@@ -20,6 +20,7 @@ import {
 import { checkDefaults } from "./check_defaults.ts";
 import { checkKeys, checkRepairs, type KnownAssets } from "./check_keys.ts";
 import { checkSnapshots, newestSnapshot } from "./check_snapshots.ts";
+import { checkUserKubeconfigs } from "./check_user_kubeconfigs.ts";
 import {
   type CertificateStatus,
   type ClusterStatus,
@@ -82,6 +83,7 @@ function runChecks(observed: ObservedCluster, assets: KnownAssets): StatusFindin
     ...checkKeys(observed, assets),
     ...checkRepairs(assets),
     ...checkSnapshots(observed),
+    ...checkUserKubeconfigs(observed),
   ];
 }
 
