@@ -41,6 +41,7 @@ const operations = {
   use_keys: sharedKeys,
   rewrite_secrets: noSecrets,
   replace_tokens: noSecrets,
+  disable_join_tokens: noSecrets,
   clean: noSecrets,
   forget: noSecrets,
   allow_return: noSecrets,

@@ -174,6 +174,7 @@ function restore(record: SnapshotRecord | undefined) {
     outdatedSecrets: 2,
     outdatedTokens: 0,
     otherCA: false,
+    joinTokens: false,
     settings: [],
   };
   const fit = record && { differences, repairs: ["secrets"], leftToApply: undefined };

@@ -77,6 +77,7 @@ async function restoreRotated(addMetric: AddMetric): Promise<void> {
     outdatedSecrets: 2,
     outdatedTokens: 1,
     otherCA: true,
+    joinTokens: false,
     settings: ["--event-ttl", "kubelet.maxPods"],
   });
   const seconds = await measureSeconds(async () => {

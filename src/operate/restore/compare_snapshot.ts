@@ -36,9 +36,18 @@ export interface SnapshotDifferences {
   readonly outdatedTokens: number;
   /** Whether pods would trust a CA that the cluster does not have. */
   readonly otherCA: boolean;
+  /** Whether join tokens have the permissions that kubeadm gives them, and that hakube removes. */
+  readonly joinTokens: boolean;
   /** Settings in the ConfigMaps that are not as in the definition. */
   readonly settings: readonly string[];
 }
+
+/** As in the step `join-tokens`. */
+const tokenBindings: readonly string[] = [
+  "kubeadm:node-autoapprove-bootstrap",
+  "kubeadm:kubelet-bootstrap",
+  "kubeadm:get-nodes",
+];
 
 /** Compares a snapshot with the current keys, CA and settings. */
 export function compareSnapshot(
@@ -67,6 +76,9 @@ export function compareSnapshot(
       secrets.filter(({ tokenKeyId }) => tokenKeyId !== undefined && !keyIds.includes(tokenKeyId))
         .length,
     otherCA: pemEntries(trusted).some((entry) => !pemEntries(current.ca).includes(entry)),
+    joinTokens: tokenBindings.some((name) =>
+      contents.objects.has(`/registry/clusterrolebindings/${name}`)
+    ),
     settings: differentSettings(contents, current.plan),
   };
 }

@@ -8,6 +8,7 @@ export function neededRepairs(differences: SnapshotDifferences): string[] {
     secrets: differences.outdatedSecrets > 0 || differences.oldKeys.length > 0,
     tokens: differences.outdatedTokens > 0,
     ca: differences.otherCA,
+    "join-tokens": differences.joinTokens,
   };
   return Object.entries(needed).filter(([, isNeeded]) => isNeeded).map(([name]) => name);
 }
@@ -32,6 +33,7 @@ export async function repairRestored(
   if (repairs.includes("settings")) await sequence.run(first, "restore_settings");
   if (repairs.includes("ca")) await sequence.run(first, "remove_old_cas");
   if (repairs.includes("tokens")) await sequence.run(first, "replace_tokens");
+  if (repairs.includes("join-tokens")) await sequence.run(first, "disable_join_tokens");
   if (!repairs.includes("secrets")) return;
   await sequence.run(first, "rewrite_secrets", { keyName });
   if (sequence.failed !== undefined || !await dropOldKeys()) return;

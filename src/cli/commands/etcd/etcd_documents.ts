@@ -18,7 +18,7 @@ const backupDirectory = z.string().describe(
 
 /** Describes the field `repairs`. */
 export const repairsMeaning =
-  "What will be updated in the restored data: `settings`, `secrets`, `tokens` or `ca`.";
+  "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`.";
 
 const differences = z.object({
   missingKeys: z.array(z.string()).describe("Encryption keys that the assets lack."),
@@ -26,6 +26,7 @@ const differences = z.object({
   outdatedSecrets: z.int().describe("Number of Secrets that do not use the current key."),
   outdatedTokens: z.int().describe("Number of tokens in Secrets that an old key has signed."),
   otherCA: z.boolean().describe("True if the snapshot has a CA that the cluster does not have."),
+  joinTokens: z.boolean().describe("True if join tokens have permissions in the snapshot."),
   settings: z.array(z.string()).describe("Names of the settings that differ from the definition."),
 });
 

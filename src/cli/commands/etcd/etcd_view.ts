@@ -70,7 +70,7 @@ function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
 
 /** Says what a restore does about each difference. */
 export function describeDifferences(
-  { oldKeys, outdatedSecrets, outdatedTokens, otherCA, settings }: SnapshotDifferences,
+  { oldKeys, outdatedSecrets, outdatedTokens, otherCA, joinTokens, settings }: SnapshotDifferences,
 ): string[] {
   const lines: readonly (readonly [isNeeded: boolean, line: string])[] = [
     [oldKeys.length > 0, `read its Secrets with ${oldKeys.join(", ")} from encryption.key.old`],
@@ -83,6 +83,7 @@ export function describeDifferences(
       `replace the token in ${outdatedTokens} of its Secrets, because an old key has signed it`,
     ],
     [otherCA, "replace the CA in its ConfigMaps, and restart the pods of Kubernetes itself"],
+    [joinTokens, "remove the permissions of join tokens, with which anyone could become a node"],
     [
       settings.length > 0,
       `replace its settings with those of the definition: ${settings.join(", ")}`,
