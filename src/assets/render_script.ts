@@ -12,7 +12,11 @@ import { clientUrl, initialCluster } from "../plan/etcd_environment.ts";
 import { patchDirectory, usesKubeProxy } from "../plan/kubeadm_documents.ts";
 import { nodePaths } from "../plan/node_paths.ts";
 import { keepsSwap } from "../plan/node_settings.ts";
-import { helmDownload, networkFile } from "../plan/network/network_downloads.ts";
+import {
+  earlierNetworkFiles,
+  helmDownload,
+  networkFile,
+} from "../plan/network/network_downloads.ts";
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
 import { etcdDownload, packageSources } from "../plan/package_sources.ts";
@@ -199,6 +203,7 @@ function networkData(definition: ClusterDefinition): object | undefined {
     policy,
     proof: provider.expectedText(definition),
     ...networkFile(definition),
+    earlier: earlierNetworkFiles(definition),
     helm: helmDownload(definition),
   };
 }

@@ -2,6 +2,7 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
 import { completeFirewall } from "./firewall.ts";
+import { withEarlierImages } from "./measure_earlier_images.ts";
 import { findLayerProblem } from "./measure_layers.ts";
 import { measureRepositories, type RepositoryOptions } from "./measure_repositories.ts";
 import {
@@ -90,7 +91,8 @@ async function measureDownloads(
   const { definition } = options;
   const wanted = listSources(definition, node, facts);
   const { fetch } = await session.ask("fetch", ...fetchRequest(wanted, options));
-  const sources = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
+  const fetched = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
+  const sources = await withEarlierImages(fetched, session, options);
   const available = sources.flatMap(({ source, result }) =>
     result !== undefined && isAvailable(source, result) ? [source.url] : []
   );

@@ -238,7 +238,8 @@ export function sampleImages(definition: ClusterDefinition): Source[] {
   return [...byRegistry.values()].map(([image = ""]) => imageSource(image, definition));
 }
 
-function imageSource(image: string, definition: ClusterDefinition): Source {
+/** The request that shows whether the registry, or its mirror, has an image. */
+export function imageSource(image: string, definition: ClusterDefinition): Source {
   const { tagged, registry, digest } = resolveImage(image, definition);
   const mirror = definition.mirrors.images[registry];
   const [repository = "", tag = ""] = tagged.slice(registry.length + 1).split(":");

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { earlierNetworkFiles } from "../../src/plan/network/network_downloads.ts";
 import { plannedSources } from "../../src/plan/sources/planned_sources.ts";
 import { planSample, sampleNames, sampleScripts } from "./rendered_samples.ts";
 
@@ -19,7 +20,12 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
       assert.ok(others.every((image) => !image.startsWith("registry.k8s.io/")), others.join());
 
       const sums = new Set(scripts.match(/\b[0-9a-f]{64}\b/g));
-      assert.deepEqual(sums, new Set(sources.files.map(({ sha256 }) => sha256)));
+      assert.deepEqual(
+        sums,
+        new Set(
+          [...sources.files, ...earlierNetworkFiles(plan.definition)].map(({ sha256 }) => sha256),
+        ),
+      );
       const fingerprints = new Set(scripts.match(/\b[0-9A-F]{40}\b/g));
       assert.deepEqual(
         fingerprints,

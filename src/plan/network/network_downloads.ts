@@ -1,6 +1,7 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { type ArchiveSha256, archiveSha256 } from "../package_sources.ts";
 import { defaultUrls } from "../release_catalog.ts";
+import type { NetworkProvider } from "./network_provider.ts";
 import { findNetworkProvider, networkRelease } from "./network_providers.ts";
 
 /** The manifest or Helm chart of a pod network. */
@@ -27,6 +28,19 @@ export function networkFile(definition: ClusterDefinition): NetworkFile | undefi
   const { url, sha256 } = networkRelease(provider, definition.kubernetesVersion);
   const mirror = definition.mirrors.manifests[provider.name];
   return { url: mirror?.url ?? url, sha256: mirror?.sha256["any"] ?? sha256 };
+}
+
+/**
+ * The releases that the definition's mirror may have instead of {@link networkFile}. The URL of a mirror stays the same
+ * when hakube is updated. A checksum in the definition allows only that file.
+ */
+export function earlierNetworkFiles(
+  definition: ClusterDefinition,
+): NonNullable<NetworkProvider["earlierReleases"]> {
+  const provider = findNetworkProvider(definition);
+  const mirror = provider && definition.mirrors.manifests[provider.name];
+  if (mirror === undefined || mirror.sha256["any"] !== undefined) return [];
+  return provider?.earlierReleases ?? [];
 }
 
 /** Helm, which renders the chart of a pod network. @returns undefined if there is no chart */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterDefinition, Mirror, Mirrors } from "../../definition/cluster_definition.ts";
 import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
-import { helmDownload, networkFile } from "./network_downloads.ts";
+import { earlierNetworkFiles, helmDownload, networkFile } from "./network_downloads.ts";
 import { networkProviders } from "./network_providers.ts";
 
 const { hooks, mirrors } = resolvedDefinition();
@@ -31,6 +31,14 @@ Deno.test("networkFile() uses the definition's checksum", () => {
   const any = "c".repeat(64);
   const manifests = { calico: mirror("http://x/calico.yaml", { any }) };
   assert.equal(networkFile(withNetwork("calico", { manifests }))?.sha256, any);
+});
+
+Deno.test("earlierNetworkFiles() allows another release only at a mirror without a checksum", () => {
+  const count = (manifests: Mirrors["manifests"]): number =>
+    earlierNetworkFiles(withNetwork("flannel", { manifests })).length;
+  assert.equal(count({ flannel: mirror("http://x/y") }), 1);
+  assert.equal(count({ flannel: mirror("http://x/y", { any: "c".repeat(64) }) }), 0);
+  assert.equal(count({}), 0);
 });
 
 Deno.test("networkFile() and helmDownload() return undefined without a bundled file", () => {

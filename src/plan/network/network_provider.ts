@@ -8,6 +8,8 @@ export interface NetworkProvider {
   readonly name: string;
   /** Newest first. */
   readonly releases: readonly [NetworkRelease, ...NetworkRelease[]];
+  /** Releases that an earlier hakube used, and that the patches still fit. A site's mirror may have one of them. */
+  readonly earlierReleases?: readonly Pick<NetworkRelease, "sha256" | "images">[];
   /** The file's name on the nodes. */
   readonly file: string;
   /** Renders the file if it is a chart; undefined if it is a manifest. */
