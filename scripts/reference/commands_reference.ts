@@ -82,6 +82,7 @@ export function stubContext(out: (text: string) => void): CommandContext {
     ...context as CliContext,
     terminal,
     commandLine: "",
+    directories: () => ({ definition: ".", snapshots: "snapshots" }),
     setExitCode: () => {},
   };
 }

@@ -27,8 +27,16 @@ export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
   /** The command as typed, for messages that repeat it. */
   readonly commandLine: string;
+  /** Known once the command line is parsed. */
+  readonly directories: () => ClusterDirectories;
   /** For results that are neither an error nor a success. */
   readonly setExitCode: (code: number) => void;
+}
+
+/** The directories of a cluster that have no option. */
+export interface ClusterDirectories {
+  readonly definition: string;
+  readonly snapshots: string;
 }
 
 /** Ctrl-C, a request to exit, and a closed terminal. */

@@ -11,10 +11,11 @@ import { commandLineError } from "./output/command_hints.ts";
 
 /**
  * The directory of a definition. All paths in the definition are relative to it.
- * @param path a file, or `-` for standard input, which counts as a file in the current directory
+ * @param path a file, or `-` for standard input, which counts as a file in the current directory, like the
+ * path that a shell gives to a pipe
  */
 export function definitionDirectory(path: string): string {
-  return path === "-" ? "." : dirname(path);
+  return /^(?:-|\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/\d+)$/.test(path) ? "." : dirname(path);
 }
 
 /** A directory that is next to the definition by default, like all paths in the definition. */
@@ -22,7 +23,7 @@ export function defaultDirectory(definition: string, name: string): string {
   return join(definitionDirectory(definition), name);
 }
 
-/** The option `--assets-dir` of a command that has a definition. `program.ts` sets its default. */
+/** The option `--assets-dir` of a command that has a definition. `cluster_directories.ts` sets its default. */
 export function assetsDirOption(
   description = "assets directory",
 ): Option<"--assets-dir <directory>", undefined, string> {

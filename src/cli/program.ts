@@ -38,12 +38,13 @@ import { addRotateCommand } from "./commands/rotate/rotate_command.ts";
 import { addStatusCommand } from "./commands/status/status_command.ts";
 import { addUpgradeCommand } from "./commands/upgrade/upgrade_command.ts";
 import { addVerifyCommand } from "./commands/verify/verify_command.ts";
-import { addFileOptions, ConfigurableCommand, defaultDirectory, runsProgram } from "./options.ts";
+import { addFileOptions, ConfigurableCommand, runsProgram } from "./options.ts";
 import { clusterArguments, exitCodeOf, reportError } from "./output/error_report.ts";
 import { example, helpConfiguration } from "./output/help_configuration.ts";
 import { assertJsonNames, selectedJsonNames } from "./output/json_names.ts";
 import { convertDocuments, type Terminal, withJsonNames } from "./output/terminal.ts";
 import { helpTopics } from "./reference/help_topics.ts";
+import { setDefaultDirectories, workingDirectories } from "./session/cluster_directories.ts";
 
 /**
  * Runs hakube's command line.
@@ -74,25 +75,24 @@ async function runCommand(
   const terminal = format === "yaml" ? await yamlTerminal(plainTerminal) : plainTerminal;
   let code = 0;
   let definition: string | undefined;
+  let directories = workingDirectories;
   let mayAsk = true;
   const context: CommandContext = {
     ...cliContext,
-    ports: {
-      ...cliContext.ports,
-      prompter: withSwitch(cliContext.ports.prompter, () => mayAsk),
-    },
+    ports: { ...cliContext.ports, prompter: withSwitch(cliContext.ports.prompter, () => mayAsk) },
     terminal,
     commandLine: commandLine(args),
+    directories: () => directories,
     setExitCode: (value) => code = value,
   };
   const program = buildProgram(context, json ? () => {} : undefined)
-    .hook("preAction", (program, command) => {
+    .hook("preAction", async (program, command) => {
       const { input, interactive } = program.opts();
       mayAsk = input || interactive === true;
       applyOutput(program, command, json);
       const path = definitionArgument(command);
       if (path === undefined) return;
-      setDefaultDirectories(command, path);
+      directories = await setDefaultDirectories(command, path, context);
       const assetsDir = command.getOptionValue("assetsDir") as string | undefined;
       definition = clusterArguments(path, assetsDir);
     });
@@ -120,14 +120,6 @@ function definitionArgument(
   const index = registeredArguments.findIndex((argument) => argument.name() === "definition");
   const path: unknown = processedArgs[index];
   return typeof path === "string" ? path : undefined;
-}
-
-/** Puts the directories of a cluster next to its definition, unless the user gave others. */
-function setDefaultDirectories(command: CommandUnknownOpts, definition: string): void {
-  for (const [option, name] of [["assetsDir", "assets"], ["logDir", "logs"]] as const) {
-    if (command.getOptionValueSource(option) !== "default") continue;
-    command.setOptionValueWithSource(option, defaultDirectory(definition, name), "default");
-  }
 }
 
 /** Lets `--no-input` turn off all questions, as if there were no terminal. */

@@ -17,6 +17,8 @@ export interface OpenSshConnectorOptions {
   readonly clusterKey: (node: NodeDefinition) => Promise<string | undefined>;
   /** `--accept-new-host-keys`: trust unknown hosts. */
   readonly acceptNewHostKeys: boolean;
+  /** Files to use instead of those in `sshLoginKey`. */
+  readonly movedKeys?: ReadonlyMap<string, string>;
   /** For sudo. */
   readonly passwords: LoginPasswords;
   /** Time limit for a login that asks no questions. */
@@ -70,7 +72,8 @@ export class OpenSshConnector implements NodeConnector {
   async #loginOptions(node: NodeDefinition): Promise<InstalledSshOptions> {
     const { ports: { files }, home, assetsDirectory, acceptNewHostKeys, timeoutSeconds = 30 } =
       this.#options;
-    const { loginKey, hostKey } = node.ssh;
+    const { hostKey } = node.ssh;
+    const loginKey = this.#options.movedKeys?.get(node.ssh.loginKey ?? "") ?? node.ssh.loginKey;
     const known = await files.read(join(assetsDirectory, assetPaths.knownHosts));
     return {
       keyFile: loginKey === undefined ? undefined : expandHome(loginKey, home),

@@ -174,6 +174,16 @@ const changes: readonly (readonly [title: string, command: string, change: Chang
 
 /** Missing, damaged and unsuitable assets. */
 export const assetsErrors: readonly Provocation[] = [
+  byCommand(
+    "keys in the working directory that may be the cluster's",
+    ["render", cluster],
+    async () => {
+      const files = new ProgramFiles();
+      files.edit(cluster, definition());
+      await files.makeDirectory("assets/pki", 0o700);
+      return { files };
+    },
+  ),
   ...changes.map(([title, command, change]) =>
     byCommand(title, [command, cluster], rendered(change))
   ),

@@ -24,6 +24,7 @@ class Scene {
         ...this.#context(interactive),
         terminal: this.terminal,
         commandLine: "",
+        directories: () => ({ definition: ".", snapshots: "snapshots" }),
         setExitCode: () => {},
       },
       { pause: record("pause"), resume: record("resume") },

@@ -10,9 +10,10 @@ import { LoginPasswords } from "../../ssh/login_passwords.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
 import { OpenSshConnector } from "../../ssh/openssh_connector.ts";
 import { askInTurn } from "../../ssh/prompt_queue.ts";
-import type { CliContext } from "../cli_context.ts";
+import type { CliContext, CommandContext } from "../cli_context.ts";
 import type { LoginFlags } from "../options.ts";
 import type { LoadedCluster } from "./load_cluster.ts";
+import { findMovedLoginKeys, withMovedKey } from "./moved_login_keys.ts";
 import { readPasswordFile } from "./secret_file.ts";
 
 export type LoginOptions = LoginFlags & {
@@ -33,7 +34,7 @@ export async function prepareLogin(
   },
   nodes: readonly NodeDefinition[],
   options: LoginOptions,
-  context: CliContext,
+  context: CommandContext,
 ): Promise<NodeConnector> {
   const ports = { ...context.ports, prompter: askInTurn(context.ports.prompter) };
   const { sshTransport, sshPasswordFile, sudoPasswordFile, timeoutSeconds } = options;
@@ -58,13 +59,18 @@ export async function prepareLogin(
     passwords,
     timeoutSeconds,
   };
-  if (sshTransport === "openssh") return new OpenSshConnector(common);
-  return await BuiltInConnector.prepare(nodes, {
+  const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
+  const moved = await findMovedLoginKeys(nodes, context.directories().definition, ports.files);
+  for (const [path, here] of moved) {
+    warn(`using the SSH key ${here}, because ${path} does not exist`);
+  }
+  if (sshTransport === "openssh") return new OpenSshConnector({ ...common, movedKeys: moved });
+  return await BuiltInConnector.prepare(nodes.map((node) => withMovedKey(node, moved)), {
     ...common,
     environment: context.environment,
     concurrency: options.concurrency,
     approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
-    warn: (message) => context.openTerminal(true).err(safe`warning: ${message}\n`),
+    warn,
   });
 }
 

@@ -22,8 +22,7 @@ import {
 } from "../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
 import { safe, type SafeText } from "../../safe_text.ts";
-import type { CommandContext, GlobalOptions } from "../cli_context.ts";
-import { defaultDirectory } from "../options.ts";
+import type { ClusterDirectories, CommandContext, GlobalOptions } from "../cli_context.ts";
 import type { ClusterSession } from "./cluster_session.ts";
 import type { LoadedCluster } from "./load_cluster.ts";
 
@@ -153,17 +152,14 @@ export function unlessAborted<Result>(
   return Promise.race([work, promise]);
 }
 
-/**
- * Returns the default path of a snapshot: `snapshots/NAME-20261128T093000Z.db`, next to the definition.
- * @param path of the definition
- */
+/** Returns the default path of a snapshot: `snapshots/NAME-20261128T093000Z.db`. */
 export function snapshotPath(
-  path: string,
+  { snapshots }: ClusterDirectories,
   { clusterName }: Pick<ClusterDefinition, "clusterName">,
   now: Date,
 ): string {
   const time = now.toISOString().replaceAll(/[-:]|\.\d+/g, "");
-  return join(defaultDirectory(path, "snapshots"), `${clusterName}-${time}.db`);
+  return join(snapshots, `${clusterName}-${time}.db`);
 }
 
 /** Seconds between two lines of progress. */

@@ -11,7 +11,7 @@ import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { readLastScript } from "../../../runs/read_log.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
-import type { CliContext, CommandContext, GlobalOptions } from "../../cli_context.ts";
+import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
@@ -107,7 +107,7 @@ async function compareWithNodes(
   plan: ClusterPlan,
   nodes: readonly NodeDefinition[],
   options: DiffOptions,
-  context: CliContext,
+  context: CommandContext,
 ): Promise<Differences> {
   const { files } = context.ports;
   const assets = await readAssetsUnverified(plan, options.assetsDir, files);

@@ -67,7 +67,7 @@ export async function runEtcdRecover(
   const master = assertMaster(selectNode(cluster.plan, name));
 
   await using session = await ClusterSession.open(path, cluster, workers, options, context);
-  const recovery = await planRecovery(path, session, master, options, context);
+  const recovery = await planRecovery(session, master, options, context);
   if (!recovery.resumes) assertQuorumLost(await queryEtcdMembers(session) ?? []);
   const summary = summarize(recovery);
   session.printPlan({ text: describeRecovery(summary), document: recoveryFields(summary) });
@@ -95,7 +95,6 @@ function assertMaster(node: NodeDefinition): NodeDefinition {
 }
 
 async function planRecovery(
-  path: string,
   session: ClusterSession,
   master: NodeDefinition,
   { takeOver }: RecoverOptions,
@@ -119,7 +118,11 @@ async function planRecovery(
     claims,
     inputs: planRestore([master], claims.claim, "", false),
     resumes: claims.resumed !== undefined && await isRestored(survivor, claims),
-    snapshot: snapshotPath(path, session.cluster.plan.definition, context.ports.clock.now()),
+    snapshot: snapshotPath(
+      context.directories(),
+      session.cluster.plan.definition,
+      context.ports.clock.now(),
+    ),
   };
 }
 

@@ -23,7 +23,7 @@ import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import { defaultDirectory, type OperationOptions } from "../../options.ts";
+import type { OperationOptions } from "../../options.ts";
 import { styled } from "../../output/terminal.ts";
 import { assertClusterInstalled, ClusterSession } from "../../session/cluster_session.ts";
 import { confirmName } from "../../session/confirm.ts";
@@ -73,7 +73,7 @@ export async function runEtcdRestore(
     installsKeys: true,
   });
   assertAllMastersConnected(session);
-  const directory = defaultDirectory(path, "snapshots");
+  const directory = context.directories().snapshots;
   const snapshot = local ??
     await check(await fetchSnapshot(directory, file, session, options, context));
   const restore = await showPlan(session, snapshot, options, context);

@@ -35,7 +35,7 @@ export async function runEtcdSnapshot(
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
   const { plan: { definition } } = cluster;
   const target = {
-    path: file ?? snapshotPath(path, definition, ports.clock.now()),
+    path: file ?? snapshotPath(context.directories(), definition, ports.clock.now()),
     replace: options.force ?? false,
   };
   await assertPathFree(ports.files, target);

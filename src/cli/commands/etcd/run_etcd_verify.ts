@@ -9,7 +9,7 @@ import type { ConnectedNode } from "../../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import { runIdPrefix } from "../../../runs/script_runs.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import { defaultDirectory, type LoginFlags } from "../../options.ts";
+import type { LoginFlags } from "../../options.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { connectMasters, type MasterConnections } from "../../session/connect_masters.ts";
@@ -42,7 +42,7 @@ export async function runEtcdVerify(
 ): Promise<number> {
   const { ports, terminal } = context;
   const cluster = await loadCluster(path, { ...options, allowEdited: true }, context);
-  const snapshots = defaultDirectory(path, "snapshots");
+  const { snapshots } = context.directories();
   const directory = join(snapshots, `verify-${runIdPrefix(ports)}`);
   const interrupted = new AbortController();
   await using cleanup = new AsyncDisposableStack();

@@ -217,7 +217,7 @@ export async function rotate<Key extends SharedKeyAssets>(
         return reasons.length === 0 && sequence.failed === undefined;
       },
       takeSnapshot: async () => {
-        if (sequence.failed === undefined) say(await takeLastSnapshot(path, session, run, context));
+        if (sequence.failed === undefined) say(await takeLastSnapshot(session, run, context));
         return sequence.failed === undefined;
       },
     });
@@ -250,7 +250,6 @@ async function loadInstalled(
 
 /** Takes a snapshot where the user keeps them: in S3, or on this machine. @returns what to tell the user */
 async function takeLastSnapshot(
-  path: string,
   session: ClusterSession,
   run: RunOperation,
   context: CommandContext,
@@ -262,7 +261,7 @@ async function takeLastSnapshot(
     await run("upload_snapshot");
     return [exportAgain];
   }
-  const file = snapshotPath(path, definition, context.ports.clock.now());
+  const file = snapshotPath(context.directories(), definition, context.ports.clock.now());
   await saveSnapshot(session, file, { quiet: true }, context);
   return [`saved a new snapshot of etcd: ${file}`, exportAgain];
 }

@@ -22,7 +22,6 @@ import {
 import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
 import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
 import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
-import type { Ports } from "../../../ports.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -65,7 +64,7 @@ export async function runUpgradeCommand(
   });
   const summary = await session.check(
     nodes,
-    () => planForCluster(path, session, options, ports),
+    () => planForCluster(session, options, context),
   );
   const { plan, snapshot, renewsCertificates } = summary;
   const document = upgradeFields(summary);
@@ -109,10 +108,9 @@ async function renewAll(
 
 /** @throws PreconditionError or ConnectionError when the cluster cannot be upgraded in its current state */
 async function planForCluster(
-  path: string,
   session: ClusterSession,
   { maxUnavailable }: UpgradeCommandOptions,
-  ports: Ports,
+  { ports, directories }: CommandContext,
 ): Promise<UpgradeSummary> {
   const now = ports.clock.now();
   const { definition } = session.cluster.plan;
@@ -125,7 +123,7 @@ async function planForCluster(
   return {
     clusterName,
     plan,
-    snapshot: changesEtcdData(plan) ? snapshotPath(path, definition, now) : "",
+    snapshot: changesEtcdData(plan) ? snapshotPath(directories(), definition, now) : "",
     renewsCertificates: !isEmpty(plan) || await hasExpiringCertificates(session, now),
     masters: masters.length,
   };
