@@ -104,8 +104,8 @@ export const preflightChecks = {
   ),
   "other-cluster": error(
     "no files of another cluster",
-    "check the address in the definition; to remove the machine from the other cluster: " +
-      "hakube reset --other-cluster DEFINITION NODE",
+    "check the address in the definition; if you installed the cluster with other assets, add " +
+      "--assets-dir; to reuse a machine of a cluster that you have given up, see: hakube help reset",
   ),
   "etcd-data": error(
     "no etcd data of another cluster",

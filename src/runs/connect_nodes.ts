@@ -249,18 +249,28 @@ export function assertSameCluster(
   facts: Iterable<readonly [string, Pick<NodeFacts, "caSha256">]>,
   { clusterName, caSha256 }: ClusterIdentity,
 ): void {
-  const names = [...facts]
+  const installed = [...facts].filter(([, known]) => known.caSha256 !== "");
+  const names = installed
     .filter(([, known]) => belongsToOtherCluster(known, caSha256))
     .map(([name]) => name);
   if (names.length === 0) return;
+  // If no node has these assets, they are probably the wrong ones, and a reset would delete the user's cluster.
+  const areFew = names.length < installed.length;
   const verb = names.length === 1 ? "belongs" : "belong";
   throw new AssetsError(
     `${quoteAll(names)} ${verb} to another cluster, not to "${clusterName}": the CA is different`,
     [
       "use the assets that the machine was installed with; after hakube rotate ca, you need a new copy",
-      `or delete the data of the other cluster there: hakube reset --other-cluster DEFINITION ${
-        names.join(" ")
-      }`,
+      ...(areFew
+        ? [
+          `or delete the data of the other cluster there: hakube reset --other-cluster DEFINITION ${
+            names.join(" ")
+          }`,
+        ]
+        : [
+          "if those assets are in another directory, add: --assets-dir DIRECTORY",
+          "only if you have given up that cluster, read about --other-cluster in: hakube help reset",
+        ]),
     ],
   );
 }

@@ -110,6 +110,16 @@ Deno.test("assertSameCluster() names the nodes of another cluster, and suggests 
   });
 });
 
+Deno.test("assertSameCluster() suggests no reset if no node has these assets", () => {
+  const facts = [["m0", theirs], ["m1", theirs], ["w0", fresh]] as const;
+  assert.throws(() => assertSameCluster(facts, own), (error) => {
+    assert.ok(error instanceof AssetsError);
+    assert.doesNotMatch(error.hints.join("\n"), /hakube reset/);
+    assert.match(error.hints.join("\n"), /--assets-dir/);
+    return true;
+  });
+});
+
 Deno.test("assertSameCluster() accepts nodes of this cluster and new machines", () => {
   assertSameCluster([["m0", ours], ["w0", fresh]], own);
   assert.deepEqual(

@@ -31,7 +31,7 @@ sshTest(
     const refused = await hakube(site, ...all);
     assert.equal(refused.code, 4, refused.stderr);
     assert.match(refused.stderr, /"w0" belongs to another cluster/);
-    assert.match(refused.stderr, /hakube reset --other-cluster cluster\.json w0/);
+    assert.match(refused.stderr, /--other-cluster in: hakube help reset/);
     assert.equal(await Deno.readTextFile(path), "another cluster's\n");
     const upgrade = await hakube(site, "upgrade", ...login);
     assert.equal(upgrade.code, 4, upgrade.stderr);
