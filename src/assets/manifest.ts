@@ -20,6 +20,8 @@ const manifestSchema = z.looseObject({
   files: z.record(z.string(), z.string()),
   certificates: z.record(z.string(), z.string()),
   nodes: z.record(z.string(), z.string()).default({}),
+  /** The files outside the definition's directory that the user has allowed. Absent if that is not known. */
+  outsideFiles: z.array(z.string()).optional(),
 });
 
 /**

@@ -44,6 +44,8 @@ export interface RenderOptions {
   readonly overwriteScripts: boolean;
   /** Deletes files from earlier renders that the definition no longer needs. */
   readonly prune: boolean;
+  /** Recorded in the manifest. By default, it keeps its list. */
+  readonly outsideFiles?: string[];
   /** Called after each file. */
   readonly onProgress?: (done: number, total: number) => void;
 }
@@ -103,7 +105,7 @@ export async function renderAssets(
     release,
   ]);
   const orphans = await handleOrphans(writer, before.manifest, plan, options.prune);
-  await writeManifest(plan, secrets, orphans, ports.random);
+  await writeManifest(plan, secrets, orphans, ports.random, options);
   return {
     directory,
     written: writer.written,
@@ -215,6 +217,7 @@ async function writeManifest(
   { writer, state, requestDigests }: SecretStore,
   orphans: Orphans,
   random: Random,
+  { outsideFiles = state.manifest?.outsideFiles }: RenderOptions,
 ): Promise<void> {
   const clusterId = state.cluster?.clusterId ?? state.manifest?.clusterId ?? randomId(random);
   const text = manifestText({
@@ -228,6 +231,7 @@ async function writeManifest(
     files: { ...orphans.digests, ...Object.fromEntries(writer.digests) },
     certificates: Object.fromEntries(requestDigests),
     nodes: nodeAddresses(plan.definition),
+    outsideFiles,
   });
   // The manifest marks the render as complete, so all other files must be on disk first.
   await writer.flush();

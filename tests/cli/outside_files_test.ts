@@ -50,10 +50,65 @@ Deno.test("render sends no other file to the nodes without permission", async ()
   }
 });
 
+const shared = { postinstall: "../../srv/shared.sh" };
+const cloud = { cloudProvider: "external", cloudProviderConfig: "~/.aws/credentials" };
+const manifest = "/home/me/assets/manifest.json";
+
+/** @param hasList whether the manifest lists the outside files, which those of an earlier hakube do not */
+async function renderedWith(
+  hooks: Record<string, unknown>,
+  hasList: boolean,
+): Promise<ProgramFiles> {
+  const files = homeWith(hooks);
+  assert.equal((await runInProcess([...render, "--allow-outside-files"], { files })).code, 0);
+  const { outsideFiles: _, ...earlier } = JSON.parse(files.text(manifest));
+  if (!hasList) files.edit(manifest, JSON.stringify(earlier));
+  return files;
+}
+
+/** Changes keys of the definition, and renders it. @returns the exit code */
+async function renderChanged(files: ProgramFiles, keys: object = {}): Promise<number> {
+  const path = "/home/me/cluster.json";
+  files.edit(path, JSON.stringify({ ...JSON.parse(files.text(path)), ...keys }));
+  return (await runInProcess(render, { files })).code;
+}
+
+Deno.test("render does not ask again for the files of the last render", async () => {
+  const files = await renderedWith({ ...shared, ...cloud }, true);
+  files.edit("/srv/shared.sh", "echo changed\n");
+  assert.equal(await renderChanged(files, { audit: false }), 0);
+  assert.equal(
+    await renderChanged(files, { hooks: { ...cloud, preinstall: shared.postinstall } }),
+    2,
+  );
+  assert.equal(await renderChanged(files, { hooks: cloud }), 0);
+  assert.equal(await renderChanged(files, { hooks: { ...cloud, ...shared } }), 2);
+});
+
+Deno.test("without a list, render accepts an unchanged definition, and hooks that the scripts contain", async () => {
+  assert.equal(await renderChanged(await renderedWith(cloud, false)), 0);
+  assert.equal(await renderChanged(await renderedWith(cloud, false), { audit: false }), 2);
+  assert.equal(await renderChanged(await renderedWith(shared, false), { audit: false }), 0);
+  const files = await renderedWith(shared, false);
+  files.edit("/srv/shared.sh", "echo another text\n");
+  assert.equal(await renderChanged(files), 2);
+});
+
+Deno.test("render asks again in a clone, even if it has keys", async () => {
+  const key = "/home/me/assets/pki/kubernetes/ca.key";
+  const files = await renderedWith(shared, true);
+  await files.writeAtomically(key, new TextEncoder().encode(files.text(key)), 0o644);
+  assert.equal(await renderChanged(files), 2);
+  await files.remove(key);
+  assert.equal(await renderChanged(files), 2);
+});
+
 Deno.test("render follows a symbolic link that leads out of the directory", () =>
   inSite(async (cwd) => {
     const outside = await Deno.makeTempFile({ suffix: ".sh" });
+    const other = await Deno.makeTempFile({ suffix: ".sh" });
     try {
+      await Deno.writeTextFile(other, "true\n");
       await Deno.writeTextFile(outside, "true\n");
       await Deno.symlink(outside, `${cwd}/hook.sh`);
       const hooks = { postinstall: "./hook.sh" };
@@ -62,8 +117,14 @@ Deno.test("render follows a symbolic link that leads out of the directory", () =
       const { code, stderr } = await runHakube(["render", "cluster.json"], { cwd });
       assert.equal(code, 2, stderr);
       assert.ok(stderr.includes(`${outside} (hooks.postinstall)`), stderr);
+
+      await runHakube(["render", "cluster.json", "--allow-outside-files"], { cwd });
+      await Deno.remove(`${cwd}/hook.sh`);
+      await Deno.symlink(other, `${cwd}/hook.sh`);
+      assert.equal((await runHakube(["render", "cluster.json"], { cwd })).code, 2);
     } finally {
       await Deno.remove(outside);
+      await Deno.remove(other);
     }
   }));
 

@@ -1,9 +1,11 @@
-import { relative, resolve } from "node:path";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { isAbsolute, relative, resolve } from "node:path";
+import type { ClusterDefinition, Hook } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
+import type { Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { CliContext } from "../cli_context.ts";
 import { definitionDirectory } from "../options.ts";
+import { type OutsideFile, type RenderTarget, withoutApproved } from "./approved_files.ts";
 import { homeDirectory } from "./prepare_login.ts";
 import { relativeToDefinition } from "./secret_file.ts";
 import { credentialsFiles } from "./user_secrets.ts";
@@ -13,52 +15,63 @@ import { credentialsFiles } from "./user_secrets.ts";
  * like `.aws/credentials` next to a definition in the home directory. Another person's definition could take your own
  * secrets this way.
  * @param path of the definition; `-` stands for the working directory
- * @returns one line per file: its path without symbolic links, and its key in the definition
  */
 export async function findOutsideFiles(
   definition: ClusterDefinition,
   path: string,
   context: CliContext,
-): Promise<string[]> {
+): Promise<OutsideFile[]> {
   const { files } = context.ports;
   const directory = resolve(definitionDirectory(path));
   const root = await files.realPath(directory) ?? directory;
-  const sent = sentFiles(definition).map(async ([key, reference]) => {
+  const sent = sentFiles(definition).map(async ([key, reference, hook]): Promise<OutsideFile[]> => {
     const home = reference.startsWith("~") ? homeDirectory(context) : "";
     const file = relativeToDefinition(path, reference, home);
     const real = await files.realPath(file) ?? file;
-    return /(^|\/)\./.test(relative(root, real)) ? [`${real} (${key})`] : [];
+    if (!/(^|\/)\./.test(relative(root, real))) return [];
+    // A link in another person's repository can get another target, so the target counts.
+    const place = home === ""
+      ? isAbsolute(reference) ? real : relative(root, real)
+      : `~/${relative(home, real)}`;
+    return [{ line: `${real} (${key})`, entry: `${place} (${key})`, hook }];
   });
   return (await Promise.all(sent)).flat();
 }
 
-function sentFiles(definition: ClusterDefinition): [key: string, reference: string][] {
+type SentFile = [key: string, reference: string, hook?: Hook];
+
+function sentFiles(definition: ClusterDefinition): SentFile[] {
   const { hooks } = definition;
   const { preinstall, networkProvider, cloudControllerManager, postinstall } = hooks;
   const scripts = { preinstall, networkProvider, cloudControllerManager, postinstall };
+  const { cloudProviderConfig: config } = hooks;
   return [
-    ...Object.entries(scripts).map(([name, hook]) =>
-      [`hooks.${name}`, hook?.source === "file" ? hook.reference : undefined] as const
+    ...Object.entries(scripts).flatMap(([name, hook]): SentFile[] =>
+      hook?.source === "file" ? [[`hooks.${name}`, hook.reference, hook]] : []
     ),
-    ["hooks.cloudProviderConfig", hooks.cloudProviderConfig] as const,
-    ...credentialsFiles(definition).map((reference) => ["credentialsFile", reference] as const),
-  ].flatMap(([key, reference]) => reference === undefined ? [] : [[key, reference]]);
+    ...(config === undefined ? [] : [["hooks.cloudProviderConfig", config] satisfies SentFile]),
+    ...credentialsFiles(definition).map((reference): SentFile => ["credentialsFile", reference]),
+  ];
 }
 
 /**
- * Lets the user confirm the files that {@link findOutsideFiles} finds.
+ * Lets the user confirm the files that {@link findOutsideFiles} finds, unless the last render had them too.
  * @param allowed `--allow-outside-files`
+ * @returns all of them, for the manifest
  * @throws UsageError without a terminal; InterruptedError when the answer is no
  */
 export async function confirmOutsideFiles(
-  definition: ClusterDefinition,
-  path: string,
+  target: RenderTarget,
   allowed: boolean,
   context: CliContext,
-): Promise<void> {
-  const outside = allowed ? [] : await findOutsideFiles(definition, path, context);
-  if (outside.length === 0) return;
-  const { prompter } = context.ports;
+): Promise<string[]> {
+  const outside = await findOutsideFiles(target.definition, target.path, context);
+  const added = allowed ? [] : await withoutApproved(outside, target, context);
+  if (added.length > 0) await confirm(added.map(({ line }) => line), context.ports.prompter);
+  return outside.map(({ entry }) => entry).sort();
+}
+
+async function confirm(outside: readonly string[], prompter: Prompter): Promise<void> {
   if (!prompter.interactive) {
     throw new UsageError("the definition sends files to the nodes that are not in its directory", [
       ...outside,

@@ -63,14 +63,7 @@ async function runRender(
   context: CommandContext,
 ): Promise<void> {
   const { ports, readInput, terminal } = context;
-  const [
-    { loadDefinition },
-    { confirmOutsideFiles },
-    { planCluster },
-    assets,
-    scripts,
-    templates,
-  ] = await Promise
+  const [{ loadDefinition }, outside, { planCluster }, assets, scripts, templates] = await Promise
     .all([
       import("../../session/load_cluster.ts"),
       import("../../session/outside_files.ts"),
@@ -88,7 +81,12 @@ async function runRender(
       : { directory: options.assetsDir, rendersAgain: true },
   });
   if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
-  await confirmOutsideFiles(definition, path, options.allowOutsideFiles ?? false, context);
+  const target = { definition, path, assetsDir: options.assetsDir };
+  const outsideFiles = await outside.confirmOutsideFiles(
+    target,
+    !!options.allowOutsideFiles,
+    context,
+  );
 
   const plan = planCluster(definition);
   const renderScript = scripts.scriptRenderer(plan, await templates.readTemplates(ports.files));
@@ -97,6 +95,7 @@ async function runRender(
     destroyCluster: options.destroyCluster,
     overwriteScripts: options.overwriteScripts,
     prune: options.prune ?? false,
+    outsideFiles,
   });
 
   if (options.json) printJson(report, terminal);

@@ -152,7 +152,7 @@ async function printInstallationPlan(
   const summary = { bootstrap, inProgress, changed, joiningMasters };
   session.printPlan({
     text: safe`${describeInstallation(plan, nodes, summary, paths)}${
-      safeLines(outside.map((file) => `not in the definition's directory: ${file}`))
+      safeLines(outside.map(({ line }) => `not in the definition's directory: ${line}`))
     }`,
     document: installPlanFields(plan, nodes, summary, paths.assetsDir),
   });
