@@ -29,7 +29,7 @@ readonly journal=/var/lib/hakube/journal.jsonl
 
 renew_steps() {
   step pki              60 secrets_are_installed         install_secrets
-  step administrator    60 only_root_is_administrator    make_root_only_administrator
+  step administrator    60 root_is_administrator         make_root_administrator
   step kubeadm         180 kubeadm_certificates_are_new  renew_with_kubeadm
   step trust            60 all_cas_are_trusted           trust_all_cas
   step kubelet         120 kubelet_can_authenticate      renew_kubelet_certificate
@@ -220,36 +220,27 @@ install_new_certificates() {
 other_cas() { sed '1,/-END CERTIFICATE-/d' $cluster_ca; }
 
 # ---------------------------------------------------------------------------------------------------------
-# administrator: on this machine, only root is an administrator of the cluster. `sudo kubectl` works without
-# options. For people, `hakube kubeconfig` creates kubeconfigs that expire soon.
+# administrator: `sudo kubectl` works without options. For people, `hakube kubeconfig` creates kubeconfigs that
+# expire soon. Those that an earlier hakube made in /etc/kubernetes/users stay, and `hakube status` lists them.
 
 readonly root_kubeconfig=$HOME/.kube/config # HOME is that of root
 
-# Prints the credentials of other administrators. `kubeadm init` leaves super-admin.conf on the masters,
-# which bypasses RBAC. Earlier versions of hakube created a kubeconfig for each login user.
-other_credentials() { find /etc/kubernetes -maxdepth 1 '(' -name super-admin.conf -o -name users ')'; }
+# `kubeadm init` leaves this file on the masters. It bypasses RBAC.
+readonly super_admin_conf=/etc/kubernetes/super-admin.conf
 
-only_root_is_administrator() {
-  [ -e "$root_kubeconfig" ] || die "$root_kubeconfig is missing, so sudo kubectl does not work"
-  [ -z "$(other_credentials)" ] || die "other administrators have credentials on this machine: $(other_credentials)"
+root_is_administrator() {
+  root_has_kubeconfig || die "$root_kubeconfig is missing or will expire, so sudo kubectl cannot rely on it"
+  [ ! -e $super_admin_conf ] || die "$super_admin_conf still exists"
 }
 
-make_root_only_administrator() {
-  local directory
-  for directory in /etc/kubernetes/users/*/; do
-    if [ -d "$directory" ]; then remove_kubeconfig_link "$(basename "$directory")"; fi
-  done
-  other_credentials | xargs --no-run-if-empty rm -r
+# hakube does not renew the kubeconfigs in /etc/kubernetes/users, so root must not depend on one.
+root_has_kubeconfig() { [ -e "$root_kubeconfig" ] && [[ $(readlink "$root_kubeconfig") != /etc/kubernetes/users/* ]]; }
+
+make_root_administrator() {
+  rm -f $super_admin_conf
   mkdir -p "${root_kubeconfig%/*}"
   # Never replace a kubeconfig that a person created.
-  if [ ! -e "$root_kubeconfig" ]; then ln --symbolic --force $admin_conf "$root_kubeconfig"; fi
-}
-
-remove_kubeconfig_link() { # USER
-  local home
-  home=$(getent passwd "$1" | cut --delimiter=: --fields=6) || true # the user may have been deleted
-  if [ "$(readlink "$home/.kube/config")" = "/etc/kubernetes/users/$1/config" ]; then rm "$home/.kube/config"; fi
-  echo "removed the kubeconfig of $1 on this machine: use sudo kubectl or hakube kubeconfig instead"
+  if ! root_has_kubeconfig; then ln --symbolic --force $admin_conf "$root_kubeconfig"; fi
 }
 
 # ---------------------------------------------------------------------------------------------------------

@@ -54,7 +54,7 @@ node_steps() {
   step api-certificate  900 api_certificate_has_all_names  renew_api_certificate
   step network          300 network_is_applied             apply_network
   step file-modes        30 kubelet_files_are_private      make_kubelet_files_private
-  step administrator     60 only_root_is_administrator     make_root_only_administrator
+  step administrator     60 root_is_administrator          make_root_administrator
   step access           120 login_user_has_access          give_login_user_access
   step snapshots        900 snapshots_are_scheduled        schedule_snapshots
   step autoscaling       60 machines_may_join              let_machines_join
@@ -1723,36 +1723,27 @@ kubelet_files_are_private() {
 make_kubelet_files_private() { private_kubelet_paths | xargs chmod 0600; }
 
 # ---------------------------------------------------------------------------------------------------------
-# administrator: on this machine, only root is an administrator of the cluster. `sudo kubectl` works without
-# options. For people, `hakube kubeconfig` creates kubeconfigs that expire soon.
+# administrator: `sudo kubectl` works without options. For people, `hakube kubeconfig` creates kubeconfigs that
+# expire soon. Those that an earlier hakube made in /etc/kubernetes/users stay, and `hakube status` lists them.
 
 readonly root_kubeconfig=$HOME/.kube/config # HOME is that of root
 
-# Prints the credentials of other administrators. `kubeadm init` leaves super-admin.conf on the masters,
-# which bypasses RBAC. Earlier versions of hakube created a kubeconfig for each login user.
-other_credentials() { find /etc/kubernetes -maxdepth 1 '(' -name super-admin.conf -o -name users ')'; }
+# `kubeadm init` leaves this file on the masters. It bypasses RBAC.
+readonly super_admin_conf=/etc/kubernetes/super-admin.conf
 
-only_root_is_administrator() {
-  [ -e "$root_kubeconfig" ] || die "$root_kubeconfig is missing, so sudo kubectl does not work"
-  [ -z "$(other_credentials)" ] || die "other administrators have credentials on this machine: $(other_credentials)"
+root_is_administrator() {
+  root_has_kubeconfig || die "$root_kubeconfig is missing or will expire, so sudo kubectl cannot rely on it"
+  [ ! -e $super_admin_conf ] || die "$super_admin_conf still exists"
 }
 
-make_root_only_administrator() {
-  local directory
-  for directory in /etc/kubernetes/users/*/; do
-    if [ -d "$directory" ]; then remove_kubeconfig_link "$(basename "$directory")"; fi
-  done
-  other_credentials | xargs --no-run-if-empty rm -r
+# hakube does not renew the kubeconfigs in /etc/kubernetes/users, so root must not depend on one.
+root_has_kubeconfig() { [ -e "$root_kubeconfig" ] && [[ $(readlink "$root_kubeconfig") != /etc/kubernetes/users/* ]]; }
+
+make_root_administrator() {
+  rm -f $super_admin_conf
   mkdir -p "${root_kubeconfig%/*}"
   # Never replace a kubeconfig that a person created.
-  if [ ! -e "$root_kubeconfig" ]; then ln --symbolic --force $admin_conf "$root_kubeconfig"; fi
-}
-
-remove_kubeconfig_link() { # USER
-  local home
-  home=$(getent passwd "$1" | cut --delimiter=: --fields=6) || true # the user may have been deleted
-  if [ "$(readlink "$home/.kube/config")" = "/etc/kubernetes/users/$1/config" ]; then rm "$home/.kube/config"; fi
-  echo "removed the kubeconfig of $1 on this machine: use sudo kubectl or hakube kubeconfig instead"
+  if ! root_has_kubeconfig; then ln --symbolic --force $admin_conf "$root_kubeconfig"; fi
 }
 
 # ---------------------------------------------------------------------------------------------------------
