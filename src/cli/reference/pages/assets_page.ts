@@ -59,7 +59,8 @@ export function assetsPage(): ReferencePage {
         text:
           "`hakube render` writes all files for your cluster into this directory, and the other " +
           "commands read them. The default is `assets` next to the cluster definition, so keep each " +
-          "definition in its own directory. `logs` and `snapshots` are next to the definition too.",
+          "definition in its own directory. `logs` and `snapshots` are next to the definition too. " +
+          "If only the working directory has assets of this cluster, hakube uses all three from there, with a warning.",
       },
       {
         kind: "text",
