@@ -18,6 +18,7 @@ const emulation = [
   "qemu-system-x86_64",
   "qemu-img",
   "dnsmasq",
+  "iptables",
 ] as const;
 await requirePrograms("vagrant", "haproxy", "ruby", ...emulation);
 

@@ -4,6 +4,7 @@ import { repositoryRoot } from "../../../scripts/repository_files.ts";
 const packages = {
   dnsmasq: "dnsmasq-base",
   haproxy: "haproxy",
+  iptables: "iptables",
   libvirtd: "libvirt-daemon",
   nft: "nftables",
   openssl: "openssl",
