@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import type { StateAnswer } from "../../src/operate/state/state_protocol.ts";
 import { controlPlaneManifests } from "./observed_masters.ts";
 
 const flags = (values: Record<string, string>) => ({
@@ -30,7 +31,7 @@ export const firstDefaults = {
 };
 
 /** What a master of that release answers to `settings`. It has the address and ranges of `resolvedDefinition()`. */
-export function firstReleaseAnswer(configuration: object = {}) {
+export function firstReleaseAnswer(): StateAnswer<"settings"> {
   const { kubelet, kubeProxy, ...programs } = firstDefaults;
   // kubeadm adds this flag itself.
   const controllerManager = flags({
@@ -48,7 +49,6 @@ export function firstReleaseAnswer(configuration: object = {}) {
         serviceSubnet: "10.96.0.0/12",
         dnsDomain: "cluster.local",
       },
-      ...configuration,
     }),
     kubelet: stringify({
       apiVersion: "kubelet.config.k8s.io/v1beta1",
