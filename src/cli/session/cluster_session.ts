@@ -106,10 +106,9 @@ export class ClusterSession implements AsyncDisposable {
   ): Promise<ClusterSession> {
     const { allowOtherCluster = [], warnAboutExpiry = true, showsAllMasters = true } = settings;
     const definition = clusterArguments(path, options.assetsDir);
-    if (!options.json && !options.quiet) {
-      reportProblems(path, cluster.warnings, context.terminal);
-      if (warnAboutExpiry) await warnAboutExpiringCertificates(definition, cluster, context);
-    }
+    const warns = !options.json && !options.quiet;
+    if (warns) reportProblems(path, cluster.warnings, context.terminal);
+    if (warns && warnAboutExpiry) await warnAboutExpiringCertificates(definition, cluster, context);
     const all = [...new Set([...cluster.plan.definition.masters, ...nodes])];
     const shown = (showsAllMasters ? all : nodes).map(({ nodeName }) => nodeName);
     await using resources = new AsyncDisposableStack();
@@ -141,9 +140,9 @@ export class ClusterSession implements AsyncDisposable {
     );
     const otherClusters = await findNodesOfOtherClusters(runs.nodes, cluster, allowOtherCluster);
     view.pause();
-    const own = [...runs.nodes].filter(([name]) => !otherClusters.has(name));
-    if (settings.installsKeys) assertNoNewerMaster(cluster.plan.definition, new Map(own));
-    await checkSharedKeys(new Map(own), cluster, { ...options, ...settings, path }, context);
+    const own = new Map([...runs.nodes].filter(([name]) => !otherClusters.has(name)));
+    if (settings.installsKeys) assertNoNewerMaster(cluster.plan.definition, own);
+    await checkSharedKeys(own, cluster, { ...options, ...settings, path }, context);
     const shared = { cluster, login, runs, userSecrets, otherClusters, options, context };
     return new ClusterSession({ ...shared, view, interrupts, resources: resources.move() });
   }

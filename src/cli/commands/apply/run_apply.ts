@@ -66,7 +66,7 @@ export async function runApply(
   const [installFirst, installLast] = installsLast(plan, settings, cluster.plan)
     ? [[], [...plan.install, ...plan.update]]
     : [plan.install, plan.update];
-  const phases: readonly (readonly [isNeeded: boolean, run: () => Promise<NodeOutcome[]>])[] = [
+  return await runPhases([
     [installFirst.length > 0, install(installFirst)],
     [
       plan.repairs.length > 0 && installFirst.length === 0, // otherwise, install has done them
@@ -86,7 +86,13 @@ export async function runApply(
       plan.renewsCertificates && !upgrades,
       () => runCertsRenew(path, [], { ...agreed, force: true }, context),
     ],
-  ];
+  ]);
+}
+
+type Phase = readonly [isNeeded: boolean, run: () => Promise<NodeOutcome[]>];
+
+/** Stops after a phase in which a node has failed. @returns the outcomes of the last phase that ran */
+async function runPhases(phases: readonly Phase[]): Promise<NodeOutcome[]> {
   let outcomes: NodeOutcome[] = [];
   for (const [isNeeded, run] of phases) {
     if (!isNeeded) continue;

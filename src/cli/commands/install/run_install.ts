@@ -10,7 +10,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
 import { finishEarlierRestore, pendingRepairs } from "../../session/finish_restore.ts";
-import { loadCluster, selectNodes } from "../../session/load_cluster.ts";
+import { loadCluster, type LoadedCluster, selectNodes } from "../../session/load_cluster.ts";
 import { findOutsideFiles } from "../../session/outside_files.ts";
 import { findReadyMasters } from "../../session/query_cluster.ts";
 import { updateLoadBalancers } from "../../session/update_load_balancers.ts";
@@ -39,11 +39,8 @@ export async function runInstall(
   // Report wrong names before logging in anywhere.
   const ignored = parseIgnoredChecks(options.ignorePreflight);
   assertFirewallOption(options, names);
-  const load = { ...options, allowEdited: options.allowEdited ?? false, changesSettings: true };
-  const cluster = await loadCluster(path, load, context);
+  const cluster = await loadInstallable(path, options, context);
   const { plan, assets } = cluster;
-  await assertScriptsCanRun(plan, assets);
-  assertSameAddress(assets.clusterRecord ?? {}, plan);
   const nodes = selectNodes(plan, names);
 
   await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
@@ -80,6 +77,18 @@ export async function runInstall(
     context.terminal.err(nextSteps(path, options.assetsDir));
   }
   return outcomes;
+}
+
+async function loadInstallable(
+  path: string,
+  options: InstallOptions,
+  context: CommandContext,
+): Promise<LoadedCluster> {
+  const load = { ...options, allowEdited: options.allowEdited ?? false, changesSettings: true };
+  const cluster = await loadCluster(path, load, context);
+  await assertScriptsCanRun(cluster.plan, cluster.assets);
+  assertSameAddress(cluster.assets.clusterRecord ?? {}, cluster.plan);
+  return cluster;
 }
 
 function assertFirewallOption({ openFirewall }: InstallOptions, names: readonly string[]): void {

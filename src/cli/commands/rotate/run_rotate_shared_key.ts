@@ -189,7 +189,7 @@ export async function rotate<Key extends SharedKeyAssets>(
   await using session = await ClusterSession.open(path, cluster, nodes, options, context, {
     installsKeys: true,
   });
-  const masters = await assertMastersCanChange(session);
+  const [coordinator = ""] = await assertMastersCanChange(session);
   await rotation.assertPossible?.(session);
   if (!await confirm(session, rotation, await rotation.describe(key, plan.definition))) return [];
 
@@ -199,7 +199,6 @@ export async function rotate<Key extends SharedKeyAssets>(
   };
   return await session.watch(async () => {
     const sequence = new OperationSequence(session.runs);
-    const [coordinator = ""] = masters;
     const run: RunOperation = (operation, inputs) => sequence.run(coordinator, operation, inputs);
     await rotateSharedKey({
       key: {

@@ -22,6 +22,7 @@ import {
 import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
 import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
 import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
+import type { Ports } from "../../../ports.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
