@@ -295,9 +295,16 @@ versions() {
 
 settings() {
   answer manifests manifest_changes -- controlPlane control_plane_manifests \
+    -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network \
     -- cluster stored_settings kubeadm-config ClusterConfiguration \
     -- kubelet stored_settings kubelet-config kubelet \
     -- kubeProxy stored_settings kube-proxy 'config\.conf'
+}
+
+# Prints the comment that names the pod network in the last boot script.
+last_network() {
+  local script=/var/lib/hakube/script.sh
+  if [ -f $script ]; then sed -n '/^# network: /{n;p;q}' $script | grep . || echo '# none'; fi
 }
 
 control_plane_manifests() {

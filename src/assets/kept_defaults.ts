@@ -1,7 +1,8 @@
 import { join } from "node:path";
-import type { Versions } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, Versions } from "../definition/cluster_definition.ts";
 import type { KnownRelease, KnownReleases } from "../definition/definition_facts.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
+import { AssetsError } from "../errors.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
 import type { Files } from "../ports.ts";
 import type { AssetsState } from "./assets_state.ts";
@@ -83,13 +84,26 @@ async function renderedVersions(
 /**
  * For a cluster of hakube 0.1.0, only the boot scripts have the versions. Records them before a render replaces the
  * scripts. The caller must hold the lock.
+ * @throws AssetsError if the versions are lost, and the definition does not name them
  */
 export async function keepVersions(
   { manifest, cluster }: AssetsState,
+  definition: ClusterDefinition,
   directory: string,
   files: Files,
 ): Promise<void> {
-  if (manifest === undefined || cluster === undefined || cluster.versions !== undefined) return;
-  const versions = await renderedVersions(manifest, directory, files);
-  if (versions !== undefined) await replaceRecord(files, directory, { ...cluster, versions });
+  if (cluster === undefined || cluster.versions !== undefined) return;
+  const versions = manifest && await renderedVersions(manifest, directory, files);
+  if (versions !== undefined) {
+    return await replaceRecord(files, directory, { ...cluster, versions });
+  }
+  const missing = (["kubernetesVersion", "containerdVersion"] as const)
+    .filter((key) => definition.input[key] === undefined);
+  if (missing.length === 0 || cluster.createdWith !== undefined) return;
+  throw new AssetsError(`${directory} does not say which versions "${cluster.clusterName}" runs`, [
+    `write ${
+      missing.join(" and ")
+    } into the definition; otherwise the cluster would get other versions`,
+    "to see them: kubectl get nodes --output=wide",
+  ]);
 }

@@ -95,7 +95,7 @@ export async function renderAssets(
   const { result: permanent, release } = await writer.hold(() =>
     ensurePermanentSecrets(plan, secrets, ports)
   );
-  await keepVersions(replaced.state, directory, files);
+  await keepVersions(replaced.state, plan.definition, directory, files);
   const restricted = await restrictPermissions(files, directory, inventory);
   await removeLeftovers(files, directory, inventory);
   await writer.put(assetPaths.gitignore, gitignoreText(plan), publicMode);

@@ -90,6 +90,11 @@ const changes: readonly (readonly [title: string, command: string, change: Chang
     "render",
     (files) => files.edit(`${assets}/manifest.json`, '{"formatVersion": 99}'),
   ],
+  ["a cluster of hakube 0.1.0 without its manifest", "render", async (files) => {
+    files.edit(cluster, definition({ kubernetesVersion: undefined }));
+    files.edit(`${assets}/cluster.json`, JSON.stringify(clusterRecord));
+    await files.remove(`${assets}/manifest.json`);
+  }],
   [
     "a cluster record from a newer hakube",
     "render",

@@ -169,6 +169,8 @@ function userTyping(text: string | undefined) {
 const manualFlag = {
   manifests: "-    - --oidc-issuer-url=https://login.example",
   controlPlane: "",
+  given: "",
+  network: "",
   cluster: "",
   kubelet: "maxPods: 250",
   kubeProxy: "",

@@ -23,6 +23,7 @@ export const firstDefaults = {
     cgroupDriver: "systemd",
     authentication: { anonymous: { enabled: false }, webhook: { enabled: true } },
     authorization: { mode: "Webhook" },
+    readOnlyPort: 0,
     rotateCertificates: true,
     seccompDefault: true,
     protectKernelDefaults: true,
@@ -30,9 +31,24 @@ export const firstDefaults = {
   kubeProxy: { metricsBindAddress: "127.0.0.1:10249" },
 };
 
+const extraVolumes = ([
+  ["audit-policy", "/etc/kubernetes/audit/policy.yaml", true, "File"],
+  ["audit-logs", "/var/log/kubernetes/audit", false, "DirectoryOrCreate"],
+  ["encryption-config", "/etc/kubernetes/encryption/config.yaml", true, "File"],
+] as const).map(([name, path, readOnly, pathType]) => (
+  { name, hostPath: path, mountPath: path, readOnly, pathType }
+));
+
 /** What a master of that release answers to `settings`. It has the address and ranges of `resolvedDefinition()`. */
-export function firstReleaseAnswer(): StateAnswer<"settings"> {
-  const { kubelet, kubeProxy, ...programs } = firstDefaults;
+export function firstReleaseAnswer(own: Record<string, string> = {}): StateAnswer<"settings"> {
+  const { kubelet, kubeProxy, ...defaults } = firstDefaults;
+  const extraArgs = [...defaults.apiServer.extraArgs, ...flags(own).extraArgs];
+  const programs = { ...defaults, apiServer: { extraArgs, extraVolumes } };
+  const documents = [
+    { kind: "ClusterConfiguration", ...programs },
+    { kind: "KubeletConfiguration", ...kubelet },
+    { kind: "KubeProxyConfiguration", ...kubeProxy },
+  ];
   // kubeadm adds this flag itself.
   const controllerManager = flags({
     "profiling": "false",
@@ -40,6 +56,8 @@ export function firstReleaseAnswer(): StateAnswer<"settings"> {
   });
   return {
     manifests: "compared",
+    given: documents.map((document) => stringify(document)).join("---\n"),
+    network: "# flannel\n",
     controlPlane: controlPlaneManifests({ ...programs, controllerManager }),
     cluster: stringify({
       ...programs,

@@ -139,6 +139,8 @@ class HostileNode implements SshConnection {
       versions: { ...known, ...versions },
       settings: {
         controlPlane: "",
+        given: "",
+        network: "",
         manifests: `compared${replaces() ? manual : ""}`,
         cluster: "",
         kubelet: cluster.kubelet,

@@ -263,6 +263,8 @@ export class SimulatedCluster {
       settings: {
         manifests: "compared",
         controlPlane: "",
+        given: "",
+        network: "",
         cluster: "",
         kubelet: "",
         kubeProxy: "",

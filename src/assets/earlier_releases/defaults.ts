@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { clusterSettings, type SettingChange, settingChanges } from "../cluster_settings.ts";
 
@@ -6,24 +5,28 @@ import { clusterSettings, type SettingChange, settingChanges } from "../cluster_
  * The settings for which an earlier release had another default, with that value. If you change a default, add it
  * here: running clusters keep the old value until `hakube apply`.
  */
-const earlierDefaults: ReadonlyMap<string, string | undefined> = new Map([
-  ["apiServer.extraArgs.audit-log-compress", undefined],
-  ["apiServer.extraArgs.audit-log-maxbackup", "10"],
-  ["apiServer.extraArgs.goaway-chance", undefined],
-  ["apiServer.extraArgs.kubelet-certificate-authority", undefined],
-  ["apiServer.extraArgs.service-account-extend-token-expiration", undefined],
-  ["apiServer.extraArgs.shutdown-delay-duration", undefined],
-  ["apiServer.extraArgs.shutdown-send-retry-after", undefined],
-  ["apiServer.extraArgs.tls-cipher-suites", undefined],
-  ["controllerManager.extraArgs.cluster-signing-cert-file", "/etc/kubernetes/pki/ca.crt"],
-  ["kubelet.podPidsLimit", undefined],
-  ["kubelet.tlsCipherSuites", undefined],
+const earlierDefaults: ReadonlyMap<string, readonly (string | undefined)[]> = new Map([
+  ["apiServer.extraArgs.audit-log-compress", [undefined]],
+  ["apiServer.extraArgs.audit-log-maxbackup", ["10"]],
+  ["apiServer.extraArgs.goaway-chance", [undefined]],
+  ["apiServer.extraArgs.kubelet-certificate-authority", [undefined]],
+  ["apiServer.extraArgs.service-account-extend-token-expiration", [undefined]],
+  ["apiServer.extraArgs.shutdown-delay-duration", [undefined]],
+  ["apiServer.extraArgs.shutdown-send-retry-after", [undefined]],
+  ["apiServer.extraArgs.tls-cipher-suites", [undefined]],
+  // Without a value, kubeadm sets this one.
+  ["controllerManager.extraArgs.cluster-signing-cert-file", [
+    undefined,
+    "/etc/kubernetes/pki/ca.crt",
+  ]],
+  ["kubelet.podPidsLimit", [undefined]],
+  ["kubelet.tlsCipherSuites", [undefined]],
 ]);
 
 /** The flags among them, as they look in a manifest. No person has set these. */
-export const earlierFlags: readonly string[] = [...earlierDefaults].flatMap(([name, value]) => {
+export const earlierFlags: readonly string[] = [...earlierDefaults].flatMap(([name, values]) => {
   const [, flag] = name.split(".extraArgs.");
-  return flag === undefined || value === undefined ? [] : [`--${flag}=${value}`];
+  return values.flatMap((value) => flag && value ? [`--${flag}=${value}`] : []);
 });
 
 /** Whether a setting differs only because hakube has another default than the release that installed the cluster. */
@@ -31,9 +34,7 @@ export function isNewDefault(
   { name, from }: Omit<SettingChange, "to">,
   plan: ClusterPlan,
 ): boolean {
-  if (!earlierDefaults.has(name) || !isDeepStrictEqual(from, earlierDefaults.get(name))) {
-    return false;
-  }
+  if (!earlierDefaults.get(name)?.some((value) => value === from)) return false;
   const { definition } = plan;
   const kubeadm = { ...definition.kubeadm, clusterConfiguration: {}, kubeletConfiguration: {} };
   const settings = clusterSettings({ ...plan, definition: { ...definition, kubeadm } });

@@ -3,7 +3,7 @@ import { urlHost } from "../../definition/address.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { formatEndpoint } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
-import { parseJson } from "../../json.ts";
+import { isObject, parseJson } from "../../json.ts";
 import { assetPaths, scriptPath } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 
@@ -31,7 +31,7 @@ export async function findAssetsOwner(
   if (name === undefined) return "unclear";
   if (name !== definition.clusterName) return "other";
   const endpoint = formatEndpoint(definition.masterLoadBalancerAddress);
-  let owner: AssetsOwner = "namesake";
+  let owner: AssetsOwner = await hasScripts(record, definition, read) ? "namesake" : "unclear";
   for (const { nodeName, privateIP, publicIP } of definition.masters) {
     const script = new TextDecoder().decode(await read(scriptPath(definition, nodeName)));
     if (constant(script, "private_ip") !== urlHost(privateIP)) continue;
@@ -42,6 +42,22 @@ export async function findAssetsOwner(
     owner = "unclear";
   }
   return owner;
+}
+
+/** Whether the scripts are where the definition has them. Only then does a missing one mean another master. */
+async function hasScripts(
+  manifest: Uint8Array,
+  { scriptsDir }: ClusterDefinition,
+  read: (path: string) => Promise<Uint8Array | undefined>,
+): Promise<boolean> {
+  const listed = valueAt(parseJson(manifest), ["files"]);
+  const scripts = Object.keys(isObject(listed) ? listed : {}).filter((path) =>
+    path.endsWith(".sh")
+  );
+  for (const path of scripts) {
+    if (!path.startsWith(`${scriptsDir}/`) || await read(path) === undefined) return false;
+  }
+  return scripts.length > 0;
 }
 
 function constant(script: string, name: string): string | undefined {

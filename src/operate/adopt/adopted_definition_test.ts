@@ -61,6 +61,8 @@ function kubeadmCluster(changes: Partial<KubeadmCluster["settings"]> = {}): Kube
     settings: {
       manifests: "",
       controlPlane: "",
+      given: "",
+      network: "",
       cluster: clusterConfiguration,
       kubelet,
       kubeProxy: "",

@@ -7,6 +7,7 @@ import { isObject } from "../../json.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
 import { isSameValue } from "../status/check_nodes.ts";
+import { givenSettings } from "./given_settings.ts";
 import { hasPatches, storedDocuments } from "./settings_in_effect.ts";
 
 export interface ManualSettingsOptions {
@@ -22,7 +23,7 @@ export interface ManualSettingsOptions {
  * @returns one line each
  */
 export function manualSettings({ answers, plan, applied }: ManualSettingsOptions): string[] {
-  const known = [clusterSettings(plan), ...applied];
+  const known = [clusterSettings(plan), ...applied, ...[...answers.values()].map(givenSettings)];
   const knownSettings = new Set([...known.flatMap(controlPlaneSettings), ...earlierFlags]);
   const { cluster, kubelet, kubeProxy } = storedDocuments(answers);
   return [

@@ -27,6 +27,8 @@ function answer(definition: ClusterDefinition, manifests = "compared", kubelet: 
   return {
     manifests,
     controlPlane: "",
+    given: "",
+    network: "",
     cluster: toYaml([cluster]),
     kubelet: toYaml([{
       ...kubeletSettings,

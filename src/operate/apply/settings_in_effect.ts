@@ -19,6 +19,7 @@ import {
 import { parseYaml } from "../state/parse_yaml.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
 import { kubeletDifferences } from "../status/check_nodes.ts";
+import { givenSettings } from "./given_settings.ts";
 
 /** What each master answered, by name. */
 type Answers = ReadonlyMap<string, StateAnswer<"settings">>;
@@ -52,23 +53,49 @@ export function correctedSettings(
   if (!isObject(cluster) || (isComplete(record) && record.unfinished !== undefined)) {
     return undefined;
   }
-  const assumed = { ...clusterSettings(plan), ...record.settings };
+  const assumed = { ...clusterSettings(plan), ...firstGiven(answers, plan), ...record.settings };
   const masters = hasPatches(plan)
     ? [configuredFlags(cluster)]
     : [...answers.values()].map(({ controlPlane }) => parseControlPlaneFlags(controlPlane));
-  const withFlags = withFlagsOf(masters, assumed);
-  if (isComplete(record) && isDeepStrictEqual(withFlags, assumed)) return undefined;
+  const found = {
+    ...withFlagsOf(masters, assumed),
+    // An empty `extraArgs` once removed this flag.
+    ...(keyFiles(cluster).length === 0 && { encryptionAtRest: false }),
+  };
+  if (isComplete(record) && isDeepStrictEqual(found, assumed)) return undefined;
   return {
     settings: {
-      ...withFlags,
+      ...found,
       ...(record.settings?.["masterLoadBalancerAddress"] === undefined && addressAndKeys(cluster)),
       ...ranges(cluster),
+      [fixedFields]: withFieldsOf(cluster, assumed[fixedFields]),
       kubelet: withFieldsOf(kubelet, assumed["kubelet"]),
       kubeProxy: withFieldsOf(kubeProxy, assumed["kubeProxy"]),
     },
     // Other things may differ too, so all nodes are checked.
     unfinished: record.unfinished ?? [],
   };
+}
+
+const fixedFields = "kubeadm.clusterConfiguration";
+
+function firstGiven(answers: Answers, { definition }: ClusterPlan): ClusterSettings {
+  const { "hooks.cloudProvider": cloud, ...others } = [...answers.values()].map(givenSettings)
+    .find((settings) => "apiServer" in settings) ?? {};
+  // The flag for a cloud may also be one of the user's own.
+  const own = valueAt(definition.kubeadm.initConfiguration, [
+    "nodeRegistration",
+    "kubeletExtraArgs",
+  ]);
+  return cloud === undefined || own !== undefined
+    ? others
+    : { ...others, "hooks.cloudProvider": cloud };
+}
+
+function keyFiles(cluster: unknown): string[] {
+  return configuredFlags(cluster).apiServer
+    .filter(({ name, value }) => name === "encryption-provider-config" && value !== "")
+    .map(({ value }) => value);
 }
 
 /** The flags in a ClusterConfiguration, or in settings. */
@@ -130,9 +157,7 @@ function ranges(cluster: unknown): ClusterSettings {
 function addressAndKeys(cluster: unknown): ClusterSettings {
   return {
     ...onlyTexts({ masterLoadBalancerAddress: valueAt(cluster, ["controlPlaneEndpoint"]) }),
-    encryptionAtRest: configuredFlags(cluster).apiServer.some(({ name, value }) =>
-      name === "encryption-provider-config" && value === nodePaths.encryptionConfig
-    ),
+    encryptionAtRest: keyFiles(cluster).includes(nodePaths.encryptionConfig),
   };
 }
 

@@ -22,6 +22,8 @@ const first = new Map([["m0", firstReleaseAnswer()], ["m1", firstReleaseAnswer()
 
 const current = {
   manifests: "compared",
+  given: "",
+  network: "",
   controlPlane: controlPlaneManifests(settings),
   cluster: stringify(settings),
   kubelet: stringify(settings["kubelet"]),
@@ -66,7 +68,14 @@ Deno.test("isNewDefault() is false for a value that the user wrote, or that a pe
 });
 
 Deno.test("correctedSettings() leaves a record that is right, or that no master can check", () => {
-  const silent = { manifests: "", controlPlane: "", cluster: "", kubelet: "", kubeProxy: "" };
+  const silent = {
+    ...current,
+    manifests: "",
+    controlPlane: "",
+    cluster: "",
+    kubelet: "",
+    kubeProxy: "",
+  };
   const answers = new Map([["m0", current], ["new", silent]]);
   assert.equal(correctedSettings({ settings }, plan, answers), undefined);
   assert.equal(correctedSettings({}, plan, new Map([["m0", silent]])), undefined);
@@ -98,4 +107,49 @@ Deno.test("correctedSettings() takes the ranges and the address from the cluster
     () => assertFixedSettings({ ...corrected, clusterName: "lab" }, other, "assets"),
     ({ hints }) => hints[0].startsWith("serviceCIDR: the cluster has 10.96.0.0/12"),
   );
+});
+
+Deno.test("correctedSettings() lists a flag that the first release was given, and the definition lacks", () => {
+  const answers = new Map([["m0", firstReleaseAnswer({ "anonymous-auth": "false" })]]);
+  assert.deepEqual(manualSettings({ answers, plan, applied: [{}] }), []);
+  const changes = settingChanges(correctedSettings({}, plan, answers) ?? {}, plan);
+  assert.deepEqual(changes.find(({ name }) => name.endsWith("anonymous-auth")), {
+    name: "apiServer.extraArgs.anonymous-auth",
+    from: "false",
+    to: undefined,
+  });
+});
+
+Deno.test("correctedSettings() does not take the pod network, the cloud or fixed keys from the definition", () => {
+  const { hooks, kubeadm } = plan.definition;
+  const other = planCluster(resolvedDefinition({
+    hooks: {
+      ...hooks,
+      cloudProvider: "external",
+      networkProvider: { reference: "calico", source: "bundled", text: "" },
+    },
+    kubeadm: { ...kubeadm, clusterConfiguration: { imageRepository: "images.example.com" } },
+  }));
+  const corrected = correctedSettings({}, other, first) ?? assert.fail();
+  assert.throws(
+    () => assertFixedSettings({ ...corrected, clusterName: "lab" }, other, "assets"),
+    /fixed in the running cluster/,
+  );
+  const names = settingChanges(corrected, other).map(({ name }) => name);
+  assert.deepEqual(names.filter((name) => /^(hooks|kubeadm)\./.test(name)), [
+    "hooks.networkProvider",
+    "hooks.cloudProvider",
+    "kubeadm.clusterConfiguration.imageRepository",
+  ]);
+});
+
+Deno.test("correctedSettings() notices that Secrets are not encrypted, although the record says so", () => {
+  const bare = { ...settings, apiServer: {} };
+  const answer = {
+    ...current,
+    controlPlane: controlPlaneManifests(bare),
+    cluster: stringify(bare),
+  };
+  const corrected = correctedSettings({ settings: bare }, plan, new Map([["m0", answer]]));
+  assert.equal(corrected?.settings?.["encryptionAtRest"], false);
 });

@@ -95,6 +95,10 @@ export const stateAnswers = {
     manifests: output,
     /** As in `status`. */
     controlPlane: output,
+    /** The documents that hakube has given to kubeadm on this master. */
+    given: output,
+    /** See `last_network` in `state.sh`. */
+    network: output,
     /** The ClusterConfiguration, KubeletConfiguration and KubeProxyConfiguration in the cluster. */
     cluster: output,
     kubelet: output,

@@ -126,7 +126,8 @@ function runningEtcdVersion(
   return members?.find((member) => member.peerUrl === peerUrl(node))?.status?.version ?? "";
 }
 
-function hasEtcdSettings(
+/** Whether the files of a master's etcd are the planned ones. */
+export function hasEtcdSettings(
   plan: ClusterPlan,
   nodeName: string,
   answer: StateAnswer<"versions"> | undefined,

@@ -1,4 +1,6 @@
+import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
+import { assetPaths } from "../../../plan/plan.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { assetsDirOption } from "../../options.ts";
@@ -98,8 +100,24 @@ async function runRender(
     outsideFiles,
   });
 
-  if (options.json) printJson(report, terminal);
-  else if (!options.quiet) printText(report, clusterArguments(path, options.assetsDir), terminal);
+  if (options.json) return printJson(report, terminal);
+  if (options.quiet) return;
+  const where = clusterArguments(path, options.assetsDir);
+  printText(report, where, terminal);
+  const isRunning =
+    await ports.files.stat(join(options.assetsDir, assetPaths.cluster)) !== undefined;
+  if (report.written.length > 0) terminal.err(safeLines(nextSteps(where, isRunning)));
+}
+
+function nextSteps(definition: string, isRunning: boolean): string[] {
+  return [
+    "Next:",
+    `  hakube inspect ${definition}    # review what will run`,
+    ...(isRunning ? [`  hakube apply ${definition}`] : [
+      `  hakube preflight ${definition}  # check the machines`,
+      `  hakube install ${definition}`,
+    ]),
+  ];
 }
 
 function printText(report: RenderReport, definition: string, terminal: Terminal): void {
@@ -130,14 +148,6 @@ function printText(report: RenderReport, definition: string, terminal: Terminal)
     );
   }
   terminal.err(safe`wrote ${written.length} files to ${directory}, ${unchanged} unchanged\n`);
-  if (written.length > 0) {
-    terminal.err(safeLines([
-      "Next:",
-      `  hakube inspect ${definition}    # review what will run`,
-      `  hakube preflight ${definition}  # check the machines`,
-      `  hakube install ${definition}`,
-    ]));
-  }
 }
 
 function printJson(report: RenderReport, terminal: Terminal): void {

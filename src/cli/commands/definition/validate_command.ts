@@ -1,9 +1,11 @@
+import { join } from "node:path";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { formatCount } from "../../../definition/quote.ts";
 import { HakubeError } from "../../../errors.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safeLines } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
+import { definitionDirectory } from "../../options.ts";
 import {
   definitionName,
   exitCodeOf,
@@ -31,7 +33,9 @@ export function addValidateCommand(program: Program, context: CommandContext): v
       for (const path of paths) {
         const file = definitionName(path);
         try {
-          const options = { allowTwoMasters, changesSettings: true };
+          const directory = join(definitionDirectory(path), "assets");
+          const assets = { directory, rendersAgain: true };
+          const options = { allowTwoMasters, changesSettings: true, assets };
           const checked = await loadDefinition(path, context.ports, context.readInput, options);
           if (json) printJson(file, checked, terminal);
           else if (!quiet) printText(file, checked, terminal);

@@ -2,8 +2,9 @@ import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { assertSameAddress } from "../../../assets/cluster_settings.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../../errors.ts";
-import { assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
+import { assertNoUpdate, assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
 import { Installation } from "../../../install/installation.ts";
+import { hasEtcdSettings } from "../../../operate/upgrade/upgrade_state.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -12,7 +13,7 @@ import { ClusterSession } from "../../session/cluster_session.ts";
 import { finishEarlierRestore, pendingRepairs } from "../../session/finish_restore.ts";
 import { loadCluster, type LoadedCluster, selectNodes } from "../../session/load_cluster.ts";
 import { findOutsideFiles } from "../../session/outside_files.ts";
-import { findReadyMasters } from "../../session/query_cluster.ts";
+import { findReadyMasters, queryCluster } from "../../session/query_cluster.ts";
 import { updateLoadBalancers } from "../../session/update_load_balancers.ts";
 import { openFirewalls, parseIgnoredChecks, quickPreflight } from "../preflight/run_preflight.ts";
 import { describeInstallation, installPlanFields } from "./install_view.ts";
@@ -130,14 +131,30 @@ async function updateOtherNodes(
   return await updateLoadBalancers(path, change, options, context);
 }
 
+/** After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd. */
+async function assertEtcdIsUpdated(
+  session: ClusterSession,
+  changed: readonly string[],
+): Promise<void> {
+  const { plan, assets: { clusterRecord } } = session.cluster;
+  if (clusterRecord === undefined || clusterRecord.createdWith !== undefined) return;
+  const masters = session.masters.filter(({ node, facts }) =>
+    changed.includes(node.nodeName) && facts.etcdData
+  );
+  const { answers } = await queryCluster(session, "versions", masters);
+  const outdated = [...answers].filter(([name, answer]) => !hasEtcdSettings(plan, name, answer));
+  assertNoUpdate(plan.definition.clusterName, outdated.map(([name]) => name), []);
+}
+
 async function planInstallation(
-  { runs, stop, show, cluster: { plan, assets } }: ClusterSession,
+  session: ClusterSession,
   nodes: readonly NodeDefinition[],
   { allowPartial, concurrency }: InstallOptions,
   { ports, startedBy }: CommandContext,
 ): Promise<Installation> {
+  const { runs, stop, show, cluster: { plan, assets } } = session;
   const request = { plan, assets, nodes, concurrency, startedBy: startedBy() };
-  return await Installation.plan({
+  const installation = await Installation.plan({
     ...request,
     allowPartial: allowPartial ?? false,
     runs,
@@ -145,6 +162,8 @@ async function planInstallation(
     stop,
     onEvent: show,
   });
+  await assertEtcdIsUpdated(session, await installation.changedScripts());
+  return installation;
 }
 
 async function printInstallationPlan(
