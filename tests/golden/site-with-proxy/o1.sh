@@ -66,7 +66,7 @@ node_steps() {
 cluster_steps() {
   wait_step api-server 300 wait_for_api_server
   step labels          120 labels_are_set  set_labels
-  step dns             300 dns_is_spread   spread_dns
+  step dns             900 dns_is_spread   spread_dns
   step join-tokens      60 join_tokens_are_disabled  disable_join_tokens
 }
 
@@ -2008,7 +2008,7 @@ ready_dns_nodes() {
 ready_nodes() { kubectl_admin get nodes --no-headers --selector="$1" | awk '$2 == "Ready" { print $1 }'; } # SELECTOR
 
 wait_for_dns() {
-  if kubectl_admin --request-timeout=0 --namespace=kube-system rollout status deployment coredns --timeout=120s; then
+  if kubectl_admin --request-timeout=0 --namespace=kube-system rollout status deployment coredns --timeout=360s; then
     return 0
   fi
   kubectl_admin --namespace=kube-system logs --selector=k8s-app=kube-dns --tail=5 --prefix >&2 || true
