@@ -121,10 +121,13 @@ Deno.test("kubeadm gives SELinux' type for node access to the static pods of mas
   }
 });
 
-Deno.test("kubeadm rejects an unknown field", async () => {
+Deno.test("kubeadm rejects an unknown field, so hakube leaves it out", async () => {
   const plan = planCluster(resolvedDefinition({
     kubeadm: { ...overrides, clusterConfiguration: { noSuchField: true } },
   }));
   const init = plan.nodes[0]?.files.find(({ path }) => path.endsWith("kubeadm-init.yaml"));
-  assert.match(await validate("kubeadm-init.yaml", init?.content ?? ""), /noSuchField/);
+  const text = init?.content ?? assert.fail();
+  assert.equal(await validate("kubeadm-init.yaml", text), "");
+  const withField = text.replace("kind: ClusterConfiguration\n", "$&noSuchField: true\n");
+  assert.match(await validate("kubeadm-init.yaml", withField), /noSuchField/);
 });
