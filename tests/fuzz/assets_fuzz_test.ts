@@ -9,6 +9,7 @@ import { readPasswordFile } from "../../src/cli/session/secret_file.ts";
 import { parseCredentials, readCloudConfig } from "../../src/cli/session/user_secrets.ts";
 import { curlLogin } from "../../src/plan/site/mirror_access.ts";
 import { packBundle, type RunSettings } from "../../src/runs/bundle.ts";
+import { hakubeVersion } from "../../src/version.ts";
 import { MemoryFiles } from "../fakes/memory_files.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { fuzz } from "./fuzz.ts";
@@ -116,6 +117,8 @@ Deno.test("packBundle() stores all files unchanged, readable only by their owner
     assert.equal(entries.get("script.sh"), hex(new TextEncoder().encode(script)));
     assert.deepEqual(JSON.parse(Buffer.from(entries.get("run.json") ?? "", "hex").toString()), {
       ...decision,
+      format: "2",
+      hakubeVersion,
     });
     assert.deepEqual([...entries].slice(2), expected);
     assert.equal(bundle.scriptSha256, sha256(script));
