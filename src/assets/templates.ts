@@ -83,6 +83,7 @@ const names = [
     "removed_nodes",
     "report_fact",
     "restart",
+    "restart_flannel",
     "running",
     "store_settings",
     "verify_api",

@@ -723,7 +723,15 @@ api_server_has_keys() {
   if [ -f $keys ] && host_process kube-apiserver >/dev/null; then runs_since kube-apiserver "$(latest_mtime $keys)"; fi
 }
 
+# flannel tells the other nodes its MAC address only when it starts. Restored data can have that of a machine that
+# was replaced since. The kubelet starts flannel again, and its routes stay in the meantime.
+restart_flannel() {
+  local pid
+  if pid=$(host_process flanneld); then kill -s TERM "$pid"; fi
+}
+
 start_existing_control_plane() {
+  restart_flannel
   systemctl start kubelet
   if ! /bin/bash "$script" api_server_has_keys; then restart_static_pod kube-apiserver; fi
   wait_for_api_server
