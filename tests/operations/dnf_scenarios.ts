@@ -11,7 +11,7 @@ import {
   startLoadBalancer,
 } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { oldDefinition, oldRelease } from "./old_release.ts";
+import { newDefinition, oldDefinition, oldRelease } from "./old_release.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
@@ -66,7 +66,7 @@ async function replaceAndReset(addMetric: AddMetric): Promise<void> {
 
 async function upgrade(addMetric: AddMetric): Promise<void> {
   await using admin = await installMixedCluster(oldDefinition, addMetric);
-  await admin.define(mixed(await labDefinition(admin.key, all)));
+  await admin.define(mixed(await newDefinition(admin.key, all)));
   await expectSuccess(admin.hakube("render", "cluster.json"));
   const seconds = await measureSeconds(() =>
     expectSuccess(admin.hakube("upgrade", "cluster.json", "--yes"))

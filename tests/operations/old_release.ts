@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { minorVersion } from "../../src/definition/version.ts";
+import { newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { cache, labDefinition } from "../e2e/lab.ts";
 import { olderReleases } from "../e2e/lab_versions.ts";
 
@@ -16,4 +17,9 @@ export async function oldDefinition(
     throw new Error(`the lab has no Kubernetes ${version}: lab build ${version}`);
   }
   return await labDefinition(keyFile, names, oldRelease);
+}
+
+/** The lab's definition for an upgrade. It names the version, because a running cluster would keep its own. */
+export async function newDefinition(keyFile: string, names?: readonly string[]): Promise<object> {
+  return await labDefinition(keyFile, names, { kubernetesVersion: newestKubernetes });
 }

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { labDefinition, machines, onMachine } from "../e2e/lab.ts";
+import { machines, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { oldDefinition, oldRelease } from "./old_release.ts";
+import { newDefinition, oldDefinition, oldRelease } from "./old_release.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
 /** Repeats problems that other people have reported. See `docs/troubleshooting.md`. */
@@ -80,7 +80,7 @@ const chattyPods = {
 
 /** A short time limit has the same effect as a slow disk: kubeadm returns to the old version. */
 async function upgradeTooSlowly(admin: Administrator): Promise<void> {
-  const current = await labDefinition(admin.key, names);
+  const current = await newDefinition(admin.key, names);
   await admin.define(withUpgradeLimit(current, "1s"));
   await expectSuccess(admin.hakube("render", "cluster.json"));
   const failed = await admin.hakube("upgrade", "cluster.json", "--yes");

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { HakubeProcess } from "../e2e/hakube_process.ts";
-import { cache, labDefinition, machines, masters, onMachine } from "../e2e/lab.ts";
+import { cache, machines, masters, onMachine } from "../e2e/lab.ts";
 import type { Chance } from "../lab_runs/chance.ts";
 import { print } from "../lab_runs/run_chosen.ts";
-import { oldDefinition } from "./old_release.ts";
+import { newDefinition, oldDefinition } from "./old_release.ts";
 import {
   assertHealthy,
   type LabSettings,
@@ -27,7 +27,7 @@ export class SoakCluster {
   static async create(): Promise<SoakCluster> {
     const admin = await Administrator.withFreshMachines();
     const old = await oldDefinition(admin.key).catch(() => undefined);
-    return new SoakCluster(admin, old ?? await labDefinition(admin.key));
+    return new SoakCluster(admin, old ?? await newDefinition(admin.key));
   }
 
   /** Installs the cluster, and starts the client. */
@@ -44,12 +44,12 @@ export class SoakCluster {
   /** Whether the definition has the newest versions in the lab. */
   async isCurrent(): Promise<boolean> {
     const version = (definition: object) => (definition as LabVersion).kubernetesVersion;
-    return version(this.definition) === version(await labDefinition(this.admin.key));
+    return version(this.definition) === version(await newDefinition(this.admin.key));
   }
 
   /** Changes the versions in the definition to the newest ones. */
   async useNewestVersions(): Promise<void> {
-    this.definition = await labDefinition(this.admin.key);
+    this.definition = await newDefinition(this.admin.key);
     await this.render();
   }
 
