@@ -54,13 +54,13 @@ export function correctedSettings(
     return undefined;
   }
   const assumed = { ...clusterSettings(plan), ...firstGiven(answers, plan), ...record.settings };
-  const masters = hasPatches(plan)
-    ? [configuredFlags(cluster)]
-    : [...answers.values()].map(({ controlPlane }) => parseControlPlaneFlags(controlPlane));
+  const masters = [...answers.values()].map(({ controlPlane }) =>
+    parseControlPlaneFlags(controlPlane)
+  );
   const found = {
-    ...withFlagsOf(masters, assumed),
-    // An empty `extraArgs` once removed this flag.
-    ...(keyFiles(cluster).length === 0 && { encryptionAtRest: false }),
+    ...withFlagsOf(hasPatches(plan) ? [configuredFlags(cluster)] : masters, assumed),
+    // In hakube 0.1.0, an empty `extraArgs` removed the flag for the keys.
+    ...(lacksKeys(masters) && { encryptionAtRest: false }),
   };
   if (isComplete(record) && isDeepStrictEqual(found, assumed)) return undefined;
   return {
@@ -92,10 +92,15 @@ function firstGiven(answers: Answers, { definition }: ClusterPlan): ClusterSetti
     : { ...others, "hooks.cloudProvider": cloud };
 }
 
-function keyFiles(cluster: unknown): string[] {
-  return configuredFlags(cluster).apiServer
-    .filter(({ name, value }) => name === "encryption-provider-config" && value !== "")
+function keyFiles(flags: readonly Flag[]): string[] {
+  return flags.filter(({ name, value }) => name === "encryption-provider-config" && value !== "")
     .map(({ value }) => value);
+}
+
+/** Only the masters can tell: a restore may have brought back a ConfigMap from before the encryption. */
+function lacksKeys(masters: readonly ControlPlaneFlags[]): boolean {
+  const known = masters.map(({ apiServer }) => apiServer).filter((flags) => flags !== undefined);
+  return known.length > 0 && known.every((flags) => keyFiles(flags).length === 0);
 }
 
 /** The flags in a ClusterConfiguration, or in settings. */
@@ -157,7 +162,9 @@ function ranges(cluster: unknown): ClusterSettings {
 function addressAndKeys(cluster: unknown): ClusterSettings {
   return {
     ...onlyTexts({ masterLoadBalancerAddress: valueAt(cluster, ["controlPlaneEndpoint"]) }),
-    encryptionAtRest: keyFiles(cluster).includes(nodePaths.encryptionConfig),
+    encryptionAtRest: keyFiles(configuredFlags(cluster).apiServer).includes(
+      nodePaths.encryptionConfig,
+    ),
   };
 }
 

@@ -153,3 +153,8 @@ Deno.test("correctedSettings() notices that Secrets are not encrypted, although 
   const corrected = correctedSettings({ settings: bare }, plan, new Map([["m0", answer]]));
   assert.equal(corrected?.settings?.["encryptionAtRest"], false);
 });
+
+Deno.test("correctedSettings() keeps the encryption if only a restored ConfigMap lacks it", () => {
+  const restored = { ...current, cluster: stringify({ ...settings, apiServer: {} }) };
+  assert.equal(correctedSettings({ settings }, plan, new Map([["m0", restored]])), undefined);
+});
