@@ -57,7 +57,7 @@ runs_since() {
 # was replaced since. The kubelet starts flannel again, and its routes stay in the meantime.
 restart_flannel() {
   local pid
-  if pid=$(host_process flanneld); then kill -s TERM "$pid"; fi
+  if pid=$(host_process flanneld); then kill -s TERM "$pid" || true; fi # it may just have exited
 }
 
 restart_kubelet() {

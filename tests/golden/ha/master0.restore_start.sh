@@ -727,7 +727,7 @@ api_server_has_keys() {
 # was replaced since. The kubelet starts flannel again, and its routes stay in the meantime.
 restart_flannel() {
   local pid
-  if pid=$(host_process flanneld); then kill -s TERM "$pid"; fi
+  if pid=$(host_process flanneld); then kill -s TERM "$pid" || true; fi # it may just have exited
 }
 
 start_existing_control_plane() {
