@@ -27,6 +27,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { assets: ["src/assets/"] },
   { ssh: ["src/ssh/"], runs: ["src/runs/"] },
   { preflight: ["src/preflight/"], install: ["src/install/"], operate: ["src/operate/"] },
+  { importers: ["src/importers/"] },
   {
     "cli/output": ["src/cli/output/", "src/cli/cli_context.ts", "src/cli/options.ts"],
   },

@@ -33,7 +33,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { checkDefinitionText, readDefinitionText } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";
-import { definitionText } from "../init/draft.ts";
+import { definitionText } from "../../../importers/draft.ts";
 
 /** What the first master of the definition reports. */
 interface RunningCluster extends KubeadmCluster {

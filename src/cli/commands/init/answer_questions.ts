@@ -1,6 +1,7 @@
 import { HakubeError, UsageError } from "../../../errors.ts";
 import type { Prompter } from "../../../ports.ts";
-import type { Draft, DraftChecker } from "./draft.ts";
+import type { Draft } from "../../../importers/draft.ts";
+import type { DraftChecker } from "./draft_checker.ts";
 import type { InitOption, Known, Question } from "./questions.ts";
 
 export interface AnswerOptions {

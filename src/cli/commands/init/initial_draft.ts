@@ -5,10 +5,11 @@ import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { styled } from "../../output/terminal.ts";
 import { decodeText } from "../../session/decode_text.ts";
-import { type ParsedInventory, parseInventory } from "./ansible_inventory.ts";
-import type { Draft, DraftChecker } from "./draft.ts";
+import { type ParsedInventory, parseInventory } from "../../../importers/ansible_inventory.ts";
+import type { Draft } from "../../../importers/draft.ts";
+import type { DraftChecker } from "./draft_checker.ts";
 import type { InitOptions } from "./init_options.ts";
-import { parseTerraformOutput } from "./terraform_output.ts";
+import { parseTerraformOutput } from "../../../importers/terraform_output.ts";
 
 /**
  * Reads what `--terraform` or `--inventory` says about the cluster; otherwise the draft is empty.

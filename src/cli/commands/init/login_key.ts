@@ -5,7 +5,7 @@ import { expandHome } from "../../../ssh/expand_value.ts";
 import { defaultKeys } from "../../../ssh/login_keys.ts";
 import type { CliContext } from "../../cli_context.ts";
 import { homeDirectory } from "../../session/prepare_login.ts";
-import type { Draft } from "./draft.ts";
+import type { Draft } from "../../../importers/draft.ts";
 import type { InitOptions } from "./init_options.ts";
 
 /** The SSH key that hakube will use. */

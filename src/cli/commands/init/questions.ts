@@ -5,9 +5,9 @@ import { parseEndpoint } from "../../../definition/endpoint.ts";
 import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
 import { releases } from "../../../plan/release_catalog.ts";
 import type { Choice } from "../../../ports.ts";
-import type { Draft } from "./draft.ts";
-import { haveNames, parseNodes, type SshConfigHost } from "./node_names.ts";
-import { findHostsByRole } from "./ssh_config_hosts.ts";
+import type { Draft } from "../../../importers/draft.ts";
+import { haveNames, parseNodes, type SshConfigHost } from "../../../importers/node_names.ts";
+import { findHostsByRole } from "../../../importers/ssh_config_hosts.ts";
 
 export interface Known {
   /** A suggestion for the name of the cluster, if there is one. */

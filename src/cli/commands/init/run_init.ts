@@ -25,9 +25,9 @@ import {
   addPackageManagers,
   definitionText,
   type Draft,
-  DraftChecker,
   yamlDefinitionText,
-} from "./draft.ts";
+} from "../../../importers/draft.ts";
+import { DraftChecker } from "./draft_checker.ts";
 import type { definitionWrittenDocument } from "./init_documents.ts";
 import type { InitOptions } from "./init_options.ts";
 import { initialDraft } from "./initial_draft.ts";
@@ -40,12 +40,12 @@ import {
   saveAcceptedKeys,
   testLogins,
 } from "./node_access.ts";
-import type { DraftNode } from "./node_names.ts";
+import type { DraftNode } from "../../../importers/node_names.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { createAndCopyKey } from "./put_key.ts";
 import { type InitOption, initOptions, questions, suggestClusterName } from "./questions.ts";
 import { RememberedAnswers } from "./remembered_answers.ts";
-import { sshConfigHosts } from "./ssh_config_hosts.ts";
+import { sshConfigHosts } from "../../../importers/ssh_config_hosts.ts";
 
 interface InitContext {
   readonly file: string;

@@ -1,12 +1,6 @@
-import {
-  addressAfter,
-  addressNumber,
-  isAddress,
-  isIpv4,
-  isIpv6,
-} from "../../../definition/address.ts";
-import type { PackageManager } from "../../../definition/cluster_definition.ts";
-import { UsageError } from "../../../errors.ts";
+import { addressAfter, addressNumber, isAddress, isIpv4, isIpv6 } from "../definition/address.ts";
+import type { PackageManager } from "../definition/cluster_definition.ts";
+import { UsageError } from "../errors.ts";
 
 /** A host in `~/.ssh/config`. */
 export interface SshConfigHost {

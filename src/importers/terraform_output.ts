@@ -1,8 +1,8 @@
 import { parse, type ParseError } from "jsonc-parser";
-import { isAddress, isIpv4 } from "../../../definition/address.ts";
-import { quote } from "../../../definition/quote.ts";
-import { UsageError } from "../../../errors.ts";
-import { isObject } from "../../../json.ts";
+import { isAddress, isIpv4 } from "../definition/address.ts";
+import { quote } from "../definition/quote.ts";
+import { UsageError } from "../errors.ts";
+import { isObject } from "../json.ts";
 import type { Draft } from "./draft.ts";
 import { type DraftNode, toNodeName } from "./node_names.ts";
 

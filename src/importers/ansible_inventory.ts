@@ -1,10 +1,10 @@
-import { bundledHooks } from "../../../assets/templates.ts";
-import { isAddress } from "../../../definition/address.ts";
-import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
-import { listNames, quote } from "../../../definition/quote.ts";
-import { UsageError } from "../../../errors.ts";
-import { isObject, parseJson } from "../../../json.ts";
-import { quoteForShell } from "../../../quote_for_shell.ts";
+import { bundledHooks } from "../assets/templates.ts";
+import { isAddress } from "../definition/address.ts";
+import { defaultNetworkProvider } from "../definition/hook_references.ts";
+import { listNames, quote } from "../definition/quote.ts";
+import { UsageError } from "../errors.ts";
+import { isObject, parseJson } from "../json.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
 import type { Draft } from "./draft.ts";
 import { type DraftNode, toNodeName } from "./node_names.ts";
 

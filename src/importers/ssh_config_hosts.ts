@@ -1,8 +1,8 @@
-import { isAddress } from "../../../definition/address.ts";
-import { ConnectionError } from "../../../errors.ts";
-import { localUserName } from "../../../ssh/built_in_connector.ts";
-import { SshConfig } from "../../../ssh/ssh_config.ts";
-import type { CliContext } from "../../cli_context.ts";
+import { isAddress } from "../definition/address.ts";
+import { ConnectionError } from "../errors.ts";
+import type { Ports } from "../ports.ts";
+import { localUserName } from "../ssh/built_in_connector.ts";
+import { SshConfig } from "../ssh/ssh_config.ts";
 import type { SshConfigHost } from "./node_names.ts";
 
 /**
@@ -10,7 +10,10 @@ import type { SshConfigHost } from "./node_names.ts";
  * @returns an empty list when the file is unreadable or unsupported; `install` reports the reason
  */
 export async function sshConfigHosts(
-  { ports, environment }: Pick<CliContext, "ports" | "environment">,
+  { ports, environment }: {
+    readonly ports: Pick<Ports, "files">;
+    readonly environment: (name: string) => string | undefined;
+  },
 ): Promise<SshConfigHost[]> {
   const home = environment("HOME");
   if (!home) return [];

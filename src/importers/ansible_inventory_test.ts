@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { runInProcess } from "../../../../tests/fakes/cli_context.ts";
-import { runInit, textOf } from "../../../../tests/fakes/run_init.ts";
+import { runInProcess } from "../../tests/fakes/cli_context.ts";
+import { runInit, textOf } from "../../tests/fakes/run_init.ts";
 import { parseInventory } from "./ansible_inventory.ts";
 
 /** The variables of all hosts, as they come from group_vars. */

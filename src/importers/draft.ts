@@ -1,10 +1,5 @@
-import { dirname } from "node:path";
-import type { CheckedDefinition } from "../../../definition/check_definition.ts";
-import type { PackageManager } from "../../../definition/cluster_definition.ts";
-import { jsoncToYaml } from "../../../definition/jsonc_to_yaml.ts";
-import { DefinitionError, type Problem } from "../../../errors.ts";
-import type { Ports } from "../../../ports.ts";
-import { checkDefinitionText } from "../../session/load_cluster.ts";
+import type { PackageManager } from "../definition/cluster_definition.ts";
+import { jsoncToYaml } from "../definition/jsonc_to_yaml.ts";
 import type { DraftNode } from "./node_names.ts";
 
 /** An incomplete definition with the answers so far. */
@@ -35,52 +30,6 @@ export function addPackageManagers(
       found.get(node.nodeName) === "dnf" ? { ...node, packageManager: "dnf" } : node
     );
   return { ...draft, masters: mark(draft.masters), workers: mark(draft.workers) };
-}
-
-/** Checks drafts in the same way as complete definitions. */
-export class DraftChecker {
-  readonly #ports: Pick<Ports, "files" | "clock">;
-  readonly #file: string;
-  readonly #allowTwoMasters: boolean;
-
-  /** @param file path of the future definition; paths in the definition are relative to it */
-  constructor(
-    ports: Pick<Ports, "files" | "clock">,
-    file: string,
-    allowTwoMasters: boolean,
-  ) {
-    this.#ports = ports;
-    this.#file = file;
-    this.#allowTwoMasters = allowTwoMasters;
-  }
-
-  /** Returns all errors and warnings, including those for missing answers. */
-  async problems(draft: Draft): Promise<readonly Problem[]> {
-    try {
-      return (await this.check(JSON.stringify(draft))).warnings;
-    } catch (error) {
-      if (error instanceof DefinitionError) return error.problems;
-      throw error;
-    }
-  }
-
-  /** Returns the errors that an answer has caused. */
-  async newErrors(before: Draft, after: Draft): Promise<readonly Problem[]> {
-    const known = new Set((await this.problems(before)).map(problemKey));
-    const errors = (await this.problems(after)).filter(({ severity }) => severity === "error");
-    return errors.filter((problem) => !known.has(problemKey(problem)));
-  }
-
-  /** Checks the text of the definition. @throws DefinitionError */
-  async check(text: string): Promise<CheckedDefinition> {
-    const definition = { text, file: this.#file, directory: dirname(this.#file) };
-    const options = { allowTwoMasters: this.#allowTwoMasters, changesSettings: true };
-    return await checkDefinitionText(definition, this.#ports, options);
-  }
-}
-
-function problemKey({ rule, path, message }: Problem): string {
-  return JSON.stringify([rule, path, message]);
 }
 
 /** Comments above the keys, for people who see a definition for the first time. */
