@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { verifyText } from "../../src/cli/commands/verify/run_verify.ts";
-import { verifyChecks, VerifyFindings } from "../../src/operate/verify_report.ts";
+import { verifyChecks, VerifyFindings } from "../../src/operations/verify/verify_report.ts";
 import { hasPassedWithoutRedundancy } from "./cluster.ts";
 
 /** The output of `hakube verify` if all checks have this result. */

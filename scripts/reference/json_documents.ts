@@ -53,7 +53,7 @@ import {
   verifyReportDocument,
 } from "../../src/cli/commands/verify/verify_documents.ts";
 import { errorDocument } from "../../src/cli/output/error_documents.ts";
-import type { JsonDocument } from "../../src/cli/output/json_document.ts";
+import type { JsonDocument } from "../../src/json_document.ts";
 import { progressEventDocument, runSummaryDocument } from "../../src/cli/progress/run_documents.ts";
 
 /** All documents that `--json` prints, sorted by kind. */

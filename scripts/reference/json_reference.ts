@@ -1,5 +1,5 @@
 import { allDocuments } from "./json_documents.ts";
-import type { JsonDocument } from "../../src/cli/output/json_document.ts";
+import type { JsonDocument } from "../../src/json_document.ts";
 import { documentSchemas, type JsonSchema } from "./json_schema.ts";
 import { generatedNote, table } from "./markdown.ts";
 import { olderNamesSection } from "./older_names_reference.ts";

@@ -15,7 +15,7 @@ export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("highlight\\.js"), home: "src/cli/commands/inspect/" },
   { library: specifierPattern("diff"), home: "src/cli/commands/diff/" },
   { library: specifierPattern("age-encryption"), home: "src/assets/archive/" },
-  { library: specifierPattern("@noble/ciphers"), home: "src/operate/snapshot/" },
+  { library: specifierPattern("@noble/ciphers"), home: "src/cluster/snapshot/" },
 ];
 
 function specifierPattern(library: string): RegExp {

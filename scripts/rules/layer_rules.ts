@@ -17,6 +17,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
       "concurrency",
       "deep_readonly",
       "json",
+      "json_document",
       "quote_for_shell",
       "safe_text",
       "version",
@@ -26,8 +27,9 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { plan: ["src/plan/"] },
   { assets: ["src/assets/"] },
   { ssh: ["src/ssh/"], runs: ["src/runs/"] },
-  { preflight: ["src/preflight/"], install: ["src/install/"], operate: ["src/operate/"] },
+  { preflight: ["src/preflight/"], cluster: ["src/cluster/"] },
   { importers: ["src/importers/"] },
+  { operations: ["src/operations/"] },
   {
     "cli/output": ["src/cli/output/", "src/cli/cli_context.ts", "src/cli/options.ts"],
   },

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { sha256 } from "../../src/assets/digest.ts";
 import { loadCluster } from "../../src/cli/session/load_cluster.ts";
-import { readSnapshotRecord } from "../../src/operate/snapshot/snapshot_record.ts";
+import { readSnapshotRecord } from "../../src/cluster/snapshot/snapshot_record.ts";
 import { offlinePorts, runInProcess } from "../fakes/cli_context.ts";
 import { outputOf } from "../run_program.ts";
 

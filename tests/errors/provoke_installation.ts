@@ -1,5 +1,5 @@
 import { assertSameAddress } from "../../src/assets/cluster_settings.ts";
-import { type ClusterFacts, planBootstrap } from "../../src/install/plan_bootstrap.ts";
+import { type ClusterFacts, planBootstrap } from "../../src/operations/install/plan_bootstrap.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";

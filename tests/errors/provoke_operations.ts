@@ -5,20 +5,20 @@ import { confirmName } from "../../src/cli/session/confirm.ts";
 import {
   chooseRenewalOrder,
   type RenewalState,
-} from "../../src/operate/certificates/renew_certificates.ts";
-import { assertDrillPossible } from "../../src/operate/drill/drill.ts";
-import { planReset, type ResetFacts } from "../../src/operate/reset/plan_reset.ts";
+} from "../../src/operations/renew/renew_certificates.ts";
+import { assertDrillPossible } from "../../src/operations/drill/drill.ts";
+import { planReset, type ResetFacts } from "../../src/operations/reset/plan_reset.ts";
 import {
   assertAllReachable,
   assertAllReady,
   assertEncrypted,
-} from "../../src/operate/rotate/rotate_shared_key.ts";
-import { assertUpgradable } from "../../src/operate/upgrade/plan_upgrade.ts";
+} from "../../src/operations/rotate/rotate_shared_key.ts";
+import { assertUpgradable } from "../../src/operations/upgrade/plan_upgrade.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { newVersions, upgradeStateOf } from "../fakes/upgrade_state.ts";
-import { assertNoManualSettings } from "../../src/operate/apply/manual_settings.ts";
+import { assertNoManualSettings } from "../../src/cluster/settings/manual_settings.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { byCall, byCommand, type Provocation } from "./provocation.ts";

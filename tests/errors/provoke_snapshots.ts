@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { confirmLost } from "../../src/cli/commands/etcd/run_etcd_recover.ts";
-import { compareWithAssets, keyMismatchError } from "../../src/operate/compare_keys.ts";
-import { MasterClaims } from "../../src/operate/restore/master_claims.ts";
+import { compareWithAssets, keyMismatchError } from "../../src/cluster/compare_keys.ts";
+import { MasterClaims } from "../../src/operations/etcd/master_claims.ts";
 import {
   receiveSnapshot,
   type SnapshotOrigin,
-} from "../../src/operate/snapshot/receive_snapshot.ts";
-import { recordText } from "../../src/operate/snapshot/snapshot_record.ts";
+} from "../../src/cluster/snapshot/receive_snapshot.ts";
+import { recordText } from "../../src/cluster/snapshot/snapshot_record.ts";
 import { assertCertificatesValid } from "../../src/runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../src/runs/follow_run.ts";
 import { ProgramFiles } from "../fakes/cli_context.ts";

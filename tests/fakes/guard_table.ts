@@ -1,4 +1,4 @@
-import type { Member, MemberAction } from "../../src/operate/quorum.ts";
+import type { Member, MemberAction } from "../../src/cluster/quorum.ts";
 
 /**
  * Members from a text: `+` is healthy, `-` is down, `l` is a healthy learner, `s` follows a leader but answers too late,

@@ -1,12 +1,12 @@
 import { type ClusterSettings, clusterSettings } from "../../src/assets/cluster_settings.ts";
-import { configuredFlags } from "../../src/operate/apply/settings_in_effect.ts";
+import { configuredFlags } from "../../src/cluster/settings/settings_in_effect.ts";
 import { Buffer } from "node:buffer";
 import { stringify } from "yaml";
 import { allNodes } from "../../src/definition/cluster_definition.ts";
-import { parseClusterState, parseMasterState } from "../../src/operate/state/cluster_state.ts";
-import { parseEtcdMembers } from "../../src/operate/state/etcd_members.ts";
-import type { MasterObservation } from "../../src/operate/state/observe_masters.ts";
-import { type StateAnswer, stateAnswers } from "../../src/operate/state/state_protocol.ts";
+import { parseClusterState, parseMasterState } from "../../src/cluster/state/cluster_state.ts";
+import { parseEtcdMembers } from "../../src/cluster/state/etcd_members.ts";
+import type { MasterObservation } from "../../src/cluster/state/observe_masters.ts";
+import { type StateAnswer, stateAnswers } from "../../src/cluster/state/state_protocol.ts";
 import { initDocuments } from "../../src/plan/kubeadm_documents.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 

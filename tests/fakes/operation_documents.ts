@@ -8,21 +8,21 @@ import { destructionFields, resetFields } from "../../src/cli/commands/reset/res
 import { sshKeysPlan } from "../../src/cli/commands/rotate/run_rotate_ssh_keys.ts";
 import { upgradeFields } from "../../src/cli/commands/upgrade/upgrade_view.ts";
 import { verifyPlan } from "../../src/cli/commands/verify/run_verify.ts";
-import type { DocumentFields, JsonDocument } from "../../src/cli/output/json_document.ts";
+import type { DocumentFields, JsonDocument } from "../../src/json_document.ts";
 import { printDocument } from "../../src/cli/output/terminal.ts";
 import { ConnectionError } from "../../src/errors.ts";
 import {
   describeCertificate,
   nodeCertificateUse,
-} from "../../src/operate/certificates/list_certificates.ts";
-import { createDrillReport, createMasterReport } from "../../src/operate/drill/drill_report.ts";
-import { planReboot } from "../../src/operate/reboot.ts";
-import { planReset } from "../../src/operate/reset/plan_reset.ts";
-import { receiveSnapshot } from "../../src/operate/snapshot/receive_snapshot.ts";
-import type { SnapshotRecord } from "../../src/operate/snapshot/snapshot_record.ts";
-import { checkCluster } from "../../src/operate/status/check_cluster.ts";
-import { planUpgrade } from "../../src/operate/upgrade/plan_upgrade.ts";
-import { VerifyFindings } from "../../src/operate/verify_report.ts";
+} from "../../src/cluster/certificates/list_certificates.ts";
+import { createDrillReport, createMasterReport } from "../../src/operations/drill/drill_report.ts";
+import { planReboot } from "../../src/operations/reboot.ts";
+import { planReset } from "../../src/operations/reset/plan_reset.ts";
+import { receiveSnapshot } from "../../src/cluster/snapshot/receive_snapshot.ts";
+import type { SnapshotRecord } from "../../src/cluster/snapshot/snapshot_record.ts";
+import { checkCluster } from "../../src/cluster/status/check_cluster.ts";
+import { planUpgrade } from "../../src/operations/upgrade/plan_upgrade.ts";
+import { VerifyFindings } from "../../src/operations/verify/verify_report.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { FakeTerminal } from "./fake_terminal.ts";
 import { guardedMembers } from "./guard_table.ts";

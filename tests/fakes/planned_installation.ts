@@ -1,4 +1,7 @@
-import { Installation, type InstallationOptions } from "../../src/install/installation.ts";
+import {
+  Installation,
+  type InstallationOptions,
+} from "../../src/operations/install/installation.ts";
 import { ScriptRuns, type ScriptRunsOptions } from "../../src/runs/script_runs.ts";
 
 /** Connects to nodes and plans their installation, as `hakube install` does. Disposing it closes the connections. */

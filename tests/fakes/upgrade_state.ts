@@ -3,7 +3,7 @@ import type {
   NodeState,
   TargetVersions,
   UpgradeState,
-} from "../../src/operate/upgrade/upgrade_state.ts";
+} from "../../src/cluster/state/upgrade_state.ts";
 import { guardedMembers } from "./guard_table.ts";
 import { resolvedDefinition } from "./resolved_definition.ts";
 

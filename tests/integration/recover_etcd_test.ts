@@ -4,8 +4,8 @@ import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
 import { readSnapshotScript, readTemplates } from "../../src/assets/templates.ts";
 import { PreconditionError } from "../../src/errors.ts";
-import { MasterClaims } from "../../src/operate/restore/master_claims.ts";
-import { planRestore } from "../../src/operate/restore/restore_etcd.ts";
+import { MasterClaims } from "../../src/operations/etcd/master_claims.ts";
+import { planRestore } from "../../src/operations/etcd/restore_etcd.ts";
 import { type Claim, LauncherSession, type NodeFacts } from "../../src/runs/launcher.ts";
 import { client, type Master, Masters } from "./etcd_masters.ts";
 

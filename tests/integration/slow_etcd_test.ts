@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../src/assets/templates.ts";
-import { observeConnectedMaster } from "../../src/operate/state/observe_masters.ts";
-import { checkCluster } from "../../src/operate/status/check_cluster.ts";
-import type { ClusterStatus } from "../../src/operate/status/cluster_status.ts";
+import { observeConnectedMaster } from "../../src/cluster/state/observe_masters.ts";
+import { checkCluster } from "../../src/cluster/status/check_cluster.ts";
+import type { ClusterStatus } from "../../src/cluster/status/cluster_status.ts";
 import { client, type Master, Masters } from "./etcd_masters.ts";
 
 /** Slows a real etcd cluster down. It must never be taken for one that has lost quorum. */

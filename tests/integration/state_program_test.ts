@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../src/assets/templates.ts";
-import { observeConnectedMaster } from "../../src/operate/state/observe_masters.ts";
-import { openStateSession } from "../../src/operate/state/state_protocol.ts";
+import { observeConnectedMaster } from "../../src/cluster/state/observe_masters.ts";
+import { openStateSession } from "../../src/cluster/state/state_protocol.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { processConnection } from "./process_connection.ts";
 

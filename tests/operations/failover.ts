@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drillReportSchema, slowestReconnects } from "../../src/operate/drill/drill_report.ts";
+import { drillReportSchema, slowestReconnects } from "../../src/operations/drill/drill_report.ts";
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { lab, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { ErrorKind } from "../../errors.ts";
-import { jsonDocument, problemShape } from "./json_document.ts";
+import { jsonDocument, problemShape } from "../../json_document.ts";
 
 const kinds = [
   "usage",

@@ -10,7 +10,7 @@ import type { NodeOutcome } from "../../runs/run_events.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import type { errorDocument } from "./error_documents.ts";
-import type { DocumentFields } from "./json_document.ts";
+import type { DocumentFields } from "../../json_document.ts";
 import { defaultDirectory } from "../options.ts";
 import { printDocument, styled, type Terminal } from "./terminal.ts";
 

@@ -1,6 +1,6 @@
 import { AssetsError, type HakubeError } from "../../errors.ts";
 import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
-import type { DocumentFields, JsonDocument } from "./json_document.ts";
+import type { DocumentFields, JsonDocument } from "../../json_document.ts";
 import { withOlderNames } from "./json_names.ts";
 import type { JsonNames } from "./older_names.ts";
 

@@ -5,7 +5,7 @@ import {
   eventFields,
   type JsonDocument,
   jsonDocument,
-} from "../output/json_document.ts";
+} from "../../json_document.ts";
 
 /** Every command that runs scripts on nodes. */
 const commands = [

@@ -2,7 +2,7 @@ import { readPreflightScript } from "../../assets/templates.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { listNames } from "../../definition/quote.ts";
 import { PreconditionError } from "../../errors.ts";
-import type { UpgradePlan } from "../../operate/upgrade/plan_upgrade.ts";
+import type { UpgradePlan } from "../../operations/upgrade/plan_upgrade.ts";
 import type { Ports } from "../../ports.ts";
 import { checkRepositories } from "../../preflight/check_repositories.ts";
 import { measureRepositories } from "../../preflight/measure_repositories.ts";

@@ -1,6 +1,6 @@
 import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
 import type { AssetsError } from "../../errors.ts";
-import { compareWithAssets, keyMismatchError } from "../../operate/compare_keys.ts";
+import { compareWithAssets, keyMismatchError } from "../../cluster/compare_keys.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";

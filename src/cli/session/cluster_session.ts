@@ -22,7 +22,7 @@ import type { NodeConnector } from "../../ssh/node_connector.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
 import { clusterArguments, reportProblems, withDefinition } from "../output/error_report.ts";
-import type { DocumentFields, JsonDocument } from "../output/json_document.ts";
+import type { DocumentFields, JsonDocument } from "../../json_document.ts";
 import { printDocument, styled } from "../output/terminal.ts";
 import { createRunView } from "../progress/choose_view.ts";
 import { InterruptHandler } from "../progress/interrupt_handler.ts";

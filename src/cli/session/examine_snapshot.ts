@@ -4,11 +4,11 @@ import { EncryptionKeyAssets, oldEncryptionKeys } from "../../assets/rotate_shar
 import {
   compareSnapshot,
   type SnapshotDifferences,
-} from "../../operate/restore/compare_snapshot.ts";
+} from "../../cluster/snapshot/compare_snapshot.ts";
 import {
   readSnapshotContents,
   type SnapshotContents,
-} from "../../operate/snapshot/snapshot_contents.ts";
+} from "../../cluster/snapshot/snapshot_contents.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { EncryptionKey } from "../../plan/secret_documents.ts";
 import type { Ports } from "../../ports.ts";

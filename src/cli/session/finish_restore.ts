@@ -1,8 +1,8 @@
 import { type ChangeableAssets, changeableAssets } from "../../assets/change_assets.ts";
 import { recordRepairs } from "../../assets/cluster_record.ts";
 import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
-import { repairRestored } from "../../operate/restore/repair_restored.ts";
-import { OperationSequence } from "../../operate/run_sequentially.ts";
+import { repairRestored } from "../../operations/etcd/repair_restored.ts";
+import { OperationSequence } from "../../operations/sequence.ts";
 import type { Ports } from "../../ports.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { CommandContext } from "../cli_context.ts";

@@ -1,13 +1,13 @@
 import { readStateScript } from "../../assets/templates.ts";
-import type { EtcdMember } from "../../operate/state/etcd_members.ts";
+import type { EtcdMember } from "../../cluster/state/etcd_members.ts";
 import {
   fetchEtcdMembers,
   queryConnected,
   type QueryResults,
   readyMasters,
-} from "../../operate/state/query_nodes.ts";
-import type { StateRequest } from "../../operate/state/state_protocol.ts";
-import { buildUpgradeState, type UpgradeState } from "../../operate/upgrade/upgrade_state.ts";
+} from "../../cluster/state/query_nodes.ts";
+import type { StateRequest } from "../../cluster/state/state_protocol.ts";
+import { buildUpgradeState, type UpgradeState } from "../../cluster/state/upgrade_state.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import type { ClusterSession } from "./cluster_session.ts";

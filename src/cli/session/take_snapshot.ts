@@ -2,17 +2,17 @@ import { dirname, join } from "node:path";
 import { readSnapshotScript, readStateScript } from "../../assets/templates.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../../errors.ts";
-import { computeQuorum, quorumHints, quorumProblem } from "../../operate/quorum.ts";
+import { computeQuorum, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
 import {
   assertPathFree,
   receiveSnapshot,
   type SnapshotOrigin,
   type SnapshotTarget,
-} from "../../operate/snapshot/receive_snapshot.ts";
-import type { SnapshotRecord } from "../../operate/snapshot/snapshot_record.ts";
-import { SnapshotSession, type TakenSnapshot } from "../../operate/snapshot/snapshot_session.ts";
-import { pickSnapshotSource } from "../../operate/snapshot/snapshot_source.ts";
-import { fetchEtcdMembers } from "../../operate/state/query_nodes.ts";
+} from "../../cluster/snapshot/receive_snapshot.ts";
+import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
+import { SnapshotSession, type TakenSnapshot } from "../../cluster/snapshot/snapshot_session.ts";
+import { pickSnapshotSource } from "../../cluster/snapshot/snapshot_source.ts";
+import { fetchEtcdMembers } from "../../cluster/state/query_nodes.ts";
 import { clientUrl } from "../../plan/etcd_environment.ts";
 import type { Clock, Files } from "../../ports.ts";
 import {

@@ -1,8 +1,8 @@
 import { oldAddresses } from "../../assets/cluster_settings.ts";
 import { readStateScript } from "../../assets/templates.ts";
-import { nodesWithOldMasters } from "../../operate/old_masters.ts";
-import { parseNodes } from "../../operate/state/cluster_state.ts";
-import { queryConnected } from "../../operate/state/query_nodes.ts";
+import { nodesWithOldMasters } from "../../cluster/old_masters.ts";
+import { parseNodes } from "../../cluster/state/cluster_state.ts";
+import { queryConnected } from "../../cluster/state/query_nodes.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { safe } from "../../safe_text.ts";

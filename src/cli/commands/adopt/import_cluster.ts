@@ -23,8 +23,8 @@ import {
   type KubeadmCluster,
   runningSettings,
   type WrittenDefinition,
-} from "../../../operate/adopt/adopted_definition.ts";
-import { openStateSession, type StateAnswer } from "../../../operate/state/state_protocol.ts";
+} from "../../../operations/adopt/adopted_definition.ts";
+import { openStateSession, type StateAnswer } from "../../../cluster/state/state_protocol.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";

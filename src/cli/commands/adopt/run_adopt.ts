@@ -3,15 +3,18 @@ import { OverlayFiles } from "../../../assets/overlay_files.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
 import { compareVersions } from "../../../definition/version.ts";
 import { UsageError } from "../../../errors.ts";
-import { foreignEtcdFlags, runningEtcd } from "../../../operate/adopt/adopted_definition.ts";
-import { assertNoManualSettings } from "../../../operate/apply/manual_settings.ts";
-import { assertAllReachable, assertAllReady } from "../../../operate/rotate/rotate_shared_key.ts";
-import { runSequentially } from "../../../operate/run_sequentially.ts";
+import { foreignEtcdFlags, runningEtcd } from "../../../operations/adopt/adopted_definition.ts";
+import { assertNoManualSettings } from "../../../cluster/settings/manual_settings.ts";
+import {
+  assertAllReachable,
+  assertAllReady,
+} from "../../../operations/rotate/rotate_shared_key.ts";
+import { runSequentially } from "../../../operations/sequence.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
 import { loadCluster } from "../../session/load_cluster.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 import { repairsMeaning } from "../etcd/etcd_documents.ts";
 import { upgradeStepFields } from "../upgrade/upgrade_documents.ts";
 

@@ -1,5 +1,5 @@
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import type { applyPlanDocument } from "./apply_documents.ts";
 

@@ -8,12 +8,12 @@ import {
 import { replaceSettings } from "../../../assets/cluster_record.ts";
 import { sha256 } from "../../../assets/digest.ts";
 import { isNewDefault } from "../../../assets/earlier_releases/defaults.ts";
-import { assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
+import { assertScriptsCanRun } from "../../../operations/install/earlier_clusters.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../../plan/autoscaling.ts";
-import { isRenewalDue } from "../../../operate/certificates/renewal_due.ts";
-import { parseNodes } from "../../../operate/state/cluster_state.ts";
-import { isEmpty, planUpgrade } from "../../../operate/upgrade/plan_upgrade.ts";
+import { isRenewalDue } from "../../../cluster/certificates/renewal_due.ts";
+import { parseNodes } from "../../../cluster/state/cluster_state.ts";
+import { isEmpty, planUpgrade } from "../../../operations/upgrade/plan_upgrade.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
 import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";

@@ -13,11 +13,17 @@ import { parseEncryptionKeys } from "../../../assets/encryption_keys.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { parseEndpoint } from "../../../definition/endpoint.ts";
 import { PreconditionError } from "../../../errors.ts";
-import { applySettings, type EncryptionStart } from "../../../operate/apply/apply_settings.ts";
-import { assertNoManualSettings } from "../../../operate/apply/manual_settings.ts";
-import { configuredFlags, correctedSettings } from "../../../operate/apply/settings_in_effect.ts";
-import { assertAllReady } from "../../../operate/rotate/rotate_shared_key.ts";
-import { assertUpgradable, splitIntoBatches } from "../../../operate/upgrade/plan_upgrade.ts";
+import {
+  applySettings,
+  type EncryptionStart,
+} from "../../../operations/settings/apply_settings.ts";
+import { assertNoManualSettings } from "../../../cluster/settings/manual_settings.ts";
+import {
+  configuredFlags,
+  correctedSettings,
+} from "../../../cluster/settings/settings_in_effect.ts";
+import { assertAllReady } from "../../../operations/rotate/rotate_shared_key.ts";
+import { assertUpgradable, splitIntoBatches } from "../../../operations/upgrade/plan_upgrade.ts";
 import { assetPaths, type ClusterPlan } from "../../../plan/plan.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";

@@ -11,7 +11,7 @@ import {
   type EncryptionOptions,
   readDecryptionKey,
   readEncryption,
-} from "./age_secrets.ts";
+} from "../../session/age_secrets.ts";
 import type { assetsExportDocument, assetsImportDocument } from "./assets_documents.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument, writtenFileShape } from "../../output/json_document.ts";
+import { jsonDocument, writtenFileShape } from "../../../json_document.ts";
 
 export const renderReportDocument = jsonDocument("RenderReport", {
   commands: ["render"],

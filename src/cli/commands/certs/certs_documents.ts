@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { certificateSchema } from "../../../operate/certificates/list_certificates.ts";
-import { jsonDocument } from "../../output/json_document.ts";
+import { certificateSchema } from "../../../cluster/certificates/list_certificates.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const certificateListDocument = jsonDocument("CertificateList", {
   commands: ["certs list"],

@@ -6,13 +6,13 @@ import {
   listAssetCertificates,
   type ListedCertificate,
   listNodeCertificates,
-} from "../../../operate/certificates/list_certificates.ts";
-import { queryNodes, type QueryResults } from "../../../operate/state/query_nodes.ts";
+} from "../../../cluster/certificates/list_certificates.ts";
+import { queryNodes, type QueryResults } from "../../../cluster/state/query_nodes.ts";
 import { safe, type TextPart } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { loadCluster, type LoadedCluster, selectNodes } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { FakeTerminal } from "../../../../tests/fakes/fake_terminal.ts";
 import { ConnectionError } from "../../../errors.ts";
-import type { ListedCertificate } from "../../../operate/certificates/list_certificates.ts";
+import type { ListedCertificate } from "../../../cluster/certificates/list_certificates.ts";
 import { certificateList, printCertificates, printRenewalHints } from "./run_certs_list.ts";
 
 const certificate = (

@@ -6,14 +6,14 @@ import {
   listAssetCertificates,
   type ListedCertificate,
   listNodeCertificates,
-} from "../../../operate/certificates/list_certificates.ts";
+} from "../../../cluster/certificates/list_certificates.ts";
 import {
   chooseRenewalOrder,
   type RenewalOrder,
   type RenewalState,
   renewNodes,
   sortUnhealthyFirst,
-} from "../../../operate/certificates/renew_certificates.ts";
+} from "../../../operations/renew/renew_certificates.ts";
 import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../../plan/plan.ts";
 import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
 import { isLeafFile } from "../../../plan/plan_secrets.ts";
@@ -21,7 +21,7 @@ import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { ClusterSession } from "../../session/cluster_session.ts";
 import { confirmQuorumLoss } from "../../session/confirm.ts";
 import { queryCluster, queryEtcdMembers } from "../../session/query_cluster.ts";

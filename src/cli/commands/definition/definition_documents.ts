@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument, problemShape } from "../../output/json_document.ts";
+import { jsonDocument, problemShape } from "../../../json_document.ts";
 
 export const validationDocument = jsonDocument("Validation", {
   commands: ["validate"],

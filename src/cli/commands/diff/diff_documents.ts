@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 const differenceShape = z.object({
   path: z.string().describe("Path relative to the assets directory."),

@@ -2,7 +2,7 @@ import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch, structuredPatch }
 import type { PreviewedFile } from "../../../assets/preview_render.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { safe, safeLines, type SafeText, type TextPart } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { styled } from "../../output/terminal.ts";
 import type { diffDocument } from "./diff_documents.ts";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { drillReportSchema } from "../../../operate/drill/drill_report.ts";
-import { jsonDocument } from "../../output/json_document.ts";
+import { drillReportSchema } from "../../../operations/drill/drill_report.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const drillPlanDocument = jsonDocument("DrillPlan", {
   commands: ["drill"],

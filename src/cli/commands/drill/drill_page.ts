@@ -5,7 +5,7 @@ import {
   type MasterDrillReport,
   slowestReconnects,
   type Timeline,
-} from "../../../operate/drill/drill_report.ts";
+} from "../../../operations/drill/drill_report.ts";
 import { hakubeVersion } from "../../../version.ts";
 
 /** Renders the report as a single HTML file that loads nothing, so it can be sent by email. */

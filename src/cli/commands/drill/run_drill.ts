@@ -2,17 +2,17 @@ import { readPageTemplate } from "../../../assets/page_template.ts";
 import { readAvailabilityProbe, readStateScript } from "../../../assets/templates.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
-import { assertDrillPossible, downSeconds, Drill } from "../../../operate/drill/drill.ts";
+import { assertDrillPossible, downSeconds, Drill } from "../../../operations/drill/drill.ts";
 import {
   createDrillReport,
   type DrillReport,
   slowestReconnects,
-} from "../../../operate/drill/drill_report.ts";
+} from "../../../operations/drill/drill_report.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { exitCodeOfOutcomes } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { tableText } from "../../output/table.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";

@@ -1,9 +1,9 @@
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import type { SnapshotRecord } from "../../../operate/snapshot/snapshot_record.ts";
-import type { SnapshotDifferences } from "../../../operate/restore/compare_snapshot.ts";
+import type { SnapshotRecord } from "../../../cluster/snapshot/snapshot_record.ts";
+import type { SnapshotDifferences } from "../../../cluster/snapshot/compare_snapshot.ts";
 import type { Claim } from "../../../runs/launcher.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import type { RepairPlan } from "./plan_repairs.ts";
 import type { recoveryPlanDocument, restorePlanDocument } from "./etcd_documents.ts";

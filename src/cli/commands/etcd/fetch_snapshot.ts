@@ -10,15 +10,15 @@ import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { ClusterDefinition, Snapshots } from "../../../definition/cluster_definition.ts";
 import { quote } from "../../../definition/quote.ts";
 import { UsageError } from "../../../errors.ts";
-import { listBucket, readPage } from "../../../operate/snapshot/list_bucket.ts";
-import { type OnBytes, SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
+import { listBucket, readPage } from "../../../cluster/snapshot/list_bucket.ts";
+import { type OnBytes, SnapshotSession } from "../../../cluster/snapshot/snapshot_session.ts";
 import { s3Download } from "../../../plan/scheduled_snapshots.ts";
 import type { Files, Ports } from "../../../ports.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { ClusterSession } from "../../session/cluster_session.ts";
 import { TransferProgress } from "../../session/take_snapshot.ts";
-import { type DecryptionOptions, readDecryptionKey } from "../assets/age_secrets.ts";
+import { type DecryptionOptions, readDecryptionKey } from "../../session/age_secrets.ts";
 
 type BucketAccess = Pick<ClusterSession, "cluster" | "masters" | "userSecrets" | "files">;
 

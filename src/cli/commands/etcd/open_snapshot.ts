@@ -1,13 +1,13 @@
 import { AssetsError } from "../../../errors.ts";
-import { snapshotViolation } from "../../../operate/restore/restore_etcd.ts";
+import { snapshotViolation } from "../../../operations/etcd/restore_etcd.ts";
 import {
   checkSnapshotFile,
   type SnapshotChecksums,
-} from "../../../operate/snapshot/receive_snapshot.ts";
+} from "../../../cluster/snapshot/receive_snapshot.ts";
 import {
   readSnapshotRecord,
   type SnapshotRecord,
-} from "../../../operate/snapshot/snapshot_record.ts";
+} from "../../../cluster/snapshot/snapshot_record.ts";
 import type { Ports } from "../../../ports.ts";
 import type { LoadedCluster } from "../../session/load_cluster.ts";
 import { decryptSnapshot } from "./fetch_snapshot.ts";

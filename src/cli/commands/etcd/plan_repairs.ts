@@ -6,8 +6,8 @@ import { AssetsError } from "../../../errors.ts";
 import {
   type SnapshotDifferences,
   storedSettings,
-} from "../../../operate/restore/compare_snapshot.ts";
-import { neededRepairs } from "../../../operate/restore/repair_restored.ts";
+} from "../../../cluster/snapshot/compare_snapshot.ts";
+import { neededRepairs } from "../../../operations/etcd/repair_restored.ts";
 import type { EncryptionKey } from "../../../plan/secret_documents.ts";
 import type { Ports } from "../../../ports.ts";
 import { describeMissingKeys, examineSnapshot } from "../../session/examine_snapshot.ts";

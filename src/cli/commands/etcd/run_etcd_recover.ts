@@ -3,18 +3,18 @@ import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { quoteAll } from "../../../definition/quote.ts";
 import { InterruptedError, PreconditionError, UsageError } from "../../../errors.ts";
-import { computeQuorum, quorumHints, quorumProblem } from "../../../operate/quorum.ts";
-import type { MasterClaims } from "../../../operate/restore/master_claims.ts";
+import { computeQuorum, quorumHints, quorumProblem } from "../../../cluster/quorum.ts";
+import type { MasterClaims } from "../../../operations/etcd/master_claims.ts";
 import {
   backupDirectory,
   planRestore,
   recoverEtcd,
   type RestoreInputs,
   type RestoreResult,
-} from "../../../operate/restore/restore_etcd.ts";
-import { receiveSnapshot } from "../../../operate/snapshot/receive_snapshot.ts";
-import { SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
-import type { EtcdMember } from "../../../operate/state/etcd_members.ts";
+} from "../../../operations/etcd/restore_etcd.ts";
+import { receiveSnapshot } from "../../../cluster/snapshot/receive_snapshot.ts";
+import { SnapshotSession } from "../../../cluster/snapshot/snapshot_session.ts";
+import type { EtcdMember } from "../../../cluster/state/etcd_members.ts";
 import type { Prompter } from "../../../ports.ts";
 import { assertCertificatesValid, type ConnectedNode } from "../../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";

@@ -9,15 +9,15 @@ import { expiringCertificates } from "../../../assets/expiring_certificates.ts";
 import { readSnapshotScript } from "../../../assets/templates.ts";
 import { mapLimit } from "../../../concurrency.ts";
 import { AssetsError, ConnectionError, unreachableMastersError } from "../../../errors.ts";
-import { type ClaimOptions, MasterClaims } from "../../../operate/restore/master_claims.ts";
+import { type ClaimOptions, MasterClaims } from "../../../operations/etcd/master_claims.ts";
 import {
   backupDirectory,
   planRestore,
   restoreEtcd,
   type RestoreInputs,
   type RestoreResult,
-} from "../../../operate/restore/restore_etcd.ts";
-import { SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
+} from "../../../operations/etcd/restore_etcd.ts";
+import { SnapshotSession } from "../../../cluster/snapshot/snapshot_session.ts";
 import type { Ports } from "../../../ports.ts";
 import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
-import { assertPathFree } from "../../../operate/snapshot/receive_snapshot.ts";
-import { recordPath, type SnapshotRecord } from "../../../operate/snapshot/snapshot_record.ts";
+import { assertPathFree } from "../../../cluster/snapshot/receive_snapshot.ts";
+import { recordPath, type SnapshotRecord } from "../../../cluster/snapshot/snapshot_record.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";

@@ -1,9 +1,9 @@
 import { basename, join } from "node:path";
 import { readSnapshotScript } from "../../../assets/templates.ts";
 import { exitCodes, InterruptedError, PreconditionError } from "../../../errors.ts";
-import { checkTrial, trialSecret } from "../../../operate/restore/restore_trial.ts";
-import { countObjects } from "../../../operate/snapshot/snapshot_contents.ts";
-import { SnapshotSession } from "../../../operate/snapshot/snapshot_session.ts";
+import { checkTrial, trialSecret } from "../../../cluster/snapshot/restore_trial.ts";
+import { countObjects } from "../../../cluster/snapshot/snapshot_contents.ts";
+import { SnapshotSession } from "../../../cluster/snapshot/snapshot_session.ts";
 import type { Files } from "../../../ports.ts";
 import type { ConnectedNode } from "../../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";

@@ -1,5 +1,5 @@
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import type { snapshotReportDocument } from "./etcd_documents.ts";
 import { describeDifferences } from "./etcd_view.ts";

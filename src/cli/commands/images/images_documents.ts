@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 const packageShape = z.object({
   name: z.string().describe("Name of the package."),

@@ -6,7 +6,7 @@ import type {
   PackageRepository,
   PlannedSources,
 } from "../../../plan/sources/planned_sources.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import type { imagesDocument } from "./images_documents.ts";
 
 /** Everything to mirror, as text. */

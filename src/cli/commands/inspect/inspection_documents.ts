@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 const stepShape = z.object({
   name: z.string().describe("Name of the step in the script and the journal."),

@@ -12,7 +12,7 @@ import { planCluster } from "../../../plan/plan_cluster.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";
 import { loadDefinition, selectNodes } from "../../session/load_cluster.ts";

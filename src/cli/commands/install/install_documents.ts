@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const installPlanDocument = jsonDocument("InstallPlan", {
   commands: ["install", "apply"],

@@ -4,10 +4,10 @@ import {
   type NodeDefinition,
 } from "../../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../../definition/endpoint.ts";
-import type { BootstrapPlan } from "../../../install/plan_bootstrap.ts";
+import type { BootstrapPlan } from "../../../operations/install/plan_bootstrap.ts";
 import { type ClusterPlan, scriptPath } from "../../../plan/plan.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import type { installPlanDocument } from "./install_documents.ts";
 import { clusterArguments } from "../../output/error_report.ts";

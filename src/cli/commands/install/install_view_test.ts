@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../../tests/fakes/resolved_definition.ts";
 import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import type { BootstrapPlan } from "../../../install/plan_bootstrap.ts";
+import type { BootstrapPlan } from "../../../operations/install/plan_bootstrap.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { describeInstallation } from "./install_view.ts";
 

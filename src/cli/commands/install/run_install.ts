@@ -2,9 +2,12 @@ import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { assertSameAddress } from "../../../assets/cluster_settings.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../../errors.ts";
-import { assertNoUpdate, assertScriptsCanRun } from "../../../install/earlier_clusters.ts";
-import { Installation } from "../../../install/installation.ts";
-import { hasEtcdSettings } from "../../../operate/upgrade/upgrade_state.ts";
+import {
+  assertNoUpdate,
+  assertScriptsCanRun,
+} from "../../../operations/install/earlier_clusters.ts";
+import { Installation } from "../../../operations/install/installation.ts";
+import { hasEtcdSettings } from "../../../cluster/state/upgrade_state.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { documentHeader, type JsonDocument, jsonDocument } from "../../output/json_document.ts";
+import { documentHeader, type JsonDocument, jsonDocument } from "../../../json_document.ts";
 
 const node = z.string().describe("Name of the node.");
 

@@ -11,7 +11,7 @@ import { createNodeMask, findLastRun, readLog } from "../../../runs/read_log.ts"
 import { safe } from "../../../safe_text.ts";
 import type { CliContext, CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, type Terminal } from "../../output/terminal.ts";
 import { loadDefinition, selectNode } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";

@@ -11,13 +11,13 @@ import {
   secondsBetween,
   slowestSteps,
   type Span,
-} from "../../../operate/timeline.ts";
+} from "../../../cluster/timeline.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safe } from "../../../safe_text.ts";
 import type { NodeConnector } from "../../../ssh/node_connector.ts";
 import type { CliContext, CommandContext } from "../../cli_context.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { cutLine, lineWidth, padText, span } from "../../progress/live_screen.ts";
 import { loadDefinition, selectNodes } from "../../session/load_cluster.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import assert from "node:assert/strict";
-import type { Outcome, RunTimeline } from "../../../operate/timeline.ts";
+import type { Outcome, RunTimeline } from "../../../cluster/timeline.ts";
 import { timelineChart } from "./run_timeline.ts";
 
 const begin = Date.UTC(2026, 10, 23, 12);

@@ -1,5 +1,5 @@
 import { preflightReportSchema } from "../../../preflight/preflight_report.ts";
-import { jsonDocument } from "../../output/json_document.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const preflightReportDocument = jsonDocument("PreflightReport", {
   commands: ["preflight", "install", "apply"],

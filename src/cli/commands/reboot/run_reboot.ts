@@ -1,14 +1,14 @@
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../../errors.ts";
-import { planReboot, rebootNodes, type RebootPlan } from "../../../operate/reboot.ts";
-import { restartError, restartViolations } from "../../../operate/upgrade/plan_upgrade.ts";
-import type { UpgradeState } from "../../../operate/upgrade/upgrade_state.ts";
+import { planReboot, rebootNodes, type RebootPlan } from "../../../operations/reboot.ts";
+import { restartError, restartViolations } from "../../../operations/upgrade/plan_upgrade.ts";
+import type { UpgradeState } from "../../../cluster/state/upgrade_state.ts";
 import type { NodeFacts } from "../../../runs/launcher.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import {
   assertClusterInstalled,

@@ -1,7 +1,7 @@
 import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import type { LeavingNode, ResetPlan } from "../../../operate/reset/plan_reset.ts";
+import type { LeavingNode, ResetPlan } from "../../../operations/reset/plan_reset.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { limitLines } from "../../output/table.ts";
 import type { resetPlanDocument } from "./reset_documents.ts";
 

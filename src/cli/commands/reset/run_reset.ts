@@ -4,10 +4,14 @@ import { allNodes } from "../../../definition/cluster_definition.ts";
 import { quote } from "../../../definition/quote.ts";
 import { didYouMean } from "../../../definition/suggest.ts";
 import { UsageError } from "../../../errors.ts";
-import { planReset, type ResetPlan } from "../../../operate/reset/plan_reset.ts";
-import { cleanNodes, resetNodes, type ResetSettings } from "../../../operate/reset/reset_nodes.ts";
-import { parseNodes } from "../../../operate/state/cluster_state.ts";
-import type { EtcdMember } from "../../../operate/state/etcd_members.ts";
+import { planReset, type ResetPlan } from "../../../operations/reset/plan_reset.ts";
+import {
+  cleanNodes,
+  resetNodes,
+  type ResetSettings,
+} from "../../../operations/reset/reset_nodes.ts";
+import { parseNodes } from "../../../cluster/state/cluster_state.ts";
+import type { EtcdMember } from "../../../cluster/state/etcd_members.ts";
 import { peerUrl } from "../../../plan/etcd_environment.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";

@@ -1,9 +1,9 @@
 import { CAAssets } from "../../../assets/rotate_cas.ts";
 import type { RotationStage } from "../../../assets/rotate_shared_keys.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
-import { renewNodes } from "../../../operate/certificates/renew_certificates.ts";
-import { assertSeparateSigningCA } from "../../../operate/rotate/signing_ca.ts";
-import type { OperationSequence } from "../../../operate/run_sequentially.ts";
+import { renewNodes } from "../../../operations/renew/renew_certificates.ts";
+import { assertSeparateSigningCA } from "../../../operations/rotate/signing_ca.ts";
+import type { OperationSequence } from "../../../operations/sequence.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";

@@ -12,16 +12,16 @@ import {
   assertAllReady,
   assertEncrypted,
   rotateSharedKey,
-} from "../../../operate/rotate/rotate_shared_key.ts";
+} from "../../../operations/rotate/rotate_shared_key.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
-import { OperationSequence } from "../../../operate/run_sequentially.ts";
+import { OperationSequence } from "../../../operations/sequence.ts";
 import type { OperationName } from "../../../plan/operations.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";
 import type { ScriptInputs } from "../../../runs/script_runs.ts";
 import { safeLines } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { assertClusterInstalled, ClusterSession } from "../../session/cluster_session.ts";
 import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
 import { findReadyMasters } from "../../session/query_cluster.ts";

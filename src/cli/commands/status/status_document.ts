@@ -1,5 +1,5 @@
-import { clusterStatusSchema } from "../../../operate/status/cluster_status.ts";
-import { jsonDocument } from "../../output/json_document.ts";
+import { clusterStatusSchema } from "../../../cluster/status/cluster_status.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
   commands: ["status"],

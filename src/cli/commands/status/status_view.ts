@@ -5,7 +5,7 @@ import type {
   MasterStatus,
   NodeStatus,
   StatusFinding,
-} from "../../../operate/status/cluster_status.ts";
+} from "../../../cluster/status/cluster_status.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import { tableText } from "../../output/table.ts";
 

@@ -11,16 +11,16 @@ import {
   listAssetCertificates,
   type ListedCertificate,
   listNodeCertificates,
-} from "../../../operate/certificates/list_certificates.ts";
-import { renewNodes } from "../../../operate/certificates/renew_certificates.ts";
+} from "../../../cluster/certificates/list_certificates.ts";
+import { renewNodes } from "../../../operations/renew/renew_certificates.ts";
 import {
   assertUpgradable,
   isEmpty,
   planUpgrade,
   type UpgradePlan,
-} from "../../../operate/upgrade/plan_upgrade.ts";
-import { runUpgrade } from "../../../operate/upgrade/run_upgrade.ts";
-import type { TargetVersions } from "../../../operate/upgrade/upgrade_state.ts";
+} from "../../../operations/upgrade/plan_upgrade.ts";
+import { runUpgrade } from "../../../operations/upgrade/run_upgrade.ts";
+import type { TargetVersions } from "../../../cluster/state/upgrade_state.ts";
 import { clusterRenewalDays } from "../../../plan/plan_certificates.ts";
 import type { Ports } from "../../../ports.ts";
 import type { NodeOutcome } from "../../../runs/run_events.ts";

@@ -1,6 +1,6 @@
-import type { PlannedChange, UpgradePlan } from "../../../operate/upgrade/plan_upgrade.ts";
+import type { PlannedChange, UpgradePlan } from "../../../operations/upgrade/plan_upgrade.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import type { upgradePlanDocument } from "./upgrade_documents.ts";
 
 export interface UpgradeSummary {

@@ -4,12 +4,12 @@ import {
   verifyChecks,
   VerifyFindings,
   type VerifyReport,
-} from "../../../operate/verify_report.ts";
+} from "../../../operations/verify/verify_report.ts";
 import { safe, safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { exitCodeOfOutcomes } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../output/json_document.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { tableText } from "../../output/table.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { ClusterSession, noApiServerError } from "../../session/cluster_session.ts";

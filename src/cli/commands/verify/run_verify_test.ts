@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { verifyChecks, VerifyFindings, type VerifyReport } from "../../../operate/verify_report.ts";
+import {
+  verifyChecks,
+  VerifyFindings,
+  type VerifyReport,
+} from "../../../operations/verify/verify_report.ts";
 import { verifyText } from "./run_verify.ts";
 
 /** All checks passed, and then these facts were reported. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { verifyCheckSchema, verifyReportSchema } from "../../../operate/verify_report.ts";
-import { jsonDocument } from "../../output/json_document.ts";
+import { verifyCheckSchema, verifyReportSchema } from "../../../operations/verify/verify_report.ts";
+import { jsonDocument } from "../../../json_document.ts";
 
 export const verifyPlanDocument = jsonDocument("VerifyPlan", {
   commands: ["verify"],

@@ -1,0 +1,209 @@
+import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
+import { ConnectionError, PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import type { Clock } from "../../ports.ts";
+import type { ConnectedNode } from "../../runs/connect_nodes.ts";
+import type { NodeOutcome } from "../../runs/run_events.ts";
+import type { ScriptRuns } from "../../runs/script_runs.ts";
+import { quorumViolation } from "../../cluster/quorum.ts";
+import {
+  type MasterObservation,
+  observeConnectedMaster,
+  observeEach,
+} from "../../cluster/state/observe_masters.ts";
+import { AvailabilityProbe } from "./availability_probe.ts";
+import { createMasterReport, type MasterDrillReport } from "./drill_report.ts";
+
+/** After this time a stopped master starts again by itself. Including the start, that takes at most three minutes. */
+const restoreSeconds = 150;
+
+/**
+ * How long each master stays down: a bit longer than the API may be unavailable. So the API has to recover without the
+ * master, not because it came back.
+ */
+export function downSeconds(maxSeconds: number): number {
+  return maxSeconds + 5;
+}
+
+export interface DrillOptions {
+  readonly definition: ClusterDefinition;
+  readonly runs: ScriptRuns;
+  readonly clock: Clock;
+  /** Text of `templates/state.sh`. */
+  readonly stateProgram: string;
+  /** Text of `templates/availability_probe.sh`. */
+  readonly probeProgram: string;
+  /** How long writes to the API may fail. */
+  readonly maxSeconds: number;
+}
+
+/** Stops one master after another, and measures the availability of the API. */
+export class Drill {
+  /** The measurements so far. */
+  readonly reports: MasterDrillReport[] = [];
+  /** The outcomes of the runs so far. */
+  readonly outcomes: NodeOutcome[] = [];
+  readonly #options: DrillOptions;
+
+  constructor(options: DrillOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Waits until a master may be stopped. An API server that is busy, or a load balancer that has not yet noticed that a
+   * master is back, needs a moment.
+   * @returns why not
+   */
+  async waitUntilPossible(seconds: number): Promise<string[]> {
+    const { clock } = this.#options;
+    const end = clock.monotonicSeconds() + seconds;
+    let violations = await this.#violations();
+    while (violations.length > 0 && clock.monotonicSeconds() < end) {
+      await clock.sleep(2);
+      violations = await this.#violations();
+    }
+    return violations;
+  }
+
+  async #violations(): Promise<string[]> {
+    const { definition, stateProgram } = this.#options;
+    const observations = await observeEach(definition, async (node) => {
+      const { connection } = this.#connectedNode(node);
+      return await observeConnectedMaster(connection, node, definition, stateProgram);
+    });
+    return drillViolations(definition, observations);
+  }
+
+  /**
+   * Stops all masters, one after another, until one does not come back. {@link outcomes} and {@link reports} are valid
+   * even if this throws.
+   * @throws PreconditionError when a master may not be stopped; ConnectionError
+   */
+  async run(): Promise<void> {
+    for (const node of this.#options.definition.masters) {
+      await this.#assertMayStop(node);
+      const outcome = await this.#stopMaster(node);
+      this.outcomes.push(outcome);
+      if (outcome.state !== "ok") break;
+    }
+  }
+
+  async #assertMayStop({ nodeName }: NodeDefinition): Promise<void> {
+    const violations = await this.waitUntilPossible(60);
+    if (violations.length === 0) return;
+    throw new PreconditionError(`cannot stop "${nodeName}": ${violations.join("; ")}`, [
+      "no master is stopped now; to see what is wrong: hakube status DEFINITION",
+    ]);
+  }
+
+  async #stopMaster(node: NodeDefinition): Promise<NodeOutcome> {
+    const { definition, runs, clock, probeProgram, maxSeconds } = this.#options;
+    const loadBalancer = formatEndpoint(definition.masterLoadBalancerAddress);
+    const { connection, node: { nodeName: observer } } = this.#connectedNode(
+      this.#observerOf(node),
+    );
+    await using probe = await AvailabilityProbe.start({
+      connection,
+      nodeName: observer,
+      program: probeProgram,
+      loadBalancer,
+      clock,
+    });
+    if (!await probe.waitUntilStable(10, 60)) {
+      throw new PreconditionError(
+        `cannot stop "${node.nodeName}": writes from "${observer}" through the load balancer ` +
+          `${loadBalancer} fail already`,
+        ["to find the cause: hakube status DEFINITION, or hakube verify DEFINITION"],
+      );
+    }
+    const marks: Record<string, number> = {};
+    const outcome = await runs.run(
+      node.nodeName,
+      "drill",
+      { holdSeconds: `${downSeconds(maxSeconds)}`, restoreSeconds: `${restoreSeconds}` },
+      (name) => marks[name] ??= probe.now(),
+    );
+    if (outcome.state === "ok") await probe.waitUntilStable(20, 60);
+    const { stopping, restored } = marks;
+    // Without a connection, or when the user detaches, do not wait for the probe's results.
+    const isFollowed = outcome.state !== "detached" && outcome.state !== "disconnected";
+    if (stopping === undefined || !isFollowed) return outcome;
+    const readable = await probe.stop();
+    this.reports.push(createMasterReport({
+      master: node.nodeName,
+      observer,
+      marks: { ...marks, stopping, restored: restored ?? probe.now() },
+      writes: probe.writes,
+      readable,
+    }));
+    return outcome;
+  }
+
+  /**
+   * The next master in the definition measures while this one is down. If each node has its own load balancer, that master
+   * would only see its own API server. So the stopped master measures how long it takes to reach another one.
+   */
+  #observerOf(node: NodeDefinition): NodeDefinition {
+    const { masters, loadBalancer } = this.#options.definition;
+    if (loadBalancer.type === "local") return node;
+    const index = masters.findIndex(({ nodeName }) => nodeName === node.nodeName);
+    const next = masters[(index + 1) % masters.length];
+    if (next === undefined) throw new Error("the definition has no masters");
+    return next;
+  }
+
+  /** @throws ConnectionError when it is unreachable */
+  #connectedNode({ nodeName }: NodeDefinition): ConnectedNode {
+    const { nodes, failures } = this.#options.runs;
+    const connected = nodes.get(nodeName);
+    if (connected !== undefined) return connected;
+    throw failures.get(nodeName) ?? new ConnectionError("lost", `not connected to "${nodeName}"`);
+  }
+}
+
+/** @throws PreconditionError when there are violations */
+export function assertDrillPossible(violations: readonly string[]): void {
+  if (violations.length === 0) return;
+  throw new PreconditionError(`cannot stop a master now: ${violations.join("; ")}`, [
+    "nothing was stopped; to see what is wrong: hakube status DEFINITION",
+  ]);
+}
+
+/**
+ * Checks whether a cluster can lose a master now.
+ * @param observations of all masters
+ * @returns why not, one sentence each
+ */
+export function drillViolations(
+  { masters, masterLoadBalancerAddress }: ClusterDefinition,
+  observations: readonly MasterObservation[],
+): string[] {
+  if (masters.length < 3) return ["a drill needs at least three masters"];
+  const violations: string[] = [];
+  for (const observation of observations) {
+    const { nodeName } = observation.node;
+    if (observation.failure !== undefined) {
+      violations.push(observation.failure.message);
+      continue;
+    }
+    const { master, etcd } = observation;
+    if (master.restorePending) {
+      violations.push(`"${nodeName}" is still stopped by an earlier drill`);
+    }
+    if (master.readyz.get(apiServerAddress(observation.node)) !== 200) {
+      violations.push(`the API server of "${nodeName}" is not ready`);
+    }
+    if (master.readyz.get(formatEndpoint(masterLoadBalancerAddress)) !== 200) {
+      violations.push(`"${nodeName}" gets no answer through the load balancer`);
+    }
+    const violation = etcd === undefined
+      ? `etcd does not answer on "${nodeName}"`
+      : quorumViolation("stop", peerUrl(observation.node), etcd);
+    if (violation !== undefined) violations.push(violation);
+    for (const { name, id } of etcd?.filter(({ isHealthy }) => !isHealthy) ?? []) {
+      violations.push(`the etcd member "${name || id}" is unhealthy`);
+    }
+  }
+  return [...new Set(violations)];
+}

@@ -1,0 +1,214 @@
+import type { CheckedAssets } from "../../assets/check_assets.ts";
+import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.ts";
+import { sha256 } from "../../assets/digest.ts";
+import { clusterSettings } from "../../assets/cluster_settings.ts";
+import { versionsOf } from "../../assets/versions.ts";
+import { mapLimit } from "../../concurrency.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import type { Ports } from "../../ports.ts";
+import type { BootInputs } from "../../runs/bundle.ts";
+import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
+import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
+import type { ScriptRuns } from "../../runs/script_runs.ts";
+import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
+import { type BootstrapPlan, planForNodes } from "./plan_bootstrap.ts";
+
+export interface InstallationOptions {
+  readonly runs: ScriptRuns;
+  readonly plan: ClusterPlan;
+  readonly assets: CheckedAssets;
+  readonly ports: Pick<Ports, "files" | "clock" | "random">;
+  /** The nodes to install, in the definition's order. */
+  readonly nodes: readonly NodeDefinition[];
+  readonly allowPartial: boolean;
+  /** `user@host`, for the record in `cluster.json`. */
+  readonly startedBy: string;
+  /** Parallel reads of boot scripts. */
+  readonly concurrency: number;
+  /** Aborted: start nothing new. */
+  readonly stop: AbortSignal;
+  readonly onEvent: OnProgress;
+}
+
+/** An installation whose bootstrap is planned. Nothing changes on the nodes until {@link run}. */
+export class Installation {
+  readonly bootstrap: BootstrapPlan;
+  readonly #options: InstallationOptions;
+  /** Writing `cluster.json`; defined once etcd has reached quorum. */
+  #recorded: Promise<void> | undefined;
+  #clusterPhaseSkipped = false;
+
+  private constructor(options: InstallationOptions, bootstrap: BootstrapPlan) {
+    this.#options = options;
+    this.bootstrap = bootstrap;
+  }
+
+  /**
+   * Plans the installation from what the connected nodes report.
+   * @throws PreconditionError or ConnectionError when installing now could damage a cluster
+   */
+  static async plan(options: InstallationOptions): Promise<Installation> {
+    const bootstrap = await planForNodes(options, options.runs);
+    const { etcd, hadQuorum, initialized } = bootstrap;
+    const first = options.nodes.find(({ role }) => role === "master") ??
+      options.plan.definition.masters[0];
+    const initMaster = initialized ? "" : first?.nodeName ?? "";
+    options.onEvent({ kind: "decided", etcd, hadQuorum, initialized, initMaster });
+    const installation = new Installation(options, bootstrap);
+    if (installation.#hasUnknownSettings) await installation.#assertOnlyNewNodes();
+    return installation;
+  }
+
+  /** Whether the control plane runs with settings that this installation does not know. */
+  get #hasUnknownSettings(): boolean {
+    return this.bootstrap.initialized && hasUnknownSettings(this.#options.assets.clusterRecord);
+  }
+
+  async #assertOnlyNewNodes(): Promise<void> {
+    const { plan, nodes, runs } = this.#options;
+    const hasJoined = (name: string): boolean => runs.nodes.get(name)?.facts.joined ?? false;
+    assertNoUpdate(
+      plan.definition.clusterName,
+      (await this.changedScripts()).filter(hasJoined),
+      nodes.map(({ nodeName }) => nodeName).filter((name) => !hasJoined(name)),
+    );
+  }
+
+  /** Names of the nodes where a run is in progress; {@link run} attaches to it. */
+  get inProgress(): string[] {
+    return [...this.#options.runs.nodes]
+      .filter(([, { facts }]) => facts.run !== null)
+      .map(([name]) => name);
+  }
+
+  /** Names of the nodes whose boot script differs from the one that ran there last. */
+  async changedScripts(): Promise<string[]> {
+    const { nodes, assets, runs, concurrency } = this.#options;
+    const changed = await mapLimit(nodes, concurrency, async ({ nodeName }) => {
+      const last = runs.nodes.get(nodeName)?.facts.scriptSha256 ?? "";
+      return last !== "" && last !== sha256(await assets.script(nodeName)) ? [nodeName] : [];
+    });
+    return changed.flat();
+  }
+
+  /** Names of the masters that join a running cluster, new or replaced. */
+  get joiningMasters(): string[] {
+    if (!this.bootstrap.initialized) return [];
+    return this.#options.nodes
+      .filter(({ nodeName, role }) =>
+        role === "master" && this.#options.runs.nodes.get(nodeName)?.facts.controlPlane === false
+      )
+      .map(({ nodeName }) => nodeName);
+  }
+
+  /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
+  get clusterPhaseSkipped(): boolean {
+    return this.#clusterPhaseSkipped;
+  }
+
+  /** Runs the boot scripts on all nodes in parallel. @returns one outcome per node, in the definition's order */
+  async run(): Promise<NodeOutcome[]> {
+    const { nodes, runs, onEvent } = this.#options;
+    const { returning } = this.bootstrap;
+    if (returning !== undefined) {
+      const { master, names } = returning;
+      const allowed = await runs.run(master, "allow_return", { nodes: names.join(" ") });
+      if (allowed.state !== "ok") return this.#skipOthers(allowed);
+    }
+    const outcomes = await Promise.all(nodes.map(async ({ nodeName }) => {
+      const outcome = await this.#runPhase(nodeName, "node");
+      onEvent({ kind: "run-ended", node: nodeName, outcome });
+      return outcome;
+    }));
+    return await this.#finishCluster(outcomes);
+  }
+
+  async #runPhase(nodeName: string, phase: "node" | "cluster"): Promise<NodeOutcome> {
+    const { runs, plan, assets } = this.#options;
+    const { node, secrets } = getNodePlan(plan, nodeName);
+    return await runs.runScript(nodeName, {
+      phase,
+      name: phase,
+      inputs: () => this.#inputs(),
+      script: () => assets.script(nodeName),
+      secrets,
+      // A compromised worker must not decide whether the cluster exists.
+      onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
+    });
+  }
+
+  /** Once etcd has reached quorum, no node may start a new etcd cluster. */
+  #inputs(): BootInputs {
+    const { etcd, hadQuorum } = this.bootstrap;
+    const hasQuorum = this.#recorded !== undefined;
+    return {
+      etcd: hasQuorum ? "existing" : etcd,
+      quorumSeen: hadQuorum || hasQuorum ? "yes" : "no",
+    };
+  }
+
+  /** Runs the steps that are needed once per cluster. */
+  async #finishCluster(outcomes: NodeOutcome[]): Promise<NodeOutcome[]> {
+    const stillRunning = outcomes.some(({ state }) =>
+      state === "disconnected" || state === "detached"
+    );
+    const master = this.#finishingMaster(outcomes);
+    if (stillRunning || master === undefined) return outcomes;
+    this.#clusterPhaseSkipped = this.#options.stop.aborted;
+    if (this.#clusterPhaseSkipped) return outcomes;
+    const finished = await this.#runPhase(master, "cluster");
+    if (!outcomes.some(({ node }) => node === master)) {
+      return finished.state === "ok" ? outcomes : [...outcomes, finished];
+    }
+    return outcomes.map((outcome) =>
+      outcome.node === master ? mergedOutcome(outcome, finished) : outcome
+    );
+  }
+
+  /** The first master that was installed successfully. If none was selected, any master of the running cluster. */
+  #finishingMaster(outcomes: readonly NodeOutcome[]): string | undefined {
+    const masters = this.#options.plan.definition.masters.map(({ nodeName }) => nodeName);
+    const states = new Map(outcomes.map(({ node, state }) => [node, state]));
+    return masters.find((name) => states.get(name) === "ok") ??
+      masters.find((name) =>
+        !states.has(name) && this.#options.runs.nodes.get(name)?.facts.initialised === "yes"
+      );
+  }
+
+  #skipOthers(cause: NodeOutcome): NodeOutcome[] {
+    const message = `not started: "${cause.node}" could not allow removed nodes to join again`;
+    const others = this.#options.nodes.filter(({ nodeName }) => nodeName !== cause.node);
+    return [cause, ...others.map(({ nodeName }) => skippedOutcome(nodeName, message))];
+  }
+
+  /**
+   * When etcd first reaches quorum, records in the assets that the cluster exists. When a control plane runs, also
+   * records the settings that cannot change any more.
+   */
+  async #takeFact(name: string, value: string): Promise<void> {
+    const { assets, plan, ports, startedBy } = this.#options;
+    if (name === "initialized" && assets.clusterRecord?.settings === undefined) {
+      if (this.#hasUnknownSettings) return;
+      return await recordSettings(ports, assets.directory, clusterSettings(plan));
+    }
+    if (name !== "etcdClusterId" || !/^\d+$/.test(value)) return;
+    if (assets.clusterRecord !== undefined) return;
+    // Every master reports the id; only the first report is recorded.
+    const record = this.#recorded ??= writeClusterRecord(ports, assets.directory, {
+      clusterName: plan.definition.clusterName,
+      clusterId: assets.manifest.clusterId,
+      etcdClusterId: value,
+      initialisedAt: ports.clock.now().toISOString(),
+      initialisedBy: startedBy,
+      versions: versionsOf(plan.definition),
+    });
+    try {
+      await record;
+    } catch (error) {
+      // The failure may be temporary; retry when the next master reports.
+      if (this.#recorded === record) this.#recorded = undefined;
+      throw error;
+    }
+  }
+}

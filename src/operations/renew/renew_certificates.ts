@@ -1,0 +1,198 @@
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { quoteAll } from "../../definition/quote.ts";
+import { PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
+import type { NodeOutcome } from "../../runs/run_events.ts";
+import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
+import {
+  computeQuorum,
+  type Member,
+  quorumHints,
+  quorumProblem,
+  quorumViolation,
+} from "../../cluster/quorum.ts";
+import { OperationSequence, runSequentially, skippedAfter } from "../sequence.ts";
+import type { ListedCertificate } from "../../cluster/certificates/list_certificates.ts";
+
+/** `one by one` keeps etcd's quorum; `together` is for a cluster that has lost it. */
+export type RenewalOrder = "one by one" | "together";
+
+/** Everything that the order of a renewal depends on. */
+export interface RenewalState {
+  readonly clusterName: string;
+  /** All masters of the definition. */
+  readonly masters: readonly NodeDefinition[];
+  /** The masters to renew. */
+  readonly selected: readonly NodeDefinition[];
+  /** Names of the masters that hakube is connected to. */
+  readonly connected: ReadonlySet<string>;
+  /** undefined: etcd answers on no master. */
+  readonly etcdMembers: readonly Member[] | undefined;
+  /** The certificates on the connected masters. */
+  readonly certificates: readonly ListedCertificate[];
+  /** The etcd cluster that the data on each connected master belongs to, by name; empty if there is no data. */
+  readonly etcdClusters: ReadonlyMap<string, string>;
+  /** Whether the user accepts that etcd loses quorum. */
+  readonly forceQuorumLoss: boolean;
+}
+
+/**
+ * Decides whether masters are renewed one by one or together.
+ * @throws PreconditionError when a renewal would cost etcd its quorum, or cannot restore it
+ */
+export function chooseRenewalOrder(state: RenewalState): RenewalOrder {
+  const { selected, etcdMembers } = state;
+  const problem = etcdMembers === undefined
+    ? "etcd does not answer on any master"
+    : quorumProblem(computeQuorum(etcdMembers));
+  if (etcdMembers === undefined || problem !== undefined) {
+    if (!hasExpiredEtcdCertificates(state)) {
+      throw new PreconditionError(
+        `cannot renew certificates: ${problem}`,
+        quorumHints(etcdMembers),
+      );
+    }
+    assertRestoresQuorum(state);
+    return "together";
+  }
+  let members = etcdMembers;
+  for (const master of sortUnhealthyFirst(selected, etcdMembers)) {
+    const url = peerUrl(master);
+    const violation = quorumViolation("restart", url, members);
+    if (violation !== undefined && !state.forceQuorumLoss) throw quorumError(violation, state);
+    // A member that was down because of expired certificates is back before the next one restarts.
+    if (hasExpiredEtcdCertificates(state, master.nodeName)) members = withHealthy(members, url);
+  }
+  return "one by one";
+}
+
+/** Puts masters with unhealthy etcd members first, because new certificates may bring these members back. */
+export function sortUnhealthyFirst(
+  selected: readonly NodeDefinition[],
+  members: readonly Member[] | undefined,
+): NodeDefinition[] {
+  const healthy = new Set(members?.filter(({ isHealthy }) => isHealthy).map((one) => one.peerUrl));
+  return selected.toSorted((one, other) =>
+    Number(healthy.has(peerUrl(one))) - Number(healthy.has(peerUrl(other)))
+  );
+}
+
+function withHealthy(members: readonly Member[], url: string): Member[] {
+  return members.map((one) => one.peerUrl === url ? { ...one, isHealthy: true } : one);
+}
+
+function quorumError(violation: string, { clusterName }: RenewalState): PreconditionError {
+  return new PreconditionError(`cannot renew certificates: ${violation}`, [
+    "to see which members are missing: hakube status DEFINITION",
+    `to accept some seconds without etcd, add --force-quorum-loss ${clusterName}`,
+  ]);
+}
+
+/**
+ * Without quorum, etcd members cannot be restarted one by one. Renewing them together helps only if most members get new
+ * certificates.
+ * @throws PreconditionError
+ */
+function assertRestoresQuorum(state: RenewalState): void {
+  const { clusterName, masters, selected, connected, etcdClusters, forceQuorumLoss } = state;
+  const cluster = assertOneEtcdCluster(state);
+  const members = masters.filter(({ nodeName }) =>
+    [cluster, undefined].includes(etcdClusters.get(nodeName))
+  );
+  const missing = members.filter((master) =>
+    !selected.includes(master) || !connected.has(master.nodeName)
+  );
+  if (missing.length < members.length / 2 || forceQuorumLoss) return;
+  const names = quoteAll(missing.map(({ nodeName }) => nodeName));
+  throw new PreconditionError(
+    `etcd's certificates have expired, so most masters must be renewed together; missing: ${names}`,
+    [
+      "make sure that the masters are reachable, and run: hakube certs renew DEFINITION",
+      `if they are lost permanently, add --force-quorum-loss ${clusterName}, and then run: ` +
+      "hakube etcd recover DEFINITION MASTER",
+    ],
+  );
+}
+
+/**
+ * After a recovery, masters that were unreachable may still have the data of the old etcd cluster. Starting all masters
+ * together would start both clusters.
+ * @returns the etcd cluster of the selected masters
+ * @throws PreconditionError when their data belongs to several
+ */
+function assertOneEtcdCluster({ selected, etcdClusters }: RenewalState): string | undefined {
+  const names = selected.map(({ nodeName }) => nodeName)
+    .filter((name) => (etcdClusters.get(name) ?? "") !== "");
+  const byCluster = Map.groupBy(names, (name) => etcdClusters.get(name));
+  const [first, second] = byCluster.values();
+  if (first === undefined || second === undefined) return byCluster.keys().next().value;
+  const clusters = [...byCluster].map(([id, names]) => `${names.join(", ")} (${id})`).join("; ");
+  throw new PreconditionError(
+    `the masters have the data of different etcd clusters: ${clusters}`,
+    [
+      "the current one is the etcdClusterId in cluster.json of your assets",
+      `renew only the masters of that one, for example: hakube certs renew DEFINITION ${
+        first.join(" ")
+      }`,
+      "then add the others again: hakube reset DEFINITION NODE, and hakube install DEFINITION NODE",
+    ],
+  );
+}
+
+/** @param nodeName only on this master */
+function hasExpiredEtcdCertificates({ certificates }: RenewalState, nodeName?: string): boolean {
+  return certificates.some(({ node, path, daysLeft }) =>
+    (nodeName === undefined || node === nodeName) && path.startsWith("/etc/etcd/pki/") &&
+    daysLeft !== undefined && daysLeft < 0
+  );
+}
+
+export interface RenewalOptions {
+  readonly order: RenewalOrder;
+  /** Whether to renew certificates that do not expire soon, too. */
+  readonly force: boolean;
+  readonly forceQuorumLoss: boolean;
+}
+
+/**
+ * Renews the certificates on masters, and then those of the kubelets on all nodes. If a master fails, the kubelets keep
+ * their certificates, because they need an API server to get new ones.
+ * @returns one outcome per node
+ */
+export async function renewNodes(
+  runs: ScriptRuns,
+  nodes: readonly NodeDefinition[],
+  { order, force, forceQuorumLoss }: RenewalOptions,
+): Promise<NodeOutcome[]> {
+  // The scripts compare this with the times of files, so it has to be the node's own clock.
+  const inputs = (nodeName: string): ScriptInputs => ({
+    since: `${Math.floor(runs.nodes.get(nodeName)?.facts.clock ?? 0)}`,
+    force: force ? "yes" : "no",
+  });
+  const tasks = nodes.filter(({ role }) => role === "master").map(({ nodeName }) => ({
+    node: nodeName,
+    run: () =>
+      runs.run(nodeName, "renew", {
+        ...inputs(nodeName),
+        days: `${clusterRenewalDays(runs.plan.definition)}`,
+        forceQuorumLoss: forceQuorumLoss ? "yes" : "no",
+        together: order === "together" ? "yes" : "no",
+      }),
+  }));
+  const sequence = new OperationSequence(runs);
+  const masters = order === "one by one"
+    ? await runSequentially(tasks)
+    : await Promise.all(tasks.map(({ run }) => run()));
+  for (const outcome of masters) sequence.add(outcome);
+  // Machines that were never installed have no CA.
+  const kubelets = nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.facts.caSha256 !== "");
+  const { failed } = sequence;
+  const renewed = kubelets.map(({ nodeName }) =>
+    failed === undefined
+      ? runs.run(nodeName, "renew_kubelet", inputs(nodeName))
+      : skippedAfter(failed, nodeName)
+  );
+  for (const outcome of await Promise.all(renewed)) sequence.add(outcome);
+  return sequence.outcomes;
+}

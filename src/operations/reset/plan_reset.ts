@@ -1,0 +1,146 @@
+import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { quoteAll } from "../../definition/quote.ts";
+import { PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import type { NodeFacts } from "../../runs/launcher.ts";
+import {
+  computeQuorum,
+  type Member,
+  quorumHints,
+  quorumProblem,
+  removalViolation,
+} from "../../cluster/quorum.ts";
+
+/** A node to remove from the cluster. */
+export interface LeavingNode {
+  readonly name: string;
+  /** URL of its etcd member; empty when it has none. */
+  readonly peerUrl: string;
+  /** Why its machine cannot be cleaned; undefined: it can. */
+  readonly unreachable: string | undefined;
+  /** Whether its machine belongs to another cluster, which loses it. */
+  readonly isOfOtherCluster: boolean;
+}
+
+export interface ResetPlan {
+  /** The master that drains nodes and removes them from etcd and Kubernetes; undefined when etcd does not work. */
+  readonly coordinator: string | undefined;
+  /** In the order of their removal. */
+  readonly nodes: readonly LeavingNode[];
+}
+
+/** An etcd member that has never started has no name, only an ID. */
+type IdentifiedMember = Member & { readonly id?: string };
+
+/** Everything that the plan is based on. */
+export interface ResetFacts {
+  readonly definition: ClusterDefinition;
+  /** Names of the nodes to reset. The definition may not contain all of them anymore. */
+  readonly names: readonly string[];
+  /** Facts of the connected nodes, by name. */
+  readonly facts: ReadonlyMap<string, NodeFacts>;
+  /** Names of the masters whose API servers are ready. */
+  readonly ready: ReadonlySet<string>;
+  /** Why the other nodes are unreachable, by name. */
+  readonly failures: ReadonlyMap<string, { readonly message: string }>;
+  /** Names of nodes whose machines belong to another cluster. */
+  readonly foreign: ReadonlySet<string>;
+  /** undefined: etcd answers on no master. */
+  readonly members: readonly IdentifiedMember[] | undefined;
+  /** Whether the user accepts that etcd loses quorum. */
+  readonly forceQuorumLoss: boolean;
+}
+
+/**
+ * Plans the removal of nodes from a cluster that continues without them.
+ * @throws PreconditionError when etcd would lose quorum, or no master remains that can remove the nodes
+ */
+export function planReset(facts: ResetFacts): ResetPlan {
+  const { definition, members, forceQuorumLoss } = facts;
+  assertMasterRemains(facts);
+  if (members === undefined || ["no leader", "lost"].includes(computeQuorum(members).state)) {
+    if (forceQuorumLoss) return { coordinator: undefined, nodes: leavingNodes(facts, []) };
+    throw noQuorumError(facts);
+  }
+  const nodes = leavingNodes(facts, members);
+  const violation = removalViolation(nodes.map(({ peerUrl }) => peerUrl), members);
+  if (violation !== undefined && !forceQuorumLoss) {
+    const hints = computeQuorum(members).state === "ok"
+      ? [
+        "repair or remove unhealthy masters first: hakube install DEFINITION, or hakube reset DEFINITION NODE",
+      ]
+      : quorumHints(members);
+    throw new PreconditionError(`cannot remove these nodes now: ${violation}`, [
+      ...hints,
+      `to accept the loss of etcd, add --force-quorum-loss ${definition.clusterName}`,
+    ]);
+  }
+  return { coordinator: pickCoordinator(facts), nodes };
+}
+
+/** Finds a master's member by its address, or else by its name, because the machine may have a new address. */
+function memberUrl(master: NodeDefinition, members: readonly Member[]): string {
+  const url = peerUrl(master);
+  if (members.some((member) => member.peerUrl === url)) return url;
+  return members.find(({ name }) => name === master.nodeName)?.peerUrl ?? url;
+}
+
+function leavingNodes(
+  { definition, names, failures, foreign }: ResetFacts,
+  members: readonly IdentifiedMember[],
+): LeavingNode[] {
+  return names.map((name) => {
+    const master = definition.masters.find(({ nodeName }) => nodeName === name);
+    const isDefined = master !== undefined ||
+      definition.workers.some(({ nodeName }) => nodeName === name);
+    return {
+      name,
+      // etcd knows nodes that are no longer in the definition by name or ID.
+      peerUrl: master !== undefined
+        ? memberUrl(master, members)
+        : members.find((one) => !isDefined && [one.name, one.id].includes(name))?.peerUrl ?? "",
+      unreachable: isDefined
+        ? failures.get(name)?.message
+        : "the definition does not contain it anymore, so hakube cannot log in",
+      isOfOtherCluster: foreign.has(name),
+    };
+  });
+}
+
+function assertMasterRemains({ definition, names }: ResetFacts): void {
+  const { clusterName, masters } = definition;
+  if (masters.some(({ nodeName }) => !names.includes(nodeName))) return;
+  const removed = quoteAll(masters.map(({ nodeName }) => nodeName));
+  throw new PreconditionError(
+    `without ${removed} the cluster "${clusterName}" would have no master`,
+    [`to destroy the whole cluster: hakube reset --all --confirm ${clusterName} DEFINITION`],
+  );
+}
+
+function noQuorumError({ definition, facts, members }: ResetFacts): PreconditionError {
+  const { masters, clusterName } = definition;
+  const reached = masters.filter(({ nodeName }) => facts.has(nodeName));
+  const working = reached.filter(({ nodeName }) => facts.get(nodeName)?.initialised === "yes");
+  const problem = members === undefined
+    ? "etcd does not answer"
+    : quorumProblem(computeQuorum(members));
+  return new PreconditionError(
+    `${problem}; hakube can reach ${reached.length} of ${masters.length} masters, and etcd works on ` +
+      `${working.length} of these`,
+    [
+      "repair masters first: hakube install DEFINITION",
+      `to only clean the machines and not change the cluster, add --force-quorum-loss ${clusterName}`,
+    ],
+  );
+}
+
+/** Picks the first remaining master that is part of the cluster and has a ready API server. */
+function pickCoordinator({ definition, names, facts, ready }: ResetFacts): string {
+  const master = definition.masters.find(({ nodeName }) =>
+    !names.includes(nodeName) && ready.has(nodeName) && facts.get(nodeName)?.initialised === "yes"
+  );
+  if (master !== undefined) return master.nodeName;
+  throw new PreconditionError("no API server is ready on the masters that remain", [
+    "repair one of them first: hakube status DEFINITION, and hakube install DEFINITION",
+  ]);
+}

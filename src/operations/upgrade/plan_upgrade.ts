@@ -1,0 +1,243 @@
+import { compareVersions, minorVersion } from "../../definition/version.ts";
+import { ConnectionError, type HakubeError, PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import { quorumViolation } from "../../cluster/quorum.ts";
+import { fullMessage, isFull } from "../../cluster/state/etcd_members.ts";
+import type { NodeState, TargetVersions, UpgradeState } from "../../cluster/state/upgrade_state.ts";
+
+/** The steps of an upgrade, in this order. Within each step, the nodes are in the definition's order. */
+export interface UpgradePlan {
+  /** etcd comes first, as kubeadm does it for the etcd that it manages. One member after another. */
+  readonly etcd: readonly PlannedChange[];
+  /** One master after another. */
+  readonly masters: readonly MasterUpgrade[];
+  /** One batch after another. The workers of a batch are upgraded at the same time. */
+  readonly workers: readonly (readonly PlannedChange[])[];
+}
+
+export interface PlannedChange {
+  readonly node: string;
+  /** Texts such as `Kubernetes 1.36.3 → 1.37.2`. */
+  readonly changes: readonly string[];
+}
+
+export interface MasterUpgrade extends PlannedChange {
+  /** Whether it also upgrades cluster-wide resources: `kubeadm upgrade apply`. */
+  readonly apply: boolean;
+}
+
+/**
+ * Plans an upgrade. It contains only what is left to do, so that planning again after an interruption continues the
+ * upgrade.
+ * @param maxUnavailable how many workers are upgraded at the same time
+ */
+export function planUpgrade(
+  { nodes, unfinishedApply }: UpgradeState,
+  target: TargetVersions,
+  maxUnavailable: number,
+): UpgradePlan {
+  const masters = nodes.filter(({ node }) => node.role === "master");
+  const planChange = (state: NodeState): PlannedChange[] => {
+    const changes = nodeChanges(state, target);
+    return changes.length === 0 ? [] : [{ node: state.node.nodeName, changes }];
+  };
+  const hasApplied = unfinishedApply === "" &&
+    masters.some(({ apiServer }) => apiServer === target.kubernetes);
+  const pending = masters.flatMap((master) => {
+    const [change] = planChange(master);
+    if (change !== undefined) return [change];
+    // `kubeadm upgrade apply` runs on the first master. It may have all versions, but must finish this.
+    if (unfinishedApply === "" || master !== masters[0]) return [];
+    return [{ node: master.node.nodeName, changes: ["finish kubeadm upgrade apply"] }];
+  });
+  return {
+    etcd: masters.flatMap((master) => {
+      const changes = etcdChanges(master, target);
+      return changes.length === 0 ? [] : [{ node: master.node.nodeName, changes }];
+    }),
+    masters: pending.map((change, index) => ({ ...change, apply: index === 0 && !hasApplied })),
+    workers: splitIntoBatches(
+      nodes.filter(({ node }) => node.role === "worker").flatMap(planChange),
+      maxUnavailable,
+    ),
+  };
+}
+
+/** Whether there is nothing to do. */
+export function isEmpty({ etcd, masters, workers }: UpgradePlan): boolean {
+  return etcd.length + masters.length + workers.length === 0;
+}
+
+function etcdChanges({ etcd }: NodeState, target: TargetVersions): string[] {
+  if (etcd === undefined) return [];
+  const from = [etcd.running, etcd.installed].find((version) => version !== target.etcd);
+  if (from !== undefined) return [`etcd ${from === "" ? "" : `${from} `}→ ${target.etcd}`];
+  return etcd.hasSettings ? [] : [`etcd ${target.etcd}: new settings`];
+}
+
+function nodeChanges(
+  { kubeadm, kubelet, containerd, apiServer, node, inCluster }: NodeState,
+  target: TargetVersions,
+): string[] {
+  const kubernetes = [
+    ...(node.role === "master" ? [apiServer] : []),
+    inCluster?.kubelet ?? "",
+    kubelet,
+    kubeadm,
+  ];
+  const from = kubernetes.find((version) => version !== target.kubernetes);
+  const changes = [
+    ...(from === undefined ? [] : [`Kubernetes ${from} → ${target.kubernetes}`]),
+    ...(containerd === target.containerd ? [] : [containerdChange(containerd, target.containerd)]),
+  ];
+  return changes.length === 0 && inCluster?.isBeingUpgraded ? ["finish the upgrade"] : changes;
+}
+
+/** containerd's RELEASES.md promises only upgrades to the next minor release, or from one LTS release to the next. */
+function containerdChange(from: string, to: string): string {
+  const skips = from !== "" && minorNumber(to) - minorNumber(from) > 1;
+  const warning = " (warning: containerd supports upgrades by one minor release at a time)";
+  return `containerd ${from} → ${to}${skips ? warning : ""}`;
+}
+
+/** Splits a list into parts of this size. */
+export function splitIntoBatches<Item>(items: readonly Item[], size: number): Item[][] {
+  const count = Math.ceil(items.length / size);
+  return Array.from({ length: count }, (_, index) => items.slice(index * size, (index + 1) * size));
+}
+
+/** A kubelet may be three minor releases older than its API server (kubernetes.io/releases/version-skew-policy). */
+const kubeletSkew = 3;
+
+/**
+ * The oldest patch release from which an upgrade to the next minor release of etcd is safe. Older ones can lose members
+ * or bring back removed ones (etcd.io/docs, upgrades/upgrade_3_6 and upgrade_3_7).
+ */
+const minEtcdVersions: Readonly<Record<string, string>> = { "3.6": "3.5.32", "3.7": "3.6.11" };
+
+/** Checks whether a cluster can be upgraded. @returns all reasons why not, one sentence each */
+export function upgradeViolations(state: UpgradeState, target: TargetVersions): string[] {
+  const violations = restartViolations(state);
+  if (violations.includes(fullMessage)) return violations;
+  return [
+    ...violations,
+    ...state.nodes.filter(({ failure }) => failure === undefined)
+      .flatMap((node) => checkVersions(node, target)),
+  ];
+}
+
+/** Checks whether nodes can be drained and restarted, one after another. @returns all reasons why not */
+export function restartViolations(state: Pick<UpgradeState, "nodes" | "etcdMembers">): string[] {
+  // Then the API servers may not answer either, so nothing else is certain.
+  if (isFull(state.etcdMembers ?? [])) return [fullMessage];
+  return [...state.nodes.flatMap(checkNode), ...checkQuorum(state)];
+}
+
+/**
+ * Gives a refusal to restart nodes the exit code for unreachable nodes, if there are any. They may return, and may be the
+ * reason for everything else, so the same command can work later.
+ */
+export function restartError(
+  refusal: PreconditionError,
+  { nodes }: Pick<UpgradeState, "nodes">,
+): HakubeError {
+  if (nodes.every(({ failure }) => failure === undefined)) return refusal;
+  const { message, hints } = refusal;
+  return new ConnectionError("unreachable", message, hints, { cause: refusal });
+}
+
+/** @throws PreconditionError or ConnectionError with all reasons why a cluster cannot be upgraded */
+export function assertUpgradable(
+  clusterName: string,
+  state: UpgradeState,
+  target: TargetVersions,
+): void {
+  const violations = upgradeViolations(state, target);
+  if (violations.length === 0) return;
+  throw restartError(
+    new PreconditionError(`"${clusterName}" cannot be upgraded in its current state`, [
+      ...violations,
+      "repair these nodes, or remove them: hakube reset DEFINITION NODE",
+    ]),
+    state,
+  );
+}
+
+function checkNode(
+  { node: { nodeName }, failure, inCluster, hasExpiredCertificates }: NodeState,
+): string[] {
+  if (failure !== undefined) return [`${nodeName} is unreachable: ${failure}`];
+  if (hasExpiredCertificates) {
+    return [`${nodeName} has expired certificates; to renew them: hakube certs renew DEFINITION`];
+  }
+  if (inCluster === undefined) return [`${nodeName} is not in the cluster`];
+  // An interrupted upgrade or reboot may be the reason why a node is not ready.
+  if (inCluster.isReady || inCluster.isBeingUpgraded) return [];
+  return [`${nodeName} is not Ready`];
+}
+
+function checkQuorum(
+  { nodes, etcdMembers }: Pick<UpgradeState, "nodes" | "etcdMembers">,
+): string[] {
+  if (etcdMembers === undefined) return ["etcd does not answer on any master"];
+  const masters = nodes.filter(({ node }) => node.role === "master");
+  const violations = masters.flatMap(({ node }) => {
+    const url = peerUrl(node);
+    if (!etcdMembers.some((member) => member.peerUrl === url)) {
+      return [`${node.nodeName} is not an etcd member`];
+    }
+    return quorumViolation("restart", url, etcdMembers) ?? [];
+  });
+  return [...new Set(violations)];
+}
+
+function checkVersions(
+  { node, kubeadm, kubelet, containerd, apiServer, etcd, inCluster }: NodeState,
+  target: TargetVersions,
+): string[] {
+  const etcdVersions = [etcd?.installed ?? "", etcd?.running ?? ""];
+  const violations = [
+    checkDowngrade("Kubernetes", newest([kubeadm, kubelet, apiServer]), target.kubernetes),
+    checkDowngrade("containerd", containerd, target.containerd),
+    checkDowngrade("etcd", newest(etcdVersions), target.etcd),
+    checkSkippedMinor("Kubernetes", apiServer, target.kubernetes),
+    checkKubeletSkew(inCluster?.kubelet ?? "", target.kubernetes),
+    checkSkippedMinor("etcd", etcd?.running ?? "", target.etcd),
+    checkEtcdPatch(etcd?.running ?? "", target.etcd),
+  ];
+  return violations.flatMap((violation) =>
+    violation === undefined ? [] : [`${node.nodeName}: ${violation}`]
+  );
+}
+
+function checkDowngrade(name: string, installed: string, target: string): string | undefined {
+  if (installed === "" || compareVersions(installed, target) <= 0) return undefined;
+  return `${name} cannot be downgraded from ${installed} to ${target}`;
+}
+
+function checkSkippedMinor(name: string, running: string, target: string): string | undefined {
+  if (running === "" || minorNumber(target) - minorNumber(running) <= 1) return undefined;
+  const [major] = running.split(".");
+  return `${name} must be upgraded one minor release at a time: from ${running} to ` +
+    `${major}.${minorNumber(running) + 1} first, not to ${target}`;
+}
+
+function checkKubeletSkew(kubelet: string, target: string): string | undefined {
+  if (kubelet === "" || minorNumber(target) - minorNumber(kubelet) <= kubeletSkew) return undefined;
+  return `its kubelet ${kubelet} is more than ${kubeletSkew} minor releases older than ${target}`;
+}
+
+function checkEtcdPatch(running: string, target: string): string | undefined {
+  if (running === "" || minorNumber(target) - minorNumber(running) !== 1) return undefined;
+  const required = minEtcdVersions[minorVersion(target)];
+  if (required === undefined || compareVersions(running, required) >= 0) return undefined;
+  return `etcd ${running} must be upgraded to ${required} or newer first, then to ${target}`;
+}
+
+function minorNumber(version: string): number {
+  return Number(version.split(".")[1]);
+}
+
+function newest(versions: readonly string[]): string {
+  return versions.filter((version) => version !== "").toSorted(compareVersions).at(-1) ?? "";
+}
