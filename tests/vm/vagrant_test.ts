@@ -22,6 +22,14 @@ const emulation = [
 ] as const;
 await requirePrograms("vagrant", "haproxy", "ruby", ...emulation);
 
+/** An emulated processor needs seconds for a request. CoreDNS would never be ready, and leaders would lose their leases. */
+const patience = { timeoutSeconds: 60 };
+const coreDNS = { name: "coredns", readinessProbe: patience, livenessProbe: patience };
+const patch = JSON.stringify({ spec: { template: { spec: { containers: [coreDNS] } } } });
+const patches = "/home/vagrant/patches";
+const writePatches = `mkdir ${patches} && echo '${patch}' >${patches}/corednsdeployment.json`;
+const withoutElection = { extraArgs: [{ name: "leader-elect", value: "false" }] };
+
 Deno.test("vagrant up creates a machine with libvirt, and hakube installs a master on it", async (t) => {
   await using site = await makeVagrantSite();
   await using _lab = { [Symbol.asyncDispose]: async () => void await lab("down") };
@@ -37,6 +45,7 @@ Deno.test("vagrant up creates a machine with libvirt, and hakube installs a mast
   await new Timeline().steps(t, [
     ["vagrant up", async () => void await vagrant("up", "master0")],
     ["vagrant ssh", async () => print(await vagrant("ssh", "master0", "-c", describeSystem))],
+    ["patches", async () => void await vagrant("ssh", "master0", "-c", writePatches)],
     ["render", async () => void await hakube("render")],
     ["preflight", async () => void await hakube("preflight")],
     ["install", () => installVisibly(site.directory)],
@@ -64,7 +73,10 @@ end
   );
   const definition = {
     mirrors: JSON.parse(await lab("mirrors")),
-    kubeadm: { initConfiguration: { timeouts: longTimeouts } },
+    kubeadm: {
+      initConfiguration: { timeouts: longTimeouts, patches: { directory: patches } },
+      clusterConfiguration: { controllerManager: withoutElection, scheduler: withoutElection },
+    },
   };
   const settings = { masters: 1, workers: 0, masterMemory: 3072, box: "debian-12", definition };
   await Deno.writeTextFile(`${site.directory}/settings.yaml`, JSON.stringify(settings));
