@@ -18,7 +18,7 @@ Deno.test("layerFindings() finds nothing in this repository", async () => {
   assert.deepEqual(layerFindings(files), []);
 });
 
-const order = ["definition", "plan", "assets", "runs", "install"];
+const order = ["definition", "plan", "assets", "runs", "cluster", "operations"];
 
 Deno.test("layerFindings() allows imports from lower layers only", () => {
   order.forEach((from, position) => {
@@ -33,12 +33,23 @@ Deno.test("layerFindings() allows imports from lower layers only", () => {
 });
 
 Deno.test("layerFindings() keeps rooms on the same floor apart", () => {
-  assert.deepEqual(findingsIn("src/install/b.ts", 'import "../operate/a.ts";'), [
-    "1 [layers] install must not import operate: src/operate/a.ts",
+  assert.deepEqual(findingsIn("src/preflight/b.ts", 'import "../cluster/a.ts";'), [
+    "1 [layers] preflight must not import cluster: src/cluster/a.ts",
   ]);
   assert.deepEqual(findingsIn("src/cli/session/b.ts", 'import "../commands/status/a.ts";'), [
     "1 [layers] cli/session must not import cli/commands: src/cli/commands/status/a.ts",
   ]);
+});
+
+Deno.test("layerFindings() forbids one command to import another", () => {
+  const rules = (path: string, target: string) =>
+    layerFindings([{ path: `src/cli/commands/${path}`, text: `await import("${target}");` }])
+      .map(({ rule }) => rule);
+  assert.deepEqual(rules("apply_command.ts", "./install_command.ts"), ["commands"]);
+  assert.deepEqual(rules("adopt/run_adopt.ts", "../certs/run_certs_list.ts"), ["commands"]);
+  assert.deepEqual(rules("access/ssh_command.ts", "./kubeconfig_command.ts"), ["commands"]);
+  assert.deepEqual(rules("access/ssh_command.ts", "./find_host.ts"), []);
+  assert.deepEqual(rules("apply_command.ts", "../session/run_change.ts"), []);
 });
 
 Deno.test("layerFindings() reports a circle once, with the files in it", () => {
@@ -127,7 +138,7 @@ Deno.test("layerFindings() requires a layer for every file, and rejects imports 
 
 Deno.test("layerFindings() restricts each library to one folder", () => {
   const places: readonly [string, string, string][] = [
-    ["commander", "src/cli/commands/b.ts", "src/operate/b.ts"],
+    ["commander", "src/cli/commands/b.ts", "src/operations/b.ts"],
     ["@commander-js/extra-typings", "src/cli/program.ts", "src/plan/b.ts"],
     ["@inquirer/confirm", "src/adapters/b.ts", "src/cli/program.ts"],
     ["ssh2", "src/adapters/ssh2/b.ts", "src/adapters/b.ts"],

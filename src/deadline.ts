@@ -15,3 +15,15 @@ export async function withDeadline<Result>(
     clearTimeout(timer);
   }
 }
+
+/** Waits for the work, or throws the error as soon as the signal is aborted. */
+export function unlessAborted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal,
+  error: Error,
+): Promise<Result> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  signal.addEventListener("abort", () => reject(error), { once: true });
+  promise.catch(() => {});
+  return Promise.race([work, promise]);
+}

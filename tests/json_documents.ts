@@ -42,7 +42,7 @@ export function documentsIn(stdout: string): PrintedDocument[] {
   return stdout.trimEnd().split("\n").map((line) => {
     const document = JSON.parse(line) as PrintedDocument;
     const described = allDocuments.find(({ kind }) => kind === document.kind);
-    ok(described, `this kind is missing in scripts/reference/json_documents.ts: ${line}`);
+    ok(described, `no module exports a document of this kind: ${line}`);
     assertValid(document, schemas[document.kind]);
     // zod removes fields that are not described.
     const current = described.schema.parse(document) as PrintedDocument;

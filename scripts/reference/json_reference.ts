@@ -1,3 +1,4 @@
+import { changingCommands } from "../../src/cli/progress/run_documents.ts";
 import { allDocuments } from "./json_documents.ts";
 import type { JsonDocument } from "../../src/json_document.ts";
 import { documentSchemas, type JsonSchema } from "./json_schema.ts";
@@ -44,7 +45,10 @@ export function jsonReference(): string {
 }
 
 function sectionOf({ kind, commands, meaning }: JsonDocument, schema: JsonSchema): string[] {
-  const by = commands.map((name) => name === "*" ? "every command" : `\`hakube ${name}\``);
+  const by = commands.map((name) => {
+    if (name === changingCommands) return "every command that runs scripts on nodes";
+    return name === "*" ? "every command" : `\`hakube ${name}\``;
+  });
   const head = [`## ${kind}`, `Printed by ${by.join(", ")}. ${meaning}`];
   if (schema.oneOf === undefined) return [...head, ...fieldTable(schema)];
   return [...head, ...schema.oneOf.flatMap(eventSection)];

@@ -13,7 +13,7 @@ export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("@peculiar/x509|reflect-metadata"), home: "src/assets/pki/" },
   { library: specifierPattern("eta"), home: "src/assets/" },
   { library: specifierPattern("highlight\\.js"), home: "src/cli/commands/inspect/" },
-  { library: specifierPattern("diff"), home: "src/cli/commands/diff/" },
+  { library: specifierPattern("diff"), home: "src/cli/output/" },
   { library: specifierPattern("age-encryption"), home: "src/assets/archive/" },
   { library: specifierPattern("@noble/ciphers"), home: "src/cluster/snapshot/" },
 ];

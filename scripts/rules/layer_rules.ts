@@ -111,12 +111,23 @@ function importFindings(
     if (isTest({ path: target })) {
       return [report(line, "tests", `src must not import tests: ${target}`)];
     }
+    if (isOtherCommand(path, target)) {
+      const advice = "move what they share to src/operations/, src/cluster/ or src/cli/session/";
+      return [report(line, "commands", `a command must not import ${target}: ${advice}`)];
+    }
     const other = roomOf(target);
     if (other !== undefined && mayImport(room, other)) return [];
     return [
       report(line, "layers", `${room.name} must not import ${other?.name ?? "this"}: ${target}`),
     ];
   });
+}
+
+/** Each file or folder in `commands/` is a command, or a group of them with shared helpers. */
+function isOtherCommand(path: string, target: string): boolean {
+  const [own, other] = [path, target].map((one) => /^src\/cli\/commands\/([^/]+)/.exec(one)?.[1]);
+  if (own === undefined || other === undefined) return false;
+  return own !== other || target.endsWith("_command.ts");
 }
 
 function mayImport(from: Room, to: Room): boolean {

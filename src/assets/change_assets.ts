@@ -49,6 +49,8 @@ export async function changeAssets(
 export interface ChangeableAssets extends CheckedAssets {
   /** Runs a function that changes the assets, and checks them again. */
   change<Result>(change: () => Promise<Result>): Promise<Result>;
+  /** Checks the assets again. @throws AssetsError if they do not match the plan any more */
+  reload(): Promise<void>;
 }
 
 /** Makes checked assets changeable. */
@@ -56,8 +58,12 @@ export function changeableAssets(
   plan: ClusterPlan,
   assets: CheckedAssets,
   ports: Pick<Ports, "files">,
+  allowEdited = true,
 ): ChangeableAssets {
   let current = assets;
+  const reload = async (): Promise<void> => {
+    current = await checkAssets(plan, assets.directory, ports, { allowEdited });
+  };
   return {
     directory: assets.directory,
     get manifest() {
@@ -69,9 +75,10 @@ export function changeableAssets(
     read: (path) => current.read(path),
     readLine: (path) => current.readLine(path),
     script: (nodeName) => current.script(nodeName),
+    reload,
     async change(change) {
       const result = await change();
-      current = await checkAssets(plan, assets.directory, ports, { allowEdited: true });
+      await reload();
       return result;
     },
   };

@@ -3,6 +3,7 @@ import { mapLimit } from "../concurrency.ts";
 import { AssetsError } from "../errors.ts";
 import { type ClusterPlan, scriptPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
 import { type AssetFile, assetInventory, fileConcurrency } from "./asset_inventory.ts";
 import {
   assertPrivateKeys,
@@ -11,11 +12,10 @@ import {
   readAssetsState,
 } from "./assets_state.ts";
 import type { ClusterRecord } from "./cluster_record.ts";
+import { assertFixedSettings } from "./cluster_settings.ts";
 import { isRenderedFrom } from "./definition_digest.ts";
 import { sha256 } from "./digest.ts";
-import { assertFixedSettings } from "./cluster_settings.ts";
 import type { Manifest } from "./manifest.ts";
-import { quoteForShell } from "../quote_for_shell.ts";
 
 /** Assets that match the definition. Paths are relative to the directory. */
 export interface CheckedAssets {
@@ -30,6 +30,9 @@ export interface CheckedAssets {
   /** Reads a node's boot script. */
   script(nodeName: string): Promise<string>;
 }
+
+/** The assets are of the same cluster, but a render has to update them. */
+export class OutdatedAssetsError extends AssetsError {}
 
 /**
  * Checks that the assets were rendered from this definition and have not changed since.
@@ -51,7 +54,7 @@ export async function checkAssets(
   await assertPrivateKeys(files, directory, state);
   assertFixedSettings(state.cluster, plan, directory);
   if (!isRenderedFrom(manifest, plan.definition)) {
-    throw new AssetsError(
+    throw new OutdatedAssetsError(
       `the definition has changed since the assets in ${directory} were rendered`,
       [renderHint],
     );

@@ -1,4 +1,4 @@
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { FileAppender, FileInfo, FileReader, Files, Lock } from "../ports.ts";
 
 interface OverlayFile {
@@ -14,7 +14,7 @@ export class OverlayFiles implements Files {
   /** By normalized path; undefined if the file was removed. */
   readonly #changes = new Map<string, OverlayFile | undefined>();
 
-  constructor(readonly base: Pick<Files, "read" | "stat" | "list">) {}
+  constructor(readonly base: Pick<Files, "read" | "stat" | "list" | "realPath">) {}
 
   async read(path: string): Promise<Uint8Array | undefined> {
     const key = normalize(path);
@@ -29,7 +29,9 @@ export class OverlayFiles implements Files {
   }
 
   realPath(path: string): Promise<string | undefined> {
-    return Promise.reject(new Error(`${path}: symbolic links are not supported in memory`));
+    const key = normalize(path);
+    if (!this.#changes.has(key)) return this.base.realPath(path);
+    return Promise.resolve(this.#changes.get(key) && resolve(path));
   }
 
   async list(path: string): Promise<string[]> {

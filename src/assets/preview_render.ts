@@ -7,7 +7,12 @@ import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lacksPrivateKeys, readAssetsState } from "./assets_state.ts";
 import { removedNodes } from "./orphans.ts";
 import { OverlayFiles } from "./overlay_files.ts";
-import { assertPossibleChanges, renderAssets, type RenderReport } from "./render_assets.ts";
+import {
+  assertPossibleChanges,
+  keepSecrets,
+  renderAssets,
+  type RenderReport,
+} from "./render_assets.ts";
 import type { ScriptRenderer } from "./render_script.ts";
 import { sshKeyComment } from "./shared_secrets.ts";
 
@@ -25,6 +30,8 @@ export interface RenderPreview {
   readonly report: RenderReport;
   /** Whether there are no private keys, so that only the boot scripts were compared. */
   readonly onlyScripts: boolean;
+  /** The file system as it would be afterwards. */
+  readonly files: Files;
   /** A node's new boot script. */
   script(nodeName: string): Promise<string>;
 }
@@ -48,12 +55,7 @@ export async function previewRender(
   const onlyScripts = await lacksPrivateKeys(overlay, directory, state);
   const report = onlyScripts
     ? await renderScripts(plan, renderScript, directory, overlay)
-    : await renderAssets(plan, renderScript, directory, { ...ports, files: overlay }, {
-      overwriteSecrets: false,
-      destroyCluster: undefined,
-      overwriteScripts: true,
-      prune: false,
-    });
+    : await renderAssets(plan, renderScript, directory, { ...ports, files: overlay }, keepSecrets);
   const newKeys = await newSshKeys(plan, overlay, report);
   const textAt = async (files: Pick<Ports["files"], "read">, path: string) =>
     new TextDecoder().decode(await files.read(join(directory, path)));
@@ -67,6 +69,7 @@ export async function previewRender(
   return {
     report,
     onlyScripts,
+    files: overlay,
     script: (nodeName) => script(scriptPath(plan.definition, nodeName)),
     changes: await mapLimit(sorted, fileConcurrency, async (written): Promise<PreviewedFile> => {
       const { path } = written;

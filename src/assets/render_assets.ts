@@ -24,11 +24,11 @@ import {
 import { copyTree } from "./assets_tree.ts";
 import { ensureCAs, ensureLeafCertificates, type StoredCAs } from "./certificates.ts";
 import { timeForName } from "./cluster_record.ts";
+import { assertFixedSettings } from "./cluster_settings.ts";
 import { definitionDigest } from "./definition_digest.ts";
 import { keepVersions } from "./kept_defaults.ts";
-import { assertFixedSettings } from "./cluster_settings.ts";
-import { assertNotRenamed, nodeAddresses } from "./node_addresses.ts";
 import { manifestFormat, manifestText } from "./manifest.ts";
+import { assertNotRenamed, nodeAddresses } from "./node_addresses.ts";
 import { handleOrphans, type Orphans, removeLeftovers, removeSecrets } from "./orphans.ts";
 import type { ScriptRenderer } from "./render_script.ts";
 import { repairRotations } from "./repair_rotations.ts";
@@ -49,6 +49,14 @@ export interface RenderOptions {
   /** Called after each file. */
   readonly onProgress?: (done: number, total: number) => void;
 }
+
+/** The options of a plain `hakube render`. */
+export const keepSecrets: RenderOptions = {
+  overwriteSecrets: false,
+  destroyCluster: undefined,
+  overwriteScripts: true,
+  prune: false,
+};
 
 /** The result of a render. Paths are relative to the directory. */
 export interface RenderReport {

@@ -161,3 +161,11 @@ export function parseCount(text: string): number {
   if (/^\d+$/.test(text) && number >= 1 && number <= 10_000) return number;
   throw new InvalidArgumentError("Use a whole number from 1 to 10000.");
 }
+
+/** The option `--ignore-preflight`. */
+export function ignorePreflightOption(): Option<"--ignore-preflight <checks>"> {
+  return new Option(
+    "--ignore-preflight <checks>",
+    "preflight checks to ignore, separated by commas",
+  );
+}

@@ -226,3 +226,8 @@ export function allNodes(definition: ClusterDefinition): NodeDefinition[] {
 export function usesIpv6({ podNetworkCIDR }: Pick<ClusterDefinition, "podNetworkCIDR">): boolean {
   return podNetworkCIDR.includes(":");
 }
+
+/** The names of these nodes. */
+export function namesOf(nodes: readonly Pick<NodeDefinition, "nodeName">[]): string[] {
+  return nodes.map(({ nodeName }) => nodeName);
+}

@@ -1,10 +1,95 @@
 import { Buffer } from "node:buffer";
+import { z } from "zod";
 import { sha256 } from "../assets/digest.ts";
-import type { NodeOutcome } from "../runs/run_events.ts";
-import type { ScriptRuns } from "../runs/script_runs.ts";
-import { OperationSequence } from "./sequence.ts";
-import { splitIntoBatches } from "./upgrade/plan_upgrade.ts";
-import type { NodeState } from "../cluster/state/upgrade_state.ts";
+import { factsOf, type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
+import {
+  assertClusterInstalled,
+  blameUnreachable,
+  restartError,
+  restartViolations,
+} from "../cluster/preconditions.ts";
+import { findCoordinator, queryUpgradeState } from "../cluster/query_cluster.ts";
+import { selectNodes } from "../cluster/select_nodes.ts";
+import type { NodeState, UpgradeState } from "../cluster/state/upgrade_state.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import { PreconditionError } from "../errors.ts";
+import { type DocumentFields, jsonDocument } from "../json_document.ts";
+import { ask, type Change, linesIf, type Operation } from "./change.ts";
+import { type DrainLimits, drainNote } from "./drain_limits.ts";
+import { type OperationSequence, splitIntoBatches } from "./sequence.ts";
+
+export const rebootPlanDocument = jsonDocument("RebootPlan", {
+  commands: ["reboot"],
+  meaning: "The nodes that will reboot. Events follow, except with `--dry-run`.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  masters: z.array(z.string()).describe("Masters, rebooted first and one at a time."),
+  workers: z.array(z.array(z.string()))
+    .describe("Workers, rebooted last. Each inner list reboots in parallel."),
+  resumes: z.boolean().describe(
+    "Whether an earlier reboot was interrupted. Then only the remaining nodes are listed.",
+  ),
+  command: z.string().optional().describe("The command that runs on each node before it reboots."),
+});
+
+/** What the user asks for. */
+export interface RebootRequest extends DrainLimits {
+  /** The nodes that the user named; none for all nodes. */
+  readonly names: readonly string[];
+  /** A shell command that runs as root on each drained node before it reboots. */
+  readonly command: string | undefined;
+}
+
+/** Reboots nodes one after another, while the cluster stays in use. */
+export function reboot(request: RebootRequest): Operation {
+  return {
+    prepare(cluster) {
+      const nodes = selectNodes(cluster.plan, request.names);
+      assertClusterInstalled(cluster);
+      return nodes;
+    },
+    async plan(cluster) {
+      const nodes = selectNodes(cluster.plan, request.names);
+      const plan = await blameUnreachable(cluster, nodes, () => planIdle(cluster, nodes, request));
+      return rebootChange(cluster.plan.definition, plan, await findCoordinator(cluster), request);
+    },
+  };
+}
+
+async function planIdle(
+  cluster: LiveCluster,
+  nodes: readonly NodeDefinition[],
+  request: RebootRequest,
+): Promise<RebootPlan> {
+  const planNow = async (): Promise<RebootPlan> => {
+    const all = await queryUpgradeState(cluster);
+    const state = { ...all, nodes: all.nodes.filter(({ node }) => nodes.includes(node)) };
+    assertRebootPossible(cluster.plan.definition.clusterName, state);
+    return planReboot(state.nodes, request, cluster.ports.clock.now());
+  };
+  const plan = await planNow();
+  // The runs may be the reboots of an interrupted command, to which this one attaches. Wait for all others, and until
+  // all nodes are marked.
+  const mustWait = factsOf(cluster.runs).values().some(({ run }) =>
+    run !== null && (!plan.resumes || run.runId.includes("-plan-reboot-"))
+  );
+  if (!mustWait) return plan;
+  await refreshFacts(cluster);
+  return await planNow();
+}
+
+/** @throws PreconditionError or ConnectionError with all reasons why these nodes cannot reboot */
+export function assertRebootPossible(clusterName: string, state: UpgradeState): void {
+  const violations = restartViolations(state);
+  if (violations.length === 0) return;
+  throw restartError(
+    new PreconditionError(`nodes of "${clusterName}" cannot reboot now`, [
+      ...violations,
+      "to see what is wrong: hakube status DEFINITION",
+    ]),
+    state,
+  );
+}
 
 /** The order of a reboot. Within each list, the nodes are in the definition's order. */
 export interface RebootPlan {
@@ -26,17 +111,6 @@ export interface RebootingNode {
   readonly bootId: string;
 }
 
-/** What the user asks for. */
-export interface RebootRequest {
-  /** How many workers reboot at the same time. */
-  readonly maxUnavailable: number;
-  /** The nodes that the user named; none for all nodes. */
-  readonly names: readonly string[];
-  /** A shell command that runs as root on each drained node before it reboots; empty for none. */
-  readonly command: string;
-  readonly now: Date;
-}
-
 /** An older reboot is not continued. Otherwise, the updates of this week would reach only the nodes left from last week. */
 const maxSeconds = 3 * 24 * 3600;
 
@@ -47,7 +121,8 @@ const maxSeconds = 3 * 24 * 3600;
  */
 export function planReboot(
   nodes: readonly NodeState[],
-  { maxUnavailable, names, command, now }: RebootRequest,
+  { maxUnavailable, names, command = "" }: RebootRequest,
+  now: Date,
 ): RebootPlan {
   const hash = sha256(JSON.stringify([names, command])).slice(0, 12);
   const seconds = Math.floor(now.getTime() / 1000);
@@ -68,29 +143,57 @@ export function planReboot(
   };
 }
 
-export interface RebootOptions {
-  /** How long to wait for a node to drain. */
-  readonly drainSeconds: number;
-  /** The same as in {@link RebootRequest}. */
-  readonly command: string;
+/** @param coordinator name of the master that marks the nodes and drains workers */
+export function rebootChange(
+  definition: ClusterDefinition,
+  plan: RebootPlan,
+  coordinator: string,
+  request: RebootRequest,
+): Change {
+  const { clusterName } = definition;
+  const { resumes } = plan;
+  const { command } = request;
+  const masters = plan.masters.map(({ node }) => node);
+  const workers = plan.workers.map((batch) => batch.map(({ node }) => node));
+  const document = { kind: "RebootPlan", clusterName, masters, workers, resumes, command } as const;
+  return {
+    document: document satisfies DocumentFields<typeof rebootPlanDocument>,
+    heading: resumes
+      ? `An earlier reboot of "${clusterName}" was interrupted. These nodes are left, in this order:`
+      : `These nodes of "${clusterName}" reboot in this order:`,
+    stages: [{
+      title: "reboot",
+      details: [...masters, ...workers.map((batch) => batch.join(", "))],
+      nodes: [...new Set([...masters, coordinator, ...workers.flat()])],
+      run: (sequence) => rebootNodes(sequence, plan, coordinator, request),
+    }],
+    notes: linesIf(
+      [
+        plan.replaces,
+        "An earlier reboot was interrupted. This one starts from the beginning, because the command or the " +
+        "nodes are different, or three days have passed.",
+      ],
+      [command !== undefined, `Before it reboots, each node runs: ${command}`],
+      [true, drainNote],
+      [
+        masters.length > 0 && definition.masters.length < 3,
+        "With fewer than three masters, the API is unavailable while a master reboots.",
+      ],
+    ),
+    confirmation: ask("Reboot these nodes?"),
+  };
 }
 
-/**
- * Reboots nodes, and starts nothing new after a failure.
- * @param coordinator name of the master that marks the nodes and drains workers
- * @returns one outcome per node
- */
-export async function rebootNodes(
-  runs: Pick<ScriptRuns, "run">,
+async function rebootNodes(
+  sequence: OperationSequence,
   { masters, workers, resumes, request }: RebootPlan,
   coordinator: string,
-  { drainSeconds, command }: RebootOptions,
-): Promise<NodeOutcome[]> {
-  const sequence = new OperationSequence(runs);
+  { drainSeconds, command = "" }: RebootRequest,
+): Promise<void> {
   const bootIds = new Map(
     [...masters, ...workers.flat()].map(({ node, bootId }) => [node, bootId]),
   );
-  const reboot = (node: string) =>
+  const rebootNode = (node: string) =>
     sequence.run(node, "reboot_node", {
       drainSeconds: `${drainSeconds}`,
       boot: bootIds.get(node) ?? "",
@@ -103,10 +206,9 @@ export async function rebootNodes(
       request,
     });
   }
-  for (const { node } of masters) await reboot(node);
+  for (const { node } of masters) await rebootNode(node);
   for (const batch of workers) {
     const names = batch.map(({ node }) => node);
-    await sequence.runDrained(names, coordinator, drainSeconds, reboot);
+    await sequence.runDrained(names, coordinator, drainSeconds, rebootNode);
   }
-  return sequence.outcomes;
 }

@@ -1,18 +1,23 @@
 import assert from "node:assert/strict";
+import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
 import { upgradeStateOf } from "../../tests/fakes/upgrade_state.ts";
+import type { NodeState } from "../cluster/state/upgrade_state.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { ScriptInputs } from "../runs/script_runs.ts";
-import { planReboot, rebootNodes, type RebootPlan } from "./reboot.ts";
+import { planReboot, rebootChange, type RebootPlan, type RebootRequest } from "./reboot.ts";
+import { OperationSequence } from "./sequence.ts";
 
-const updates = { maxUnavailable: 1, names: [], command: "apt-get upgrade" };
+const updates = { maxUnavailable: 1, names: [], command: "apt-get upgrade", drainSeconds: 300 };
 const start = new Date("2026-12-01T02:00:00Z");
 const hoursLater = (hours: number): Date => new Date(start.getTime() + hours * 3_600_000);
 const request = { ...updates, now: start };
+const planAt = (nodes: readonly NodeState[], request: RebootRequest & { now: Date }) =>
+  planReboot(nodes, request, request.now);
 
 /** The nodes of a cluster in which {@link request} was interrupted. @param boots that still have to end, by node name */
 function nodes(boots: Readonly<Record<string, string>> = {}) {
   const { nodes } = upgradeStateOf();
-  const [hash = "", seconds] = planReboot(nodes, request).request.split(".");
+  const [hash = "", seconds] = planAt(nodes, request).request.split(".");
   return nodes.map((state) => {
     const boot = boots[state.node.nodeName];
     return state.inCluster === undefined || boot === undefined ? state : {
@@ -31,12 +36,15 @@ async function play(plan: RebootPlan, failing?: string): Promise<string[]> {
     const state = text.startsWith(failing ?? "none") ? "failed" as const : "ok" as const;
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
   };
-  await rebootNodes({ run }, plan, "m0", { drainSeconds: 300, command: "" });
+  const sequence = new OperationSequence({ run });
+  for (const stage of rebootChange(resolvedDefinition(), plan, "m0", updates).stages) {
+    await stage.run(sequence);
+  }
   return log;
 }
 
-Deno.test("rebootNodes() reboots one master at a time, then workers in batches", async () => {
-  assert.deepEqual(await play(planReboot(nodes(), { ...request, maxUnavailable: 2 })), [
+Deno.test("rebootChange() reboots one master at a time, then workers in batches", async () => {
+  assert.deepEqual(await play(planAt(nodes(), { ...request, maxUnavailable: 2 })), [
     "m0 plan_reboot m0 m1 m2 w0 w1",
     "m0 reboot_node b00-m0",
     "m1 reboot_node b00-m1",
@@ -48,18 +56,18 @@ Deno.test("rebootNodes() reboots one master at a time, then workers in batches",
   ]);
 });
 
-Deno.test("rebootNodes() starts nothing after a failure", async () => {
-  const log = await play(planReboot(nodes(), request), "m1 reboot_node");
+Deno.test("rebootChange() starts nothing after a failure", async () => {
+  const log = await play(planAt(nodes(), request), "m1 reboot_node");
   assert.equal(log.at(-1), "m1 reboot_node b00-m1");
 });
 
 Deno.test("planReboot() continues an interrupted reboot with the nodes that are left", async () => {
   // m2 has rebooted already, but hakube has not made it schedulable again.
-  const plan = planReboot(nodes({ m2: "a00-m2", w1: "b00-w1" }), {
+  const plan = planAt(nodes({ m2: "a00-m2", w1: "b00-w1" }), {
     ...updates,
     now: hoursLater(48),
   });
-  assert.equal(plan.request, planReboot(nodes(), request).request);
+  assert.equal(plan.request, planAt(nodes(), request).request);
   assert.deepEqual(await play(plan), [
     "m2 reboot_node a00-m2",
     "m0 drain_nodes w1",
@@ -76,10 +84,10 @@ Deno.test("planReboot() starts again with all nodes for another request, or afte
     { ...request, names: ["m0", "m1", "m2", "w0", "w1"] },
   ];
   for (const other of others) {
-    const plan = planReboot(interrupted, other);
+    const plan = planAt(interrupted, other);
     assert.deepEqual([plan.resumes, plan.replaces], [false, true]);
     assert.equal(plan.masters.length, 3);
     assert.deepEqual(plan.workers.flat().map(({ bootId }) => bootId), ["b00-w0", "b00-w1"]);
-    assert.notEqual(plan.request, planReboot(nodes(), request).request);
+    assert.notEqual(plan.request, planAt(nodes(), request).request);
   }
 });

@@ -3,46 +3,14 @@ import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
 
-/** Something to do for one node. */
-export interface NodeTask {
-  readonly node: string;
-  readonly run: () => Promise<NodeOutcome>;
-}
-
-/**
- * Runs one task after another, and skips the rest after the first that does not succeed: the same problem would
- * probably affect the other nodes too.
- * @param onOutcome called for each outcome, including skipped ones
- * @returns one outcome per task, in order
- */
-export async function runSequentially(
-  tasks: readonly NodeTask[],
-  onOutcome: (outcome: NodeOutcome) => void = () => {},
-): Promise<NodeOutcome[]> {
-  const outcomes: NodeOutcome[] = [];
-  let failed: string | undefined;
-  for (const { node, run } of tasks) {
-    const outcome = failed === undefined ? await run() : skippedAfter(failed, node);
-    onOutcome(outcome);
-    outcomes.push(outcome);
-    if (outcome.state !== "ok") failed ??= node;
-  }
-  return outcomes;
-}
-
-/** @param failed name of the node that did not succeed */
-export function skippedAfter(failed: string, node: string): NodeOutcome {
-  return skippedOutcome(node, `not started: "${failed}" did not finish`);
-}
-
 /** Several operations on the same nodes. Nothing new starts after the first that does not succeed. */
 export class OperationSequence {
-  readonly #runs: Pick<ScriptRuns, "run">;
+  readonly runs: Pick<ScriptRuns, "run">;
   readonly #outcomes = new Map<string, NodeOutcome>();
   #failed: string | undefined;
 
   constructor(runs: Pick<ScriptRuns, "run">) {
-    this.#runs = runs;
+    this.runs = runs;
   }
 
   /** One outcome per node, which includes all its operations. */
@@ -57,8 +25,14 @@ export class OperationSequence {
 
   /** Runs an operation on a node, or skips it after a failure. */
   async run(node: string, operation: OperationName, inputs: ScriptInputs = {}): Promise<void> {
-    if (this.#failed !== undefined) return this.add(skippedAfter(this.#failed, node));
-    this.add(await this.#runs.run(node, operation, inputs));
+    await this.runTask(node, () => this.runs.run(node, operation, inputs));
+  }
+
+  /** Does something for a node, or skips it after a failure: the same problem would probably affect this node too. */
+  async runTask(node: string, task: () => Promise<NodeOutcome>): Promise<NodeOutcome> {
+    const outcome = this.#failed === undefined ? await task() : skippedAfter(this.#failed, node);
+    this.add(outcome);
+    return outcome;
   }
 
   /**
@@ -85,17 +59,33 @@ export class OperationSequence {
     const done = nodes.filter((node) => this.#outcomes.get(node)?.state === "ok");
     // Uncordon these workers even if another one of the batch has failed.
     if (done.length > 0) {
-      this.add(await this.#runs.run(coordinator, "uncordon_nodes", names(done)));
+      this.add(await this.runs.run(coordinator, "uncordon_nodes", names(done)));
     }
   }
 
-  /** Merges the outcome with earlier ones of the same node. The first failure stays. */
+  /** Adds an outcome. Nothing new starts unless it is `ok`. */
   add(outcome: NodeOutcome): void {
+    this.tolerate(outcome);
+    if (outcome.state !== "ok") this.#failed ??= outcome.node;
+  }
+
+  /** Merges the outcome with earlier ones of the same node, and continues in any case. The first failure stays. */
+  tolerate(outcome: NodeOutcome): void {
     const earlier = this.#outcomes.get(outcome.node);
     if (earlier === undefined) this.#outcomes.set(outcome.node, outcome);
     else if (earlier.state === "ok") {
       this.#outcomes.set(outcome.node, mergedOutcome(earlier, outcome));
     }
-    if (outcome.state !== "ok") this.#failed ??= outcome.node;
   }
+}
+
+/** @param failed name of the node that did not succeed */
+function skippedAfter(failed: string, node: string): NodeOutcome {
+  return skippedOutcome(node, `not started: "${failed}" did not finish`);
+}
+
+/** Splits a list into parts of this size. */
+export function splitIntoBatches<Item>(items: readonly Item[], size: number): Item[][] {
+  const count = Math.ceil(items.length / size);
+  return Array.from({ length: count }, (_, index) => items.slice(index * size, (index + 1) * size));
 }

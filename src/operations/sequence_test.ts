@@ -1,22 +1,25 @@
 import assert from "node:assert/strict";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
-import { runSequentially } from "./sequence.ts";
+import { OperationSequence } from "./sequence.ts";
 
-Deno.test("runSequentially() skips all tasks after one that did not succeed", async () => {
-  const started: string[] = [];
-  const reported: NodeOutcome[] = [];
-  const tasks = ["m0", "m1", "m2"].map((node) => ({
-    node,
-    run: () => {
-      started.push(node);
-      const state = node === "m1" ? "failed" as const : "ok" as const;
-      return Promise.resolve({ ...skippedOutcome(node, ""), state });
-    },
-  }));
-  const outcomes = await runSequentially(tasks, (outcome) => reported.push(outcome));
-  assert.deepEqual(started, ["m0", "m1"]);
-  assert.deepEqual(outcomes.map(({ state }) => state), ["ok", "failed", "skipped"]);
-  assert.equal(outcomes[2]?.message, 'not started: "m1" did not finish');
-  assert.deepEqual(reported, outcomes);
+const run = (node: string) =>
+  Promise.resolve<NodeOutcome>({
+    ...skippedOutcome(node, ""),
+    state: node === "m1" ? "failed" : "ok",
+  });
+
+Deno.test("OperationSequence skips all operations after one that did not succeed", async () => {
+  const sequence = new OperationSequence({ run });
+  for (const node of ["m0", "m1", "m2"]) await sequence.run(node, "renew");
+  assert.deepEqual(sequence.outcomes.map(({ state }) => state), ["ok", "failed", "skipped"]);
+  assert.equal(sequence.outcomes[2]?.message, 'not started: "m1" did not finish');
+});
+
+Deno.test("OperationSequence continues after a failure that it tolerates, and still reports it", async () => {
+  const sequence = new OperationSequence({ run });
+  sequence.tolerate(await run("m1"));
+  await sequence.run("m2", "renew");
+  assert.deepEqual(sequence.outcomes.map(({ state }) => state), ["failed", "ok"]);
+  assert.equal(sequence.failed, undefined);
 });

@@ -1,8 +1,11 @@
+import type { UnverifiedAssets } from "../assets/check_assets.ts";
+import { readPreflightScript } from "../assets/templates.ts";
 import { mapLimit } from "../concurrency.ts";
 import { withDeadline } from "../deadline.ts";
-import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, groupFailures } from "../errors.ts";
-import type { SshConnection } from "../ports.ts";
+import type { Ports, SshConnection } from "../ports.ts";
+import { readCADigests } from "../runs/connect_nodes.ts";
 import { checkLeftovers, checkVersions } from "./check_leftovers.ts";
 import {
   checkClocks,
@@ -52,12 +55,27 @@ export interface PreflightOptions extends NetworkOptions {
   readonly program: string;
   readonly assets: CheckContext["assets"];
   readonly opensFirewall: CheckContext["opensFirewall"];
+  /** Names of nodes that get the versions of the definition before their boot scripts run. */
+  readonly upgraded?: readonly string[];
   /** Returns a connection. Preflight does not close it. */
   readonly connect: (node: NodeDefinition) => Promise<SshConnection>;
   /** How many nodes to connect to at a time. */
   readonly concurrency: number;
   /** Skip what needs open ports. The rest takes one or two seconds. */
   readonly isQuick: boolean;
+}
+
+/** The options that do not depend on the command. @param assets they tell which cluster a machine belongs to */
+export async function preflightInputs(
+  definition: ClusterDefinition,
+  assets: Pick<UnverifiedAssets, "read" | "clusterRecord"> | undefined,
+  { files, clock, random }: Pick<Ports, "files" | "clock" | "random">,
+): Promise<Pick<PreflightOptions, "definition" | "clock" | "random" | "program" | "assets">> {
+  const identity = assets && {
+    caSha256: await readCADigests(assets),
+    etcdClusterId: assets.clusterRecord?.etcdClusterId,
+  };
+  return { definition, clock, random, program: await readPreflightScript(files), assets: identity };
 }
 
 /** Timeout for measuring one node, after it is connected. */
@@ -69,7 +87,8 @@ export async function runPreflight(options: PreflightOptions): Promise<Preflight
   try {
     const measurements = await measureAll(options, sessions);
     const findings = [
-      ...checkMeasurements(measurements, options),
+      ...checkMeasurements(measurements, options)
+        .filter(({ id, node }) => id !== "versions" || !options.upgraded?.includes(node)),
       ...skippedChecks(measurements.nodes, options),
     ];
     return makeReport(findings, options.ignored, options.nodes.map(({ nodeName }) => nodeName));

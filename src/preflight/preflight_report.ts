@@ -1,6 +1,10 @@
 import { z } from "zod";
 import type { DeepReadonly } from "../deep_readonly.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { quote } from "../definition/quote.ts";
+import { didYouMean } from "../definition/suggest.ts";
+import { UsageError } from "../errors.ts";
+import { jsonDocument } from "../json_document.ts";
 import {
   type CheckId,
   checkIds,
@@ -85,4 +89,19 @@ export function makeReport(
       severities.indexOf(one.severity) - severities.indexOf(other.severity)
     ),
   };
+}
+
+export const preflightReportDocument = jsonDocument("PreflightReport", {
+  commands: ["preflight", "install", "apply", "adopt"],
+  meaning: "The results of all preflight checks. `install` runs only the quick ones.",
+}, preflightReportSchema.shape);
+
+/** Parses the value of `--ignore-preflight`: names of checks, separated by commas. @throws UsageError */
+export function parseIgnoredChecks(text: string | undefined): CheckId[] {
+  const names = (text ?? "").split(",").map((name) => name.trim()).filter((name) => name !== "");
+  return names.map((name) => {
+    const id = checkIds.find((id) => id === name);
+    if (id !== undefined) return id;
+    throw new UsageError(`unknown preflight check ${quote(name)}`, [didYouMean(name, checkIds)]);
+  });
 }

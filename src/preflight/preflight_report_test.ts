@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
+import { UsageError } from "../errors.ts";
 import type { CheckId, NodeFinding } from "./preflight_checks.ts";
-import { ignoredChecks, makeReport } from "./preflight_report.ts";
+import { ignoredChecks, makeReport, parseIgnoredChecks } from "./preflight_report.ts";
 
 const order = ["m0", "m1", "w0"];
 
@@ -55,4 +56,18 @@ Deno.test("ignoredChecks() includes the errors that kubeadm ignores", () => {
     ignoredChecks(definition, ["ports"]),
     new Set(["cpus", "memory", "os", "ports"]),
   );
+});
+
+Deno.test("parseIgnoredChecks() accepts names separated by commas", () => {
+  assert.deepEqual(parseIgnoredChecks("cpus, etcd-disk,"), ["cpus", "etcd-disk"]);
+  assert.deepEqual(parseIgnoredChecks(undefined), []);
+});
+
+Deno.test("parseIgnoredChecks() suggests a similar name for an unknown check", () => {
+  assert.throws(() => parseIgnoredChecks("cpus,memroy"), (error) => {
+    assert.ok(error instanceof UsageError);
+    assert.match(error.message, /"memroy"/);
+    assert.deepEqual(error.hints[0], 'did you mean "memory"?');
+    return true;
+  });
 });

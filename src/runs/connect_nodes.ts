@@ -22,7 +22,8 @@ export interface ConnectOptions {
 /** A node that answered, and the connection to it. */
 export class ConnectedNode {
   readonly node: NodeDefinition;
-  readonly facts: NodeFacts;
+  /** What the node reported at the login, or in the last {@link waitUntilIdle}. */
+  facts: NodeFacts;
   readonly #options: ConnectOptions;
   #connection: SshConnection;
   /** A launcher that waits for its first request. */
@@ -96,13 +97,13 @@ export interface ConnectedNodes extends AsyncDisposable {
 
 /** Connects to the given nodes and to all masters, because every decision needs the state of all masters. */
 export async function connectNodes(
-  definition: ClusterDefinition,
+  { masters }: Pick<ClusterDefinition, "masters">,
   selected: readonly NodeDefinition[],
   options: ConnectOptions,
 ): Promise<ConnectedNodes> {
   const nodes = new Map<string, ConnectedNode>();
   const failures = new Map<string, ConnectionError>();
-  const all = [...new Set([...definition.masters, ...selected])];
+  const all = [...new Set([...masters, ...selected])];
   await mapLimit(all, options.concurrency, async (node) => {
     try {
       nodes.set(node.nodeName, await ConnectedNode.connect(node, options));
@@ -203,25 +204,24 @@ function timeIsUp(node: string, seconds: number, last: ConnectionError): Connect
  * Waits until no run is in progress on the nodes. The run of an interrupted command continues until it finishes, and
  * only what it leaves behind counts.
  * @param onWait called once for each run that we wait for
- * @returns what the nodes report then
  */
 export async function waitUntilIdle(
   nodes: ReadonlyMap<string, ConnectedNode>,
   clock: Pick<Clock, "sleep">,
   stop: AbortSignal,
   onWait: (nodeName: string, startedBy: string) => void,
-): Promise<Map<string, NodeFacts>> {
-  const idle = [...nodes].map(async ([name, node]): Promise<[string, NodeFacts]> => {
+): Promise<void> {
+  const idle = [...nodes].map(async ([name, node]): Promise<void> => {
     for (let isReported = false;; isReported = true) {
       const session = await node.session();
       session.detach();
       const { run } = session.facts;
-      if (run === null) return [name, session.facts];
+      if (run === null) return void (node.facts = session.facts);
       if (!isReported) onWait(name, run.startedBy);
       await clock.sleep(pauseSeconds, stop);
     }
   });
-  return new Map(await Promise.all(idle));
+  await Promise.all(idle);
 }
 
 /** Seconds between two checks of a run in progress. */

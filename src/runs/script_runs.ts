@@ -2,11 +2,17 @@ import type { CheckedAssets } from "../assets/check_assets.ts";
 import type { OperationRenderer } from "../assets/render_script.ts";
 import { semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ConnectionError } from "../errors.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
 import type { RunSettings, UserSecrets } from "./bundle.ts";
-import { type ConnectedNodes, connectNodes, type ConnectOptions } from "./connect_nodes.ts";
+import {
+  type ConnectedNode,
+  type ConnectedNodes,
+  connectNodes,
+  type ConnectOptions,
+} from "./connect_nodes.ts";
 import { skippedOutcome, unreachableOutcome } from "./node_outcome.ts";
 import { type NodeRun, type RunContext, runOnNode } from "./resumable_run.ts";
 import type { NodeOutcome, OnFact } from "./run_events.ts";
@@ -43,50 +49,71 @@ export interface NodeScript extends Omit<NodeRun, "connected" | "settings"> {
   readonly inputs: () => ScriptInputs;
 }
 
+/** What all runs of one command share. */
+interface SharedState {
+  readonly id: string;
+  readonly context: RunContext;
+  readonly nodes: Map<string, ConnectedNode>;
+  readonly failures: Map<string, ConnectionError>;
+  readonly stopRuns: AbortController;
+  count: number;
+}
+
 /**
  * The engine of every command that runs scripts on nodes: it connects, uploads, follows and reconnects. A run does not
  * depend on the connection, keeps a journal on the node, and can be reattached to.
  */
 export class ScriptRuns implements AsyncDisposable {
   readonly #options: ScriptRunsOptions;
-  readonly #connected: ConnectedNodes;
-  readonly #context: RunContext;
-  readonly #id: string;
-  readonly #stopRuns = new AbortController();
-  #count = 0;
+  readonly #shared: SharedState;
 
-  private constructor(options: ScriptRunsOptions, connected: ConnectedNodes) {
+  private constructor(options: ScriptRunsOptions, shared: SharedState) {
     this.#options = options;
-    this.#connected = connected;
-    this.#id = runIdPrefix(options.ports);
-    this.#context = {
-      ...options,
-      files: options.ports.files,
-      stopRuns: this.#stopRuns.signal,
-      upload: semaphore(options.concurrency),
-      connecting: semaphore(options.concurrency),
-    };
+    this.#shared = shared;
   }
 
   /** Connects to all masters and to the given nodes. Nodes that cannot be reached are in {@link failures}. */
   static async open(options: ScriptRunsOptions): Promise<ScriptRuns> {
-    const connected = await connectNodes(options.plan.definition, options.nodes, options);
-    return new ScriptRuns(options, connected);
+    const stopRuns = new AbortController();
+    const context = {
+      ...options,
+      files: options.ports.files,
+      stopRuns: stopRuns.signal,
+      upload: semaphore(options.concurrency),
+      connecting: semaphore(options.concurrency),
+    };
+    const runs = new ScriptRuns(options, {
+      id: runIdPrefix(options.ports),
+      context,
+      nodes: new Map(),
+      failures: new Map(),
+      stopRuns,
+      count: 0,
+    });
+    await runs.connect([...options.plan.definition.masters, ...options.nodes]);
+    return runs;
   }
 
-  /** The cluster that the scripts are for. */
-  get plan(): ClusterPlan {
-    return this.#options.plan;
+  /** Connects to more nodes. */
+  async connect(nodes: readonly NodeDefinition[]): Promise<void> {
+    const added = await connectNodes({ masters: [] }, nodes, this.#options);
+    for (const [name, node] of added.nodes) this.#shared.nodes.set(name, node);
+    for (const [name, failure] of added.failures) this.#shared.failures.set(name, failure);
+  }
+
+  /** Uses the same connections, but renders operations from another plan. */
+  withPlan(plan: ClusterPlan, render: OperationRenderer): ScriptRuns {
+    return new ScriptRuns({ ...this.#options, plan, render }, this.#shared);
   }
 
   /** The connected nodes, by name. */
   get nodes(): ConnectedNodes["nodes"] {
-    return this.#connected.nodes;
+    return this.#shared.nodes;
   }
 
   /** Why the other nodes could not be reached, by name. */
   get failures(): ConnectedNodes["failures"] {
-    return this.#connected.failures;
+    return this.#shared.failures;
   }
 
   /** Runs a script on a node until it finishes. Failures are part of the outcome. */
@@ -101,13 +128,13 @@ export class ScriptRuns implements AsyncDisposable {
     const { phase, name, inputs } = script;
     const settings = (): RunSettings => ({
       ...inputs(),
-      runId: `${this.#id}-${name}`,
+      runId: `${this.#shared.id}-${name}`,
       node: nodeName,
       phase,
       loginUser: connected.user,
       startedBy: this.#options.startedBy,
     });
-    return await runOnNode(this.#context, { ...script, connected, settings });
+    return await runOnNode(this.#shared.context, { ...script, connected, settings });
   }
 
   /** Runs one of the scripts in `templates/operations/` on a node of a running cluster. */
@@ -121,7 +148,7 @@ export class ScriptRuns implements AsyncDisposable {
     const script = withInputs(this.#options.render(operation, nodePlan), inputs);
     return await this.runScript(nodeName, {
       phase: operation,
-      name: `${operation.replaceAll("_", "-")}-${++this.#count}`,
+      name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
       script: () => Promise.resolve(script),
       secrets: operationSecrets(operation, nodePlan),
@@ -131,11 +158,11 @@ export class ScriptRuns implements AsyncDisposable {
 
   /** Stops each run before its next step. */
   stopAfterStep(): void {
-    this.#stopRuns.abort();
+    this.#shared.stopRuns.abort();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#connected[Symbol.asyncDispose]();
+    await Promise.all([...this.nodes.values()].map((node) => node.close()));
   }
 }
 

@@ -28,6 +28,8 @@ export interface BuiltInConnectorOptions {
   readonly acceptNewHostKeys: boolean;
   /** Passwords for servers and sudo; undefined to use only keys. */
   readonly passwords?: LoginPasswords | undefined;
+  /** Keys that earlier logins have loaded, so that no passphrase is asked twice. */
+  readonly loginKeys?: LoginKeys;
   /** How many connections are opened at a time. */
   readonly concurrency: number;
   /** Time limit for each login, unless the user's configuration has a ConnectTimeout. */
@@ -77,7 +79,7 @@ export class BuiltInConnector implements NodeConnector {
     const routes = new Map(nodes.map((node) => [node.nodeName, resolver.route(node)]));
     const hosts = [...new Set([...routes.values()].flatMap(routeHops))];
     const byRoute = new Map(nodes.map((node) => [routes.get(node.nodeName), node]));
-    const loginKeys = new LoginKeys({
+    const loginKeys = options.loginKeys ?? new LoginKeys({
       ...ports,
       home,
       warn: options.warn,

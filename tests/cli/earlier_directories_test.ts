@@ -2,10 +2,10 @@ import { Command } from "@commander-js/extra-typings";
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import type { CommandContext } from "../../src/cli/cli_context.ts";
-import { setDefaultDirectories } from "../../src/cli/session/cluster_directories.ts";
 import { withOperationOptions } from "../../src/cli/options.ts";
+import { setDefaultDirectories } from "../../src/cli/session/cluster_directories.ts";
+import { snapshotPath } from "../../src/cluster/snapshot/take_snapshot.ts";
 import { ConnectionError } from "../../src/errors.ts";
-import { snapshotPath } from "../../src/cli/session/take_snapshot.ts";
 import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
 import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
@@ -116,7 +116,7 @@ Deno.test("with --assets-dir, logs and snapshots stay where the cluster has them
   await files.makeDirectory("snapshots", 0o700);
   await files.makeDirectory("logs", 0o700);
   const snapshot = (clusterName: string): string =>
-    snapshotPath({ definition: ".", snapshots: "snapshots" }, { clusterName }, new Date(0));
+    snapshotPath("snapshots", clusterName, new Date(0));
   files.edit(snapshot("kubernetes-test"), "");
   assert.deepEqual(await find(), ["own", "clusters/logs", "clusters/snapshots"]);
   files.edit(snapshot("kubernetes"), "");

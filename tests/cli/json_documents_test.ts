@@ -1,17 +1,18 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { allDocuments } from "../../scripts/reference/json_documents.ts";
-import { buildProgram } from "../../src/cli/program.ts";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
 import type { CommandContext } from "../../src/cli/cli_context.ts";
+import { buildProgram } from "../../src/cli/program.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
+import { changingCommands } from "../../src/cli/progress/run_documents.ts";
 import type { NodeOutcome, ProgressEvent } from "../../src/runs/run_events.ts";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
 import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
-import { operationDocuments } from "../fakes/operation_documents.ts";
 import { oldDefinitions } from "../fakes/old_definitions.ts";
+import { operationDocuments } from "../fakes/operation_documents.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
 import { documentIn, documentsIn } from "../json_documents.ts";
 
@@ -37,6 +38,7 @@ Deno.test("every command has a description of its JSON document", () => {
   const others = commands.filter((name) => !described.has(name));
   deepEqual(others.sort(), Object.keys(exceptions).sort());
   described.delete("*");
+  described.delete(changingCommands);
   deepEqual([...described].filter((name) => !commands.includes(name)), []);
 });
 
@@ -47,13 +49,14 @@ Deno.test("the list of documents is sorted by kind, without duplicates", () => {
 
 /** Kinds that other tests check with `documentsIn`. */
 const elsewhere: Readonly<Record<string, string>> = {
-  AdoptionPlan: "tests/operations/adopt_scenarios.ts",
+  AdoptionPlan: "tests/cli/adopt_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",
   ProgressEvent: "below",
   RunSummary: "below",
   PreflightReport: "tests/integration/preflight_sshd_test.ts",
   LogEvent: "tests/integration/logs_test.ts",
   SnapshotReport: "tests/integration/etcd_verify_test.ts",
+  Stage: "tests/cli/apply_test.ts",
   Timeline: "tests/integration/logs_test.ts",
 };
 

@@ -1,26 +1,23 @@
-import { ConnectionError } from "../../src/errors.ts";
-import { assertSupported } from "../../src/cli/commands/adopt/import_cluster.ts";
-import { assertRebootPossible } from "../../src/cli/commands/reboot/run_reboot.ts";
+import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { confirmName } from "../../src/cli/session/confirm.ts";
+import { assertAllReachable, assertAllReady } from "../../src/cluster/preconditions.ts";
+import { assertNoManualSettings } from "../../src/cluster/settings/manual_settings.ts";
+import { ConnectionError } from "../../src/errors.ts";
+import { assertSupported } from "../../src/operations/adopt/import_cluster.ts";
+import { assertDrillPossible } from "../../src/operations/drill/drill.ts";
+import { assertRebootPossible } from "../../src/operations/reboot.ts";
 import {
   chooseRenewalOrder,
   type RenewalState,
 } from "../../src/operations/renew/renew_certificates.ts";
-import { assertDrillPossible } from "../../src/operations/drill/drill.ts";
 import { planReset, type ResetFacts } from "../../src/operations/reset/plan_reset.ts";
-import {
-  assertAllReachable,
-  assertAllReady,
-  assertEncrypted,
-} from "../../src/operations/rotate/rotate_shared_key.ts";
+import { assertEncrypted } from "../../src/operations/rotate/rotate_shared_key.ts";
 import { assertUpgradable } from "../../src/operations/upgrade/plan_upgrade.ts";
+import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { newVersions, upgradeStateOf } from "../fakes/upgrade_state.ts";
-import { assertNoManualSettings } from "../../src/cluster/settings/manual_settings.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
-import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { byCall, byCommand, type Provocation } from "./provocation.ts";
 
 const definition = resolvedDefinition();

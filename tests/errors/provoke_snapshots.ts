@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
-import { confirmLost } from "../../src/cli/commands/etcd/run_etcd_recover.ts";
+import { definitionPath as cluster, installedSite } from "./installed_site.ts";
+import { confirmLost } from "../../src/cli/session/confirm.ts";
 import { compareWithAssets, keyMismatchError } from "../../src/cluster/compare_keys.ts";
-import { MasterClaims } from "../../src/operations/etcd/master_claims.ts";
 import {
   receiveSnapshot,
   type SnapshotOrigin,
 } from "../../src/cluster/snapshot/receive_snapshot.ts";
 import { recordText } from "../../src/cluster/snapshot/snapshot_record.ts";
+import { MasterClaims } from "../../src/operations/etcd/master_claims.ts";
 import { assertCertificatesValid } from "../../src/runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../src/runs/follow_run.ts";
 import { ProgramFiles } from "../fakes/cli_context.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { sealedSnapshot, snapshotWith } from "../fakes/sealed_snapshot.ts";
-import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { byCall, byCommand, type Provocation } from "./provocation.ts";
 
 const snapshot = "/site/lab.db";

@@ -36,7 +36,7 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "the message has several parts: src/assets/import_cluster_test.ts",
   ],
-  "src/cli/commands/apply/run_settings.ts": [
+  "src/operations/settings/check_settings.ts": [
     1,
     "a cluster with an etcd member that is not in the definition",
   ],
@@ -53,35 +53,40 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     2,
     "nodes that accept a password: tests/integration/init_test.ts",
   ],
-  "src/cli/session/check_packages.ts": [
+  "src/operations/upgrade/check_packages.ts": [
     1,
     "nodes that answer: tests/operations/source_scenarios.ts",
   ],
-  "src/operate/snapshot/list_bucket.ts": [1, "an S3 server: tests/integration/s3_faults_test.ts"],
+  "src/cluster/snapshot/list_bucket.ts": [1, "an S3 server: tests/integration/s3_faults_test.ts"],
   "src/cli/session/load_cluster.ts": [1, "passes on errors of src/adapters/deno_files.ts"],
-  "src/cli/session/cluster_session.ts": [
+  "src/cluster/preconditions.ts": [
     2,
-    "masters that answer: tests/operations/drill_scenarios.ts; passes on other errors: tests/cli/unreachable_nodes_test.ts",
+    "passes on other errors: tests/cli/unreachable_nodes_test.ts",
+  ],
+  "src/cluster/query_cluster.ts": [1, "masters that answer: tests/operations/drill_scenarios.ts"],
+  "src/operations/carry_out.ts": [
+    2,
+    "Ctrl-C between two stages; a render during a change: tests/cli/apply_test.ts",
   ],
   "src/cli/program.ts": [1, "for --json, if a command is missing; see usage.txt"],
   "src/cli/output/command_hints.ts": [1, "passes on errors of commander; see usage.txt"],
-  "src/cli/commands/etcd/fetch_snapshot.ts": [
+  "src/cluster/snapshot/fetch_snapshot.ts": [
     1,
     "masters that answer: tests/operations/snapshot_scenarios.ts",
   ],
-  "src/cli/commands/etcd/run_etcd_recover.ts": [
+  "src/operations/etcd/recover.ts": [
     2,
     "masters that answer: tests/operations/snapshot_scenarios.ts",
   ],
-  "src/cli/commands/etcd/run_etcd_restore.ts": [
+  "src/operations/etcd/restore.ts": [
     2,
-    "an error of src/install/plan_bootstrap.ts comes first; expired certificates: tests/cli/etcd_restore_test.ts",
+    "an error of src/operations/install/plan_bootstrap.ts comes first; expired certificates: tests/cli/etcd_restore_test.ts",
   ],
   "src/cli/commands/init/run_init.ts": [
     1,
     "nodes that reject the login: tests/integration/init_test.ts",
   ],
-  "src/cli/commands/install/run_install.ts": [
+  "src/operations/install/install.ts": [
     1,
     "nodes that accept the login: tests/integration/interactive_install_test.ts",
   ],
@@ -89,25 +94,24 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "a node that accepts the login: tests/integration/logs_test.ts",
   ],
-  "src/cli/commands/preflight/run_preflight.ts": [
+  "src/cli/session/print_plan.ts": [
     1,
     "nodes that accept the login: tests/integration/preflight_sshd_test.ts",
   ],
   "src/cli/session/secret_file.ts": [1, "the message has several parts; see usage.txt"],
-  "src/cli/session/take_snapshot.ts": [
+  "src/cluster/snapshot/take_snapshot.ts": [
     4,
     "masters that answer: tests/operations/snapshot_scenarios.ts",
   ],
   "src/cli/output/terminal.ts": [1, "a closed pipe: tests/cli/program_process_test.ts"],
   "src/errors.ts": [1, "passes on other errors; see connection.txt"],
-  "src/operate/upgrade/plan_upgrade.ts": [1, "passes on another error; see operations.txt"],
   "src/runs/request_session.ts": [
     1,
     "a program that exits early: tests/integration/state_program_test.ts",
   ],
-  "src/install/plan_bootstrap.ts": [
+  "src/operations/install/plan_bootstrap.ts": [
     1,
-    "existing masters: src/install/plan_bootstrap_test.ts",
+    "existing masters: src/operations/install/plan_bootstrap_test.ts",
   ],
   "src/ssh/connector.ts": [2, "passes on other errors; see connection.txt"],
   "src/ssh/expand_value.ts": [1, "the message has several parts; see machines.txt"],
@@ -126,14 +130,14 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
   "src/runs/read_log.ts": [1, "a node that does not answer for minutes"],
   "src/runs/remote_script.ts": [1, "a node that does not answer for minutes"],
   "src/runs/resumable_run.ts": [4, "src/runs/resumable_run_test.ts"],
-  "src/operate/drill/drill.ts": [3, "masters that answer: tests/operations/drill_scenarios.ts"],
-  "src/operate/drill/availability_probe.ts": [
+  "src/operations/drill/drill.ts": [3, "masters that answer: tests/operations/drill_scenarios.ts"],
+  "src/operations/drill/availability_probe.ts": [
     1,
     "masters that answer: tests/operations/drill_scenarios.ts",
   ],
-  "src/operate/snapshot/snapshot_session.ts": [
+  "src/cluster/snapshot/snapshot_session.ts": [
     2,
     "a real etcd: tests/integration/etcd_snapshot_test.ts",
   ],
-  "src/operate/timeline.ts": [1, "a node that does not answer for minutes"],
+  "src/cluster/timeline.ts": [1, "a node that does not answer for minutes"],
 };

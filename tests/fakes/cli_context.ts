@@ -28,6 +28,8 @@ export interface ProgramResult {
 export interface ProgramEnvironment {
   readonly files?: Files;
   readonly stdin?: string;
+  /** Replaces `stdin`. */
+  readonly readInput?: CliContext["readInput"];
   readonly environment?: Readonly<Record<string, string>>;
   /** Default: there is no terminal. */
   readonly prompter?: Prompter;
@@ -43,6 +45,7 @@ export async function runInProcess(
   {
     files = new ProgramFiles(),
     stdin = "",
+    readInput = () => Promise.resolve(new TextEncoder().encode(stdin)),
     environment = { HOME: "/home/me", USER: "me" },
     prompter = noTerminal,
     now,
@@ -53,7 +56,7 @@ export async function runInProcess(
   const context: CliContext = {
     ports: { ...offlinePorts(files, now), ssh, prompter },
     openTerminal: () => terminal,
-    readInput: () => Promise.resolve(new TextEncoder().encode(stdin)),
+    readInput,
     startedBy: () => "me@here",
     onInterrupt: () => () => {},
     exit: (code) => {

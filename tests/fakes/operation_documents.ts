@@ -1,36 +1,37 @@
 import { certificateList } from "../../src/cli/commands/certs/run_certs_list.ts";
-import { renewalPlan } from "../../src/cli/commands/certs/run_certs_renew.ts";
-import { drillPlan } from "../../src/cli/commands/drill/run_drill.ts";
-import { recoveryFields, restoreFields } from "../../src/cli/commands/etcd/etcd_view.ts";
-import { installPlanFields } from "../../src/cli/commands/install/install_view.ts";
-import { rebootFields } from "../../src/cli/commands/reboot/run_reboot.ts";
-import { destructionFields, resetFields } from "../../src/cli/commands/reset/reset_view.ts";
-import { sshKeysPlan } from "../../src/cli/commands/rotate/run_rotate_ssh_keys.ts";
-import { upgradeFields } from "../../src/cli/commands/upgrade/upgrade_view.ts";
-import { verifyPlan } from "../../src/cli/commands/verify/run_verify.ts";
-import type { DocumentFields, JsonDocument } from "../../src/json_document.ts";
 import { printDocument } from "../../src/cli/output/terminal.ts";
-import { ConnectionError } from "../../src/errors.ts";
 import {
   describeCertificate,
   nodeCertificateUse,
 } from "../../src/cluster/certificates/list_certificates.ts";
-import { createDrillReport, createMasterReport } from "../../src/operations/drill/drill_report.ts";
-import { planReboot } from "../../src/operations/reboot.ts";
-import { planReset } from "../../src/operations/reset/plan_reset.ts";
 import { receiveSnapshot } from "../../src/cluster/snapshot/receive_snapshot.ts";
 import type { SnapshotRecord } from "../../src/cluster/snapshot/snapshot_record.ts";
 import { checkCluster } from "../../src/cluster/status/check_cluster.ts";
+import { ConnectionError } from "../../src/errors.ts";
+import type { DocumentFields, JsonDocument } from "../../src/json_document.ts";
+import { drillPlan } from "../../src/operations/drill/drill_operation.ts";
+import { createDrillReport, createMasterReport } from "../../src/operations/drill/drill_report.ts";
+import { recoveryFields } from "../../src/operations/etcd/recover.ts";
+import { restoreFields } from "../../src/operations/etcd/restore_plan.ts";
+import { installPlanFields } from "../../src/operations/install/install_plan.ts";
+import { planReboot, rebootChange } from "../../src/operations/reboot.ts";
+import { renewalPlan } from "../../src/operations/renew/renew.ts";
+import { destructionFields } from "../../src/operations/reset/destroy.ts";
+import { planReset } from "../../src/operations/reset/plan_reset.ts";
+import { resetFields } from "../../src/operations/reset/reset.ts";
+import { sshKeysPlan } from "../../src/operations/rotate/rotate_ssh_keys.ts";
 import { planUpgrade } from "../../src/operations/upgrade/plan_upgrade.ts";
+import { upgradeFields } from "../../src/operations/upgrade/upgrade.ts";
+import { verifyPlan } from "../../src/operations/verify/verify.ts";
 import { VerifyFindings } from "../../src/operations/verify/verify_report.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { FakeTerminal } from "./fake_terminal.ts";
 import { guardedMembers } from "./guard_table.ts";
 import { MemoryFiles } from "./memory_files.ts";
 import { nodeFacts } from "./node_facts.ts";
+import { observedMasters } from "./observed_masters.ts";
 import { resolvedDefinition } from "./resolved_definition.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
-import { observedMasters } from "./observed_masters.ts";
 import { newVersions, upgradeStateOf } from "./upgrade_state.ts";
 
 const definition = resolvedDefinition();
@@ -41,7 +42,6 @@ const unreached = new ConnectionError("unreachable", "no answer from 10.88.0.12"
 /** Returns the JSON output of all commands for running clusters, created by the commands' own code. */
 export async function operationDocuments(): Promise<string[]> {
   const record = await snapshotRecord();
-  const reboot = { maxUnavailable: 2, names: [], command: "", now };
   return [
     ...statuses(),
     printed(installation()),
@@ -53,11 +53,11 @@ export async function operationDocuments(): Promise<string[]> {
     printed({ ...record, path: "snapshots/lab.db" }),
     printed(restoreFields(restore(record))),
     printed(restoreFields(restore(undefined))),
-    printed(recoveryFields(recovery(false))),
-    printed(recoveryFields(recovery(true))),
+    printed(recovery(false)),
+    printed(recovery(true)),
     printed(resetFields(clusterName, leaving())),
-    printed(rebootFields(definition, planReboot(upgradeStateOf().nodes, reboot), undefined)),
-    printed(rebootFields(definition, planReboot([], reboot), "apt-get update")),
+    printed(rebooting(undefined)),
+    printed(rebooting("apt-get update")),
     printed(sshKeysPlan({
       clusterName,
       action: "start",
@@ -65,8 +65,8 @@ export async function operationDocuments(): Promise<string[]> {
       failures: new Map([["m2", unreached]]),
     })),
     printed(destructionFields(definition, new Map([["m2", unreached]]), new Set(["w0"]))),
-    printed(upgradeFields(upgrade("snapshots/lab.db"))),
-    printed(upgradeFields(upgrade(""))),
+    printed(upgrade("snapshots/lab.db")),
+    printed(upgrade(undefined)),
     printed(verifyPlan(clusterName, "m0")),
     printed({ kind: "VerifyReport", ...verification() }),
   ];
@@ -188,17 +188,22 @@ function restore(record: SnapshotRecord | undefined) {
 }
 
 function recovery(resumes: boolean) {
-  const snapshot = "snapshots/lab-20261128T000000Z.db";
-  return {
-    clusterName,
-    master: "m0",
-    resumes,
-    snapshot,
-    unreachable: ["m2"],
-    canReturn: false,
-    newerMasters: ["m1"],
-    backupDirectory: "/var/lib/etcd/before-lab-1",
+  const cluster = {
+    plan: planCluster(definition),
+    runs: { nodes: new Map([["m0", {}], ["m1", {}]]) },
   };
+  const revisions = new Map([["m0", 5n], ["m1", 6n]]);
+  return recoveryFields(cluster, "m0", {
+    revisions,
+    snapshot: resumes ? undefined : "snapshots/lab-20261128T000000Z.db",
+    backupDirectory: "/var/lib/etcd/before-lab-1",
+  });
+}
+
+function rebooting(command: string | undefined) {
+  const request = { maxUnavailable: 2, drainSeconds: 300, names: [], command };
+  const plan = planReboot(upgradeStateOf().nodes, request, now);
+  return rebootChange(definition, plan, "m0", request).document;
 }
 
 function leaving() {
@@ -215,16 +220,12 @@ function leaving() {
   });
 }
 
-function upgrade(snapshot: string) {
-  const others = snapshot === "" ? { m0: newVersions, m1: newVersions, m2: newVersions } : {};
+function upgrade(snapshot: string | undefined) {
+  const others = snapshot === undefined
+    ? { m0: newVersions, m1: newVersions, m2: newVersions }
+    : {};
   const plan = planUpgrade(upgradeStateOf(others), newVersions, 2);
-  return {
-    clusterName,
-    plan,
-    snapshot,
-    renewsCertificates: snapshot !== "",
-    masters: masters.length,
-  };
+  return upgradeFields(clusterName, plan, snapshot, snapshot !== undefined);
 }
 
 function verification() {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import { Readable } from "node:stream";
 import { extract } from "tar-stream";
+import { Buffer } from "node:buffer";
 import { replaceSettings } from "../../src/assets/cluster_record.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { sha256 } from "../../src/assets/digest.ts";
@@ -12,13 +12,23 @@ import {
   splitCertificates,
 } from "../../src/assets/pki/certificate_facts.ts";
 import { issueCertificate } from "../../src/assets/pki/x509_certificates.ts";
-import { loadCluster, type LoadedCluster } from "../../src/cli/session/load_cluster.ts";
-import { getNodePlan } from "../../src/plan/plan.ts";
+import { loadCluster } from "../../src/cli/session/load_cluster.ts";
+import type { LoadedCluster } from "../../src/cluster/live_cluster.ts";
+import type { NodeDefinition } from "../../src/definition/cluster_definition.ts";
+import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import type { LoginKey, Ssh, SshChannel } from "../../src/ports.ts";
+import type { MachineFacts } from "../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../src/runs/bundle.ts";
+import type { NodeFacts } from "../../src/runs/launcher.ts";
 import { definitionPath, installedSite } from "../errors/installed_site.ts";
-import { type ProgramFiles, type ProgramResult, runInProcess } from "./cli_context.ts";
+import {
+  type ProgramEnvironment,
+  type ProgramFiles,
+  type ProgramResult,
+  runInProcess,
+} from "./cli_context.ts";
 import { FixedClock } from "./fixed_clock.ts";
+import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
 import { healthyAnswer } from "./observed_masters.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
@@ -30,7 +40,12 @@ const kubeletCertificate = "/var/lib/kubelet/pki/kubelet.crt";
 const apiCertificate = "/etc/kubernetes/pki/apiserver.crt";
 
 interface SimulatedNode {
+  readonly definition: NodeDefinition;
   kubernetesVersion: string;
+  /** Of the boot script that ran last. */
+  scriptSha256: string;
+  /** Whether its machine was lost, although the cluster still knows it. */
+  isLost: boolean;
   /** PEM, by path. */
   readonly certificates: Map<string, string>;
 }
@@ -46,19 +61,30 @@ type Output = { readonly pieces: readonly (object | string | Uint8Array)[]; isLa
 
 /**
  * A healthy cluster for hakube's real commands, with a clock that a test advances. Its nodes keep the certificates that
- * hakube sends. They do not run the scripts: they imitate what `upgrade_node`, `renew` and `renew_kubelet` do to
- * versions and certificates, which the integration tests check with the real programs.
+ * hakube sends. They do not run the scripts: they imitate what these do to
+ * members, versions and certificates, which the integration tests check with the real programs.
  */
 export class SimulatedCluster {
   readonly clock = new FixedClock();
+  /** The nodes that the cluster knows. Other machines are empty. */
   readonly nodes = new Map<string, SimulatedNode>();
-  readonly #files: ProgramFiles;
+  /** The runs of the last command, such as `m0 apply_settings`. */
+  readonly runs: string[] = [];
+  /** The nodes of each login in the last command. */
+  readonly logins: string[] = [];
+  /** The run that fails. */
+  failing: string | undefined;
+  /** What all machines report to the preflight checks. */
+  machines: Partial<MachineFacts> = {};
+  /** Other answers to requests about the state of the cluster. */
+  answers: Readonly<Record<string, object>> = {};
+  readonly files: ProgramFiles;
   readonly #random = new SeededRandom();
   readonly #kubeadmHours: number;
   #loaded!: LoadedCluster;
 
   private constructor(files: ProgramFiles, kubeadmHours: number) {
-    this.#files = files;
+    this.files = files;
     this.#kubeadmHours = kubeadmHours;
   }
 
@@ -76,7 +102,7 @@ export class SimulatedCluster {
         workers: [node("w0", 10)],
         kubernetesVersion: "1.36.0",
         kubeadm: { clusterConfiguration },
-        ignorePreflight: ["sources"],
+        ignorePreflight: ["sources", "etcd-disk", "load-balancer"],
         sshJumpHost: undefined,
         mirrors: undefined,
       },
@@ -90,19 +116,40 @@ export class SimulatedCluster {
   }
 
   /** Runs a command of hakube for this cluster, at the time of the clock. */
-  async hakube(...words: string[]): Promise<ProgramResult> {
+  hakube(...words: string[]): Promise<ProgramResult> {
+    return this.run([...words, "--file", definitionPath], {});
+  }
+
+  /** The same with another environment, and without the definition. */
+  async run(words: readonly string[], environment: ProgramEnvironment): Promise<ProgramResult> {
+    this.runs.length = this.logins.length = 0;
     const now = this.clock.now().toISOString();
-    const environment = { files: this.#files, now, ssh: this.#ssh() };
-    return await runInProcess([...words, "--file", definitionPath], environment);
+    return await runInProcess(words, { files: this.files, now, ssh: this.#ssh(), ...environment });
+  }
+
+  /** The text of the definition. */
+  async definition(): Promise<string> {
+    return new TextDecoder().decode(await this.files.read(definitionPath));
+  }
+
+  /** Changes keys of the definition. */
+  async define(changes: object): Promise<void> {
+    const changed = { ...JSON.parse(await this.definition()), ...changes };
+    this.files.edit(definitionPath, JSON.stringify(changed));
   }
 
   /** Changes keys of the definition, and renders it. */
   async edit(changes: object): Promise<void> {
-    const text = new TextDecoder().decode(await this.#files.read(definitionPath));
-    this.#files.edit(definitionPath, JSON.stringify({ ...JSON.parse(text), ...changes }));
-    const { code, stderr } = await this.hakube("render");
+    await this.define(changes);
+    const environment = { files: this.files, now: this.clock.now().toISOString() };
+    const { code, stderr } = await runInProcess(["render", definitionPath], environment);
     assert.equal(code, 0, stderr);
     await this.#load();
+  }
+
+  /** Replaces a node's machine with an empty one. */
+  wipe(name: string): void {
+    this.#node(name).isLost = true;
   }
 
   /** The days left of all certificates in the assets and on the nodes, except those of CAs, by place. */
@@ -111,14 +158,19 @@ export class SimulatedCluster {
       [...certificates].map(([path, pem]) => [`${name}:${path}`, pem] as [string, string])
     );
     for (const { certificatePath: path } of this.#loaded.plan.certificates) {
-      found.push([path, new TextDecoder().decode(await this.#files.read(`${assetsDir}/${path}`))]);
+      found.push([path, new TextDecoder().decode(await this.files.read(`${assetsDir}/${path}`))]);
     }
     const leaves = found.filter(([place]) => !place.endsWith("ca.crt"));
     return new Map(leaves.map(([place, pem]) => [place, this.#daysLeft(pem)]));
   }
 
+  /** From the last render. */
+  get plan(): ClusterPlan {
+    return this.#loaded.plan;
+  }
+
   get #ports() {
-    return { files: this.#files, clock: this.clock, random: this.#random };
+    return { files: this.files, clock: this.clock, random: this.#random };
   }
 
   #daysLeft(pem: string | undefined): number {
@@ -143,7 +195,13 @@ export class SimulatedCluster {
   async #installNode(name: string): Promise<void> {
     const { plan, assets } = this.#loaded;
     const { kubernetesVersion } = plan.definition;
-    this.nodes.set(name, { kubernetesVersion, certificates: new Map() });
+    this.nodes.set(name, {
+      definition: getNodePlan(plan, name).node,
+      kubernetesVersion,
+      scriptSha256: sha256(await assets.script(name)),
+      isLost: false,
+      certificates: new Map(),
+    });
     const sources = { assets, ports: this.#ports, credentials: new Map() };
     const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
     const bundle = new Map(
@@ -183,9 +241,15 @@ export class SimulatedCluster {
     this.#node(name).certificates.set(apiCertificate, certificatePem);
   }
 
-  async #runScript(name: string, bundle: ReadonlyMap<string, string>): Promise<void> {
+  /** @returns whether it has succeeded */
+  async #runScript(name: string, bundle: ReadonlyMap<string, string>): Promise<boolean> {
+    const { phase, force, days, leaving } = JSON.parse(bundle.get("run.json") ?? "");
+    this.runs.push(`${name} ${phase}`);
+    if (this.runs.at(-1) === this.failing) return false;
+    if (phase === "node" && !this.#isInstalled(name)) await this.#installNode(name);
+    if (phase === "forget") this.nodes.delete(leaving);
     const node = this.#node(name);
-    const { phase, force, days } = JSON.parse(bundle.get("run.json") ?? "");
+    if (phase === "node") node.scriptSha256 = sha256(bundle.get("script.sh") ?? "");
     const isDue = (path: string, minDays: string | undefined) =>
       force === "yes" || this.#daysLeft(node.certificates.get(path)) < Number(minDays);
     if (phase === "upgrade_node") {
@@ -201,6 +265,11 @@ export class SimulatedCluster {
       bundle.get("script.sh") ?? "",
     );
     if (probe && isDue(kubeletCertificate, probe[1])) this.#installKubeletCertificate(name, bundle);
+    return true;
+  }
+
+  #isInstalled(name: string): boolean {
+    return this.nodes.get(name)?.isLost === false;
   }
 
   #ssh(): Ssh {
@@ -208,52 +277,101 @@ export class SimulatedCluster {
     const start = async (name: string, command: string): Promise<Program> => {
       if (command.endsWith(" hakube-launcher")) return await this.#launcher(name);
       if (command.endsWith(" hakube-state")) return this.#state(name);
+      if (command.endsWith(" hakube-preflight")) return this.#preflight(name);
       assert.match(command, / hakube-snapshot$/);
       return snapshotProgram;
     };
     return {
-      connect: ({ nodeName }) =>
-        Promise.resolve({
+      connect: ({ nodeName }) => {
+        this.logins.push(nodeName);
+        return Promise.resolve({
           user: "root",
           run: async (command) => channelTo(await start(nodeName, command)),
           interactive: () => Promise.reject(new Error("unexpected interactive shell")),
           [Symbol.asyncDispose]: () => Promise.resolve(),
-        }),
+        });
+      },
       readLoginKey: () => Promise.resolve(key),
       parseLoginKey: () => Promise.resolve(key),
       agentKeys: () => Promise.resolve([key]),
     };
   }
 
-  async #launcher(name: string): Promise<Program> {
-    const { plan: { definition }, assets } = this.#loaded;
-    const { kubernetesVersion } = this.#node(name);
+  async #facts(name: string): Promise<NodeFacts> {
+    if (!this.#isInstalled(name)) return nodeFacts();
+    const { plan: { definition } } = this.#loaded;
+    const { kubernetesVersion, scriptSha256 } = this.#node(name);
     const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
-    const greeting = nodeFacts({
+    return nodeFacts({
       ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
       joined: true,
-      caSha256: sha256((await readKubernetesCA(assets)).caPem),
+      caSha256: sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
       kubeadmVersion: kubernetesVersion,
       kubeletVersion: kubernetesVersion,
       containerdVersion: definition.containerdVersion,
-      scriptSha256: sha256(await assets.script(name)),
+      scriptSha256,
       clock: this.clock.monotonicSeconds(),
     });
+  }
+
+  #preflight(name: string): Program {
+    const facts = machineFacts(getNodePlan(this.#loaded.plan, name).node, this.machines);
+    const answers: Readonly<Record<string, object>> = {
+      clock: { clock: this.clock.now().getTime() / 1000 },
+      facts,
+      resolve: { address: "10.88.0.9" },
+      accepted: { firewall: "", rules: [] },
+      firewall: { commands: [], error: "" },
+    };
+    const answer = (bytes: Uint8Array) =>
+      Promise.resolve({ pieces: [answers[requestIn(bytes)] ?? assert.fail(requestIn(bytes))] });
+    return { greeting: { hakube: "preflight", protocol: 1 }, answer };
+  }
+
+  async #launcher(name: string): Promise<Program> {
+    const greeting = await this.#facts(name);
     const answer = async (bytes: Uint8Array): Promise<Output> => {
       // The bundle follows the request.
       if (new TextDecoder().decode(bytes).startsWith("start ")) return { pieces: [] };
-      await this.#runScript(name, await unpack(bytes));
-      const end = { event: "end", result: "success", exit: "0" };
+      const end = await this.#runScript(name, await unpack(bytes))
+        ? { event: "end", result: "success", exit: "0" }
+        : { event: "end", result: "exit-code", exit: "1" };
       return { pieces: [{ hakube: "started" }, "\x1e", end], isLast: true };
     };
     return { greeting, answer };
   }
 
+  /** What a master reports about the members of the cluster. */
+  #members(name: string): ReturnType<typeof healthyAnswer> {
+    const { plan } = this.#loaded;
+    const known = [...this.nodes.values()];
+    const { master: masters = [], worker: workers = [] } = Object.groupBy(
+      known.map(({ definition }) => definition),
+      ({ role }) => role,
+    );
+    const answer = healthyAnswer(
+      { ...plan, definition: { ...plan.definition, masters, workers } },
+      name,
+    );
+    const nodes = answer.cluster.nodes.replaceAll(/^(\S+)\t.*/gm, (line, name) => {
+      const { isLost, kubernetesVersion } = this.#node(name);
+      return line.replace(/"v[\d.]+"/, `"v${kubernetesVersion}"`)
+        .replace('"True"', isLost ? '"Unknown"' : '"True"');
+    });
+    const health = JSON.stringify(masters.map(({ nodeName, privateIP }) => ({
+      endpoint: `https://${privateIP}:2379`,
+      health: this.#isInstalled(nodeName),
+    })));
+    return { ...answer, etcd: { ...answer.etcd, health }, cluster: { ...answer.cluster, nodes } };
+  }
+
   #state(name: string): Program {
     const { plan } = this.#loaded;
-    const { kubernetesVersion, certificates } = this.#node(name);
-    const running = { ...plan, definition: { ...plan.definition, kubernetesVersion } };
-    const { etcd, master, cluster } = healthyAnswer(running, name);
+    const isEmpty = !this.#isInstalled(name);
+    const { kubernetesVersion, certificates } = isEmpty
+      ? { kubernetesVersion: "", certificates: new Map() }
+      : this.#node(name);
+    const { etcd, master, cluster } = this.#members(name);
     const etcdFiles = getNodePlan(plan, name).files
       .map(({ path, content }) => `${sha256(content)}  ${path}\n`).join("");
     const answers: Readonly<Record<string, object>> = {
@@ -270,14 +388,21 @@ export class SimulatedCluster {
         kubeProxy: "",
       },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
+      ...this.answers,
     };
     const answer = (bytes: Uint8Array) => {
-      const [request = ""] = new TextDecoder().decode(bytes).split(/\s/);
-      const encode = (_: string, value: unknown) => typeof value === "string" ? btoa(value) : value;
-      return Promise.resolve({ pieces: [`${JSON.stringify(answers[request], encode)}\n`] });
+      const encode = (_: string, value: unknown) =>
+        typeof value === "string" ? btoa(isEmpty ? "" : value) : value;
+      return Promise.resolve({
+        pieces: [`${JSON.stringify(answers[requestIn(bytes)], encode)}\n`],
+      });
     };
     return { greeting: { hakube: "state", protocol: 1 }, answer };
   }
+}
+
+function requestIn(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes).split(/\s/)[0] ?? "";
 }
 
 const snapshotProgram: Program = {

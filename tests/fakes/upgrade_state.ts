@@ -46,6 +46,7 @@ export function upgradeStateOf(
   return {
     etcdMembers: members,
     unfinishedApply: "",
+    otherNodes: [],
     nodes: allNodes(definition).map((node): NodeState => {
       const { kubernetes, etcd, containerd, changes } = {
         ...oldVersions,

@@ -1,23 +1,23 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { TextLogView } from "../../src/cli/commands/logs/run_logs.ts";
-import { printPreflight } from "../../src/cli/commands/preflight/preflight_view.ts";
+import { printPreflight } from "../../src/cli/output/preflight_view.ts";
+import { allNodes } from "../../src/definition/cluster_definition.ts";
+import { checkMeasurements } from "../../src/preflight/preflight.ts";
+import { answers } from "../../src/preflight/preflight_protocol.ts";
+import { makeReport } from "../../src/preflight/preflight_report.ts";
+import { RunOutputParser } from "../../src/runs/follow_run.ts";
 import { parseAnswer, parseFacts } from "../../src/runs/launcher.ts";
 import { LineReader } from "../../src/runs/remote_script.ts";
-import { checkMeasurements } from "../../src/preflight/preflight.ts";
-import { makeReport } from "../../src/preflight/preflight_report.ts";
-import { answers } from "../../src/preflight/preflight_protocol.ts";
-import { RunOutputParser } from "../../src/runs/follow_run.ts";
-import { allNodes } from "../../src/definition/cluster_definition.ts";
+import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import {
   checkContext,
   machineFacts,
   memberFacts,
   nodeMeasurement,
 } from "../fakes/machine_facts.ts";
-import { resolvedDefinition } from "../fakes/resolved_definition.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
+import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { fuzz } from "./fuzz.ts";
 import { anyText, mutated, mutatedBytes } from "./mutations.ts";
 import { assertPrintable, readSafely } from "./reading.ts";

@@ -2,28 +2,29 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { createCA } from "../../src/assets/pki/x509_certificates.ts";
 import { printCertificates } from "../../src/cli/commands/certs/run_certs_list.ts";
-import { diffText, scriptDifference } from "../../src/cli/commands/diff/diff_view.ts";
 import { drillText } from "../../src/cli/commands/drill/run_drill.ts";
 import { printLoginTests } from "../../src/cli/commands/init/node_access.ts";
-import { describeDestruction, describeReset } from "../../src/cli/commands/reset/reset_view.ts";
 import { statusText } from "../../src/cli/commands/status/status_view.ts";
-import { describeUpgrade } from "../../src/cli/commands/upgrade/upgrade_view.ts";
 import { verifyText } from "../../src/cli/commands/verify/run_verify.ts";
+import { diffText, scriptDifference } from "../../src/cli/output/diff_view.ts";
 import { reportError } from "../../src/cli/output/error_report.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
 import { LiveRunView } from "../../src/cli/progress/live_view.ts";
 import type { RunView } from "../../src/cli/progress/run_view.ts";
 import { TextRunView } from "../../src/cli/progress/text_view.ts";
-import { ConnectionError, PreconditionError } from "../../src/errors.ts";
 import { checkCluster } from "../../src/cluster/status/check_cluster.ts";
+import { ConnectionError, PreconditionError } from "../../src/errors.ts";
+import { describeDestruction } from "../../src/operations/reset/destroy.ts";
+import { describeReset } from "../../src/operations/reset/reset.ts";
 import { planUpgrade } from "../../src/operations/upgrade/plan_upgrade.ts";
+import { describeUpgrade } from "../../src/operations/upgrade/upgrade.ts";
 import { VerifyFindings } from "../../src/operations/verify/verify_report.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { readCADigests } from "../../src/runs/connect_nodes.ts";
 import { NodeLog } from "../../src/runs/follow_run.ts";
 import { skippedOutcome } from "../../src/runs/node_outcome.ts";
 import type { ProgressEvent } from "../../src/runs/run_events.ts";
-import type { SafeText } from "../../src/safe_text.ts";
+import { safeLines, type SafeText } from "../../src/safe_text.ts";
 import { definitionPath, installedSiteOf } from "../errors/installed_site.ts";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
 import { drilled } from "../fakes/drilled.ts";
@@ -152,26 +153,19 @@ const definition = plan.definition;
 /** The plans and reports that show words of nodes. */
 const texts: Readonly<Record<string, (words: string) => SafeText>> = {
   reset: (words) =>
-    describeReset(
+    safeLines(describeReset(
       {
         coordinator: "m1",
         nodes: [{ name: "m0", peerUrl: words, unreachable: words, isOfOtherCluster: false }],
       },
-      "lab",
-      { drainTimeout: 1 },
-    ),
+      { drainSeconds: 1, force: false },
+    )),
   "reset --all": (words) =>
-    describeDestruction(definition, new Map([["m0", { message: words }]]), new Set()),
+    safeLines(describeDestruction(definition, new Map([["m0", { message: words }]]), new Set())),
   upgrade: (words) => {
     const inCluster = { isReady: true, kubelet: words, isBeingUpgraded: false };
     const state = upgradeStateOf({ w0: { kubernetes: words, changes: { inCluster } } });
-    return describeUpgrade({
-      clusterName: "lab",
-      plan: planUpgrade(state, newVersions, 1),
-      snapshot: "",
-      renewsCertificates: false,
-      masters: 3,
-    });
+    return safeLines(describeUpgrade(planUpgrade(state, newVersions, 1)));
   },
   status: (words) => {
     const observations = observedMasters(plan, (answer, name) =>

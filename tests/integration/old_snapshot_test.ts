@@ -9,12 +9,12 @@ import {
   ServiceAccountKeyAssets,
 } from "../../src/assets/rotate_shared_keys.ts";
 import { readSnapshotScript, readStateScript } from "../../src/assets/templates.ts";
-import { planRepairs, prepareRepairs } from "../../src/cli/commands/etcd/plan_repairs.ts";
+import { planRepairs, prepareRepairs } from "../../src/operations/etcd/plan_repairs.ts";
 import { changeableAssets } from "../../src/assets/change_assets.ts";
 import { checkAssets } from "../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../src/assets/cluster_record.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
-import { examineSnapshot } from "../../src/cli/session/examine_snapshot.ts";
+import { examineSnapshot } from "../../src/cluster/snapshot/examine_snapshot.ts";
 import { compareWithAssets } from "../../src/cluster/compare_keys.ts";
 import { checkTrial, trialSecret } from "../../src/cluster/snapshot/restore_trial.ts";
 import { checkSnapshotFile } from "../../src/cluster/snapshot/receive_snapshot.ts";
@@ -119,7 +119,7 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     assert.ok(fit);
     assert.deepEqual(fit.repairs, ["secrets", "tokens", "ca"]);
     const assets = changeableAssets(plan, cluster.assets, ports);
-    await prepareRepairs(fit, cluster, assets, ports);
+    await prepareRepairs(fit, { plan, assets, ports });
     assert.deepEqual(assets.clusterRecord?.repairs, fit.repairs);
     assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2", "key1"]);
     assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, fit.repairs);

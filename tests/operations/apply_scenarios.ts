@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type Administrator, etcdctl, expectSuccess } from "../e2e/administrator.ts";
-import { addressOf, labDefinition, masters, onMachine } from "../e2e/lab.ts";
+import { addressOf, lab, labDefinition, masters, onMachine } from "../e2e/lab.ts";
+import { condaReleases, labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import {
   assertHealthy,
@@ -8,10 +9,14 @@ import {
   killAtStep,
   type LabSettings,
   measureSeconds,
+  untilHealthyStatus,
   withSettings,
 } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
+
+/** The lab does not have to compile these. */
+const [installed = "", upgraded = ""] = condaReleases.slice(-2);
 
 /** Tests changes to the settings of a cluster in use. */
 export const applyScenarios: readonly Scenario[] = [{
@@ -30,6 +35,14 @@ export const applyScenarios: readonly Scenario[] = [{
     "its old settings back, and the others stay as they are. A correct definition can be applied afterwards. A " +
     "client reads and writes",
   run: rejectSettings,
+}, {
+  id: "apply-together",
+  title: "Replace a master, change a flag and upgrade",
+  what:
+    "The disk of a master is wiped. One `apply` renders the changed definition, replaces the master, changes an API " +
+    "server flag and upgrades Kubernetes by a minor release. It logs in to each node once. A client reads and writes",
+  build: [installed, upgraded],
+  run: changeEverything,
 }];
 
 const names = [...masters, "w0"];
@@ -147,4 +160,48 @@ async function rejectSettings(addMetric: AddMetric): Promise<void> {
   addClientMetrics(addMetric, report);
   assertNothingLost(report);
   assert.deepEqual(report.failed, []);
+}
+
+async function changeEverything(addMetric: AddMetric): Promise<void> {
+  const versions = (kubernetesVersion: string) => ({
+    kubernetesVersion,
+    etcdVersion: labVersion("etcd"),
+  });
+  await using admin = await installCluster(names, versions(installed));
+  await lab("wipe", "m2");
+  await expectSuccess(admin.hakube("known-hosts", "forget", "cluster.json", "m2"));
+  const definition = { ...await labDefinition(admin.key, names), ...versions(upgraded) };
+  await admin.define(withSettings(definition, { arguments: { "event-ttl": "2h" } }));
+
+  const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
+  const before = await countLogins();
+  const seconds = await measureSeconds(() =>
+    expectSuccess(admin.hakube(...apply, "--render", "--accept-new-host-keys"))
+  );
+  const logins = (await countLogins()).map((count, index) => count - (before[index] ?? 0));
+  const report = await client.stop();
+  addMetric("all changes", seconds);
+  addClientMetrics(addMetric, report);
+
+  assert.deepEqual(logins, names.map(() => 1));
+  assertNothingLost(report);
+  assert.deepEqual(await mastersWith("--event-ttl=2h"), masters);
+  await assertHealthy(admin, masters, names.length);
+  const kubelets = ["get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.kubeletVersion}"];
+  assert.equal(
+    await expectSuccess(admin.kubectl(...kubelets)),
+    names.map(() => `v${upgraded}`).join(" "),
+  );
+  await untilHealthyStatus(admin, 120);
+  assert.match((await admin.hakube(...apply)).stderr, /already matches the definition/);
+}
+
+/** How many logins the SSH server of each node has accepted. */
+function countLogins(): Promise<number[]> {
+  return Promise.all(names.map(async (name) => {
+    const journal = await expectSuccess(
+      onMachine(name, "journalctl", "--unit=ssh", "--output=cat"),
+    );
+    return journal.match(/^Accepted /gm)?.length ?? 0;
+  }));
 }

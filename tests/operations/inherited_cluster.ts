@@ -22,9 +22,13 @@ export interface Origin {
 }
 
 /** The lab's definition, with as few versions as possible. */
-export async function inheritedDefinition(keyFile: string, origin: Origin): Promise<object> {
+export async function inheritedDefinition(
+  keyFile: string,
+  origin: Origin,
+  names: readonly string[] = inheritedNodes,
+): Promise<object> {
   const { kubernetesVersion, etcdVersion, flannel = labVersion("flannel") } = origin;
-  const definition = JSON.stringify(await labDefinition(keyFile, inheritedNodes))
+  const definition = JSON.stringify(await labDefinition(keyFile, names))
     .replace(`/flannel/v${labVersion("flannel")}/`, `/flannel/v${flannel}/`)
     // The releases cannot replace an expired key.
     .replace(':8000/kubernetes"', ':8000/extended"');

@@ -44,7 +44,7 @@ async function upgrade(addMetric: AddMetric): Promise<void> {
   await expectSuccess(admin.hakube("render", "cluster.json"));
   const install = await admin.hakube("install", "cluster.json");
   assert.equal(install.code, 7, install.stderr);
-  assert.match(install.stderr, /hakube upgrade/);
+  assert.match(install.stderr, /hakube apply/);
   assert.deepEqual(await plannedNodes(admin), [...masters, ...masters, "w0", "w1"]);
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);

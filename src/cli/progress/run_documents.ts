@@ -1,29 +1,15 @@
 import { z } from "zod";
-import { nodeOutcomeSchema, progressEventSchemas } from "../../runs/run_events.ts";
 import {
   documentHeader,
   eventFields,
   type JsonDocument,
   jsonDocument,
 } from "../../json_document.ts";
+import { nodeOutcomeSchema, progressEventSchemas } from "../../runs/run_events.ts";
 
-/** Every command that runs scripts on nodes. */
-const commands = [
-  "install",
-  "apply",
-  "certs renew",
-  "drill",
-  "etcd recover",
-  "etcd restore",
-  "reboot",
-  "reset",
-  "rotate ssh-keys",
-  "rotate encryption-key",
-  "rotate service-account-key",
-  "rotate ca",
-  "upgrade",
-  "verify",
-];
+/** Stands for every command that runs scripts on nodes. */
+export const changingCommands = "**";
+const commands = [changingCommands];
 
 function event<Kind extends keyof typeof progressEventSchemas>(kind: Kind) {
   const { shape, description = "" } = progressEventSchemas[kind];
@@ -59,9 +45,19 @@ export const progressEventDocument: JsonDocument<typeof progressEvents> = {
 export const runSummaryDocument = jsonDocument("RunSummary", {
   commands,
   meaning:
-    "The result on each node, after the last event. `drill` and `verify` print their report " +
-    "after it. `install` and `reset` print another one if they update the list of masters on other nodes.",
+    "The result on each node, once, after the last event. `drill` and `verify` print their report " +
+    "after it. If a stage was refused, an `Error` follows.",
 }, {
   ...eventFields,
   nodes: z.array(nodeOutcomeSchema).describe("One outcome per node."),
+});
+
+export const stageDocument = jsonDocument("Stage", {
+  commands,
+  meaning: "A stage of the plan starts. Printed only if the plan has several.",
+}, {
+  title: z.string().describe("What the stage does."),
+  number: z.int().describe("Position of the stage, from 1."),
+  of: z.int().describe("Number of stages."),
+  nodes: z.array(z.string()).describe("Names of the nodes that run scripts in it."),
 });

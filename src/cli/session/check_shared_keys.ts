@@ -1,12 +1,12 @@
 import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
-import type { AssetsError } from "../../errors.ts";
 import { compareWithAssets, keyMismatchError } from "../../cluster/compare_keys.ts";
+import type { LoadedCluster } from "../../cluster/live_cluster.ts";
+import type { AssetsError } from "../../errors.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { clusterArguments, withDefinition } from "../output/error_report.ts";
 import { styled } from "../output/terminal.ts";
-import type { LoadedCluster } from "./load_cluster.ts";
 
 export interface SharedKeyCheck {
   /** Of the definition. */
@@ -25,7 +25,7 @@ export interface SharedKeyCheck {
  */
 export async function checkSharedKeys(
   nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "sharedKeys"> }>,
-  { plan, assets: { directory } }: LoadedCluster,
+  { plan, assets: { directory } }: Pick<LoadedCluster, "plan" | "assets">,
   { path, assetsDir, json, installsKeys }: SharedKeyCheck,
   { ports, terminal }: CommandContext,
 ): Promise<AssetsError | undefined> {

@@ -1,5 +1,6 @@
-import { quote } from "../../definition/quote.ts";
+import { quote, quoteAll } from "../../definition/quote.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
+import type { Confirmation } from "../../operations/change.ts";
 import type { Prompter } from "../../ports.ts";
 
 /**
@@ -33,14 +34,55 @@ export async function confirmName(
 }
 
 /**
- * Whether the user allows etcd to lose its quorum, by naming the cluster.
- * @param name the value of `--force-quorum-loss`
- * @throws UsageError when it names another cluster
+ * Makes the user confirm that masters which hakube cannot stop will not continue the old cluster.
+ * @param lost the value of `--lost`
+ * @throws UsageError when `--lost` does not name all of them; InterruptedError when the answer is no
  */
-export function confirmQuorumLoss(name: string | undefined, clusterName: string): boolean {
-  if (name === undefined || name === clusterName) return name !== undefined;
-  throw new UsageError(
-    `--force-quorum-loss names ${quote(name)}, but this cluster is ${quote(clusterName)}`,
-    [`to allow etcd to lose its quorum: --force-quorum-loss ${clusterName}`],
-  );
+export async function confirmLost(
+  unreachable: readonly string[],
+  lost: string | undefined,
+  prompter: Pick<Prompter, "interactive" | "confirm">,
+): Promise<void> {
+  const named = lost?.split(",") ?? [];
+  const missing = unreachable.filter((name) => !named.includes(name));
+  if (missing.length === 0) return;
+  const names = quoteAll(missing);
+  if (!prompter.interactive) {
+    throw new UsageError(
+      `not confirmed: ${names} did not answer, and could continue the old cluster next to the new one`,
+      [
+        `switch them off or wipe them, then add --lost ${unreachable.join(",")}`,
+      ],
+    );
+  }
+  const question =
+    `Are ${names} switched off or wiped? If they return with their old data, there are two clusters.`;
+  if (!await prompter.confirm(question)) throw new InterruptedError("nothing was changed");
+}
+
+/** The options that answer questions. */
+export interface ConfirmFlags {
+  readonly yes?: true | undefined;
+  readonly confirm?: string | undefined;
+  readonly lost?: string | undefined;
+}
+
+/**
+ * Gets the user's consent to a change. A plain question is only asked in a terminal.
+ * @throws InterruptedError when the answer is no; UsageError when an option has to replace a question
+ */
+export async function confirmChange(
+  confirmation: Confirmation,
+  clusterName: string,
+  { yes, confirm, lost }: ConfirmFlags,
+  prompter: Prompter,
+): Promise<void> {
+  if (confirmation.kind === "name") {
+    await confirmLost(confirmation.lost ?? [], lost, prompter);
+    return await confirmName(clusterName, confirm, { ...confirmation, prompter });
+  }
+  if (confirmation.kind === "none" || yes || !prompter.interactive) return;
+  if (!await prompter.confirm(confirmation.question)) {
+    throw new InterruptedError("nothing was changed");
+  }
 }

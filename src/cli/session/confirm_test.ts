@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { noTerminal } from "../../../tests/fakes/typing_prompter.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
-import { confirmName, confirmQuorumLoss } from "./confirm.ts";
+import { confirmName } from "./confirm.ts";
 
 const consequence = 'this resets "prod"';
 
@@ -26,14 +26,4 @@ Deno.test("confirmName() rejects another name, and no name", async () => {
       error instanceof UsageError && /this resets "prod"/.test(error.message) &&
       error.hints[0] === "to confirm, add --confirm prod",
   );
-});
-
-Deno.test("confirmQuorumLoss() accepts only the name of the cluster", () => {
-  assert.equal(confirmQuorumLoss(undefined, "lab"), false);
-  assert.equal(confirmQuorumLoss("lab", "lab"), true);
-  assert.throws(() => confirmQuorumLoss("prod", "lab"), (error) => {
-    assert.ok(error instanceof UsageError);
-    assert.match(error.message, /names "prod", but this cluster is "lab"/);
-    return true;
-  });
 });

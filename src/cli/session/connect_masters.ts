@@ -1,12 +1,13 @@
 import { readTemplates } from "../../assets/templates.ts";
+import type { LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
+import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
 import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
 import { runnerFromEnvironment } from "../../runs/launcher.ts";
+import { safe } from "../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
 import type { LoginFlags } from "../options.ts";
 import { checkSharedKeys } from "./check_shared_keys.ts";
-import { findNodesOfOtherClusters } from "./cluster_session.ts";
-import type { LoadedCluster } from "./load_cluster.ts";
 import { prepareLogin } from "./prepare_login.ts";
 
 export interface MasterConnections extends Pick<ConnectedNodes, "failures">, AsyncDisposable {
@@ -46,4 +47,18 @@ export async function connectMasters(
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);
   const open = resources.move();
   return { connected, failures, keyMismatch, [Symbol.asyncDispose]: () => open.disposeAsync() };
+}
+
+/** For long work without a progress view. Until it is disposed, Ctrl-C aborts `stop`. */
+export function plainWork(
+  { json, quiet }: GlobalOptions,
+  { ports, terminal, onInterrupt }: CommandContext,
+): WorkContext & Disposable {
+  const interrupted = new AbortController();
+  return {
+    ports,
+    say: (line) => json || quiet ? undefined : terminal.err(safe`${line}\n`),
+    stop: interrupted.signal,
+    [Symbol.dispose]: onInterrupt(() => interrupted.abort()),
+  };
 }

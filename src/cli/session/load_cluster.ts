@@ -1,38 +1,28 @@
 import { join, resolve } from "node:path";
-import { checkAssets, type CheckedAssets } from "../../assets/check_assets.ts";
+import { checkAssets } from "../../assets/check_assets.ts";
 import { catalogFor, type ExistingAssets } from "../../assets/kept_defaults.ts";
 import { repairRotations } from "../../assets/repair_rotations.ts";
 import { bundledHooks } from "../../assets/templates.ts";
-import { decodeText } from "./decode_text.ts";
+import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import { checkDefinition, type CheckedDefinition } from "../../definition/check_definition.ts";
-import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { definitionDefaults } from "../../definition/definition_defaults.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import { fileReferences, secretFileReferences } from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
-import { quote } from "../../definition/quote.ts";
-import { didYouMean } from "../../definition/suggest.ts";
 import { AssetsError, UsageError } from "../../errors.ts";
 import { checkMergedSettings } from "../../plan/check_merged_settings.ts";
 import { knownNetworks } from "../../plan/network/network_providers.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
 import type { Files, Ports } from "../../ports.ts";
 import { checkIds } from "../../preflight/preflight_checks.ts";
-import type { CliContext, ReadInput } from "../cli_context.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import type { CliContext, ReadInput } from "../cli_context.ts";
 import { definitionDirectory } from "../options.ts";
 import { definitionName } from "../output/error_report.ts";
-
-/** A definition and its rendered assets. */
-export interface LoadedCluster {
-  readonly plan: ClusterPlan;
-  readonly assets: CheckedAssets;
-  readonly warnings: CheckedDefinition["warnings"];
-}
+import { decodeText } from "./decode_text.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -49,7 +39,16 @@ export async function loadCluster(
   options: LoadOptions,
   { ports, readInput }: Pick<CliContext, "ports" | "readInput">,
 ): Promise<LoadedCluster> {
-  const { definition, warnings } = await loadDefinition(path, ports, readInput, {
+  return await loadRendered(await readDefinitionText(path, ports.files, readInput), options, ports);
+}
+
+/** Like {@link loadCluster}, for a definition that is read already. */
+export async function loadRendered(
+  text: DefinitionText,
+  options: LoadOptions,
+  ports: Ports,
+): Promise<LoadedCluster> {
+  const { definition, warnings } = await checkDefinitionText(text, ports, {
     allowTwoMasters: options.allowTwoMasters ?? false,
     changesSettings: options.changesSettings ?? false,
     assets: { directory: options.assetsDir, rendersAgain: false },
@@ -62,28 +61,6 @@ export async function loadCluster(
     warnings,
     assets: await checkAssets(plan, options.assetsDir, ports, { allowEdited }),
   };
-}
-
-/** Returns the named nodes, or all, in the definition's order. @throws UsageError for an unknown name */
-export function selectNodes(
-  { definition }: ClusterPlan,
-  names: readonly string[],
-): NodeDefinition[] {
-  const nodes = allNodes(definition);
-  if (names.length === 0) return nodes;
-  const known = nodes.map(({ nodeName }) => nodeName);
-  for (const name of names) {
-    if (known.includes(name)) continue;
-    throw new UsageError(`the definition has no node ${quote(name)}`, [didYouMean(name, known)]);
-  }
-  return nodes.filter(({ nodeName }) => names.includes(nodeName));
-}
-
-/** Returns the node with this name. @throws UsageError when there is none */
-export function selectNode(plan: ClusterPlan, name: string): NodeDefinition {
-  const [node] = selectNodes(plan, [name]);
-  if (node === undefined) throw new Error(`"${name}" was not selected`);
-  return node;
 }
 
 export type ReadableFiles = Pick<Files, "read" | "stat">;

@@ -1,18 +1,19 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
+import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
-import { formatAddress, type Prompter } from "../../ports.ts";
+import { formatAddress, type Ports, type Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
-import type { PresentedKey } from "../../ssh/host_key_approval.ts";
 import { BuiltInConnector } from "../../ssh/built_in_connector.ts";
+import type { PresentedKey } from "../../ssh/host_key_approval.ts";
+import { LoginKeys } from "../../ssh/login_keys.ts";
 import { LoginPasswords } from "../../ssh/login_passwords.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
 import { OpenSshConnector } from "../../ssh/openssh_connector.ts";
 import { askInTurn } from "../../ssh/prompt_queue.ts";
 import type { CliContext, CommandContext } from "../cli_context.ts";
 import type { LoginFlags } from "../options.ts";
-import type { LoadedCluster } from "./load_cluster.ts";
 import { findMovedLoginKeys, withMovedKey } from "./moved_login_keys.ts";
 import { readPasswordFile } from "./secret_file.ts";
 
@@ -24,53 +25,86 @@ export type LoginOptions = LoginFlags & {
   readonly timeoutSeconds?: number;
 };
 
+/** A cluster that may have no assets yet. */
+type KnownCluster = Pick<LoadedCluster, "plan"> & {
+  readonly assets: Pick<UnverifiedAssets, "clusterRecord" | "read"> | undefined;
+};
+
 /**
  * Finds keys and passwords for these nodes, and verifies their host keys. Asks the user if necessary.
- * @throws UsageError for a password file; ConnectionError `login-key`, `host-key-unknown`
+ * @throws ConnectionError `login-key`, `host-key-unknown`
  */
+export type PrepareLogin = (
+  cluster: KnownCluster,
+  nodes: readonly NodeDefinition[],
+) => Promise<NodeConnector>;
+
+/** {@link PrepareLogin} for a command that knows all its nodes from the start. */
 export async function prepareLogin(
-  { plan, assets }: Pick<LoadedCluster, "plan"> & {
-    readonly assets: Pick<UnverifiedAssets, "clusterRecord" | "read"> | undefined;
-  },
+  cluster: KnownCluster,
   nodes: readonly NodeDefinition[],
   options: LoginOptions,
   context: CommandContext,
 ): Promise<NodeConnector> {
+  return await (await shareLogins(options, context))(cluster, nodes);
+}
+
+/**
+ * All logins from the returned function share keys and passwords, so the user types each only once.
+ * @throws UsageError for a password file
+ */
+export async function shareLogins(
+  options: LoginOptions,
+  context: CommandContext,
+): Promise<PrepareLogin> {
   const ports = { ...context.ports, prompter: askInTurn(context.ports.prompter) };
-  const { sshTransport, sshPasswordFile, sudoPasswordFile, timeoutSeconds } = options;
+  const passwords = await readPasswords(options, ports);
+  const home = homeDirectory(context);
+  const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
+  const loginKeys = new LoginKeys({ ...ports, home, warn, keyOptional: passwords.canLogIn });
+  return async ({ plan, assets }, nodes) => {
+    const common = {
+      ports,
+      home,
+      assetsDirectory: options.assetsDir,
+      clusterKey: (node: NodeDefinition) => clusterKey(plan, assets, node),
+      acceptNewHostKeys: options.acceptNewHostKeys ?? false,
+      passwords,
+      timeoutSeconds: options.timeoutSeconds,
+    };
+    const moved = await findMovedLoginKeys(nodes, context.directories().definition, ports.files);
+    for (const [path, here] of moved) {
+      warn(`using the SSH key ${here}, because ${path} does not exist`);
+    }
+    if (options.sshTransport === "openssh") {
+      return new OpenSshConnector({ ...common, movedKeys: moved });
+    }
+    return await BuiltInConnector.prepare(nodes.map((node) => withMovedKey(node, moved)), {
+      ...common,
+      loginKeys,
+      environment: context.environment,
+      concurrency: options.concurrency,
+      approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
+      warn,
+    });
+  };
+}
+
+async function readPasswords(
+  { sshTransport, sshPasswordFile, sudoPasswordFile }: LoginFlags,
+  { files, prompter }: Pick<Ports, "files" | "prompter">,
+): Promise<LoginPasswords> {
   if (sshTransport === "openssh" && sshPasswordFile !== undefined) {
     throw new UsageError("--ssh-password-file does not work with --ssh-transport openssh", [
       "remove --ssh-transport openssh, or type the password in a terminal",
     ]);
   }
   const password = async (path: string | undefined, option: string) =>
-    path === undefined ? undefined : await readPasswordFile(ports.files, path, option);
-  const passwords = new LoginPasswords({
-    prompter: ports.prompter,
+    path === undefined ? undefined : await readPasswordFile(files, path, option);
+  return new LoginPasswords({
+    prompter,
     login: await password(sshPasswordFile, "--ssh-password-file"),
     sudo: await password(sudoPasswordFile, "--sudo-password-file"),
-  });
-  const common = {
-    ports,
-    home: homeDirectory(context),
-    assetsDirectory: options.assetsDir,
-    clusterKey: (node: NodeDefinition) => clusterKey(plan, assets, node),
-    acceptNewHostKeys: options.acceptNewHostKeys ?? false,
-    passwords,
-    timeoutSeconds,
-  };
-  const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
-  const moved = await findMovedLoginKeys(nodes, context.directories().definition, ports.files);
-  for (const [path, here] of moved) {
-    warn(`using the SSH key ${here}, because ${path} does not exist`);
-  }
-  if (sshTransport === "openssh") return new OpenSshConnector({ ...common, movedKeys: moved });
-  return await BuiltInConnector.prepare(nodes.map((node) => withMovedKey(node, moved)), {
-    ...common,
-    environment: context.environment,
-    concurrency: options.concurrency,
-    approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
-    warn,
   });
 }
 

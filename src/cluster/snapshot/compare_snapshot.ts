@@ -1,5 +1,5 @@
-import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
+import { Buffer } from "node:buffer";
 import { pemEntries } from "../../assets/accepted_keys.ts";
 import { type ClusterSettings, clusterSettings } from "../../assets/cluster_settings.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
@@ -7,9 +7,9 @@ import { isObject } from "../../json.ts";
 import { apiServerSettings } from "../../plan/merged_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { controlPlaneSettings, unknownFields } from "../settings/manual_settings.ts";
-import type { SnapshotContents } from "./snapshot_contents.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import { kubeletDifferences } from "../status/check_nodes.ts";
+import type { SnapshotContents } from "./snapshot_contents.ts";
 
 /** The cluster that a snapshot would return to. */
 export interface CurrentCluster {
@@ -135,4 +135,28 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
     ),
   ];
   return [...new Set(names.map((name) => name.replace(/=.*/s, "")))];
+}
+
+/** Says what a restore does about each difference. */
+export function describeDifferences(
+  { oldKeys, outdatedSecrets, outdatedTokens, otherCA, joinTokens, settings }: SnapshotDifferences,
+): string[] {
+  const lines: readonly (readonly [isNeeded: boolean, line: string])[] = [
+    [oldKeys.length > 0, `read its Secrets with ${oldKeys.join(", ")} from encryption.key.old`],
+    [
+      outdatedSecrets > 0,
+      `encrypt ${outdatedSecrets} of its Secrets with the current key; then the API servers restart one by one`,
+    ],
+    [
+      outdatedTokens > 0,
+      `replace the token in ${outdatedTokens} of its Secrets, because an old key has signed it`,
+    ],
+    [otherCA, "replace the CA in its ConfigMaps, and restart the pods of Kubernetes itself"],
+    [joinTokens, "remove the permissions of join tokens, with which anyone could become a node"],
+    [
+      settings.length > 0,
+      `replace its settings with those of the definition: ${settings.join(", ")}`,
+    ],
+  ];
+  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
 }

@@ -1,10 +1,15 @@
 import { sha256 } from "../../assets/digest.ts";
-import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../../definition/cluster_definition.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import type { Member } from "../quorum.ts";
-import { parseNodes, type RebootMark } from "./cluster_state.ts";
+import { type KubernetesNode, parseNodes, type RebootMark } from "./cluster_state.ts";
 import type { EtcdMember } from "./etcd_members.ts";
 import type { QueryResults } from "./query_nodes.ts";
 import type { StateAnswer } from "./state_protocol.ts";
@@ -17,6 +22,8 @@ export interface UpgradeState {
   readonly etcdMembers: readonly Member[] | undefined;
   /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
   readonly unfinishedApply: string;
+  /** The nodes that the cluster has, and the definition does not. */
+  readonly otherNodes: readonly KubernetesNode[];
 }
 
 /** The versions on a node, for example `1.37.2`. They are empty if there is none. */
@@ -80,9 +87,12 @@ export function buildUpgradeState(
   { facts, versions, etcdMembers, failures }: UpgradeFacts,
 ): UpgradeState {
   const answers = [...versions.answers.values()];
-  const inCluster = nodesInCluster(answers);
+  const listed = listedNodes(versions);
+  const inCluster = nodesInCluster(listed);
+  const defined = new Set(namesOf(allNodes(plan.definition)));
   return {
     etcdMembers,
+    otherNodes: listed.filter(({ name }) => !defined.has(name)),
     unfinishedApply: answers.map(({ upgrading }) => upgrading.trim()).find(Boolean) ?? "",
     nodes: allNodes(plan.definition).map((node): NodeState => {
       const { nodeName } = node;
@@ -110,9 +120,13 @@ export function buildUpgradeState(
   };
 }
 
-function nodesInCluster(versions: readonly StateAnswer<"versions">[]): Map<string, NodeInCluster> {
-  const lists = versions.map(({ nodes }) => parseNodes(nodes));
-  const nodes = lists.find(({ length }) => length > 0) ?? [];
+/** The nodes that the first API server with an answer lists. */
+export function listedNodes({ answers }: QueryResults<"versions">): KubernetesNode[] {
+  return answers.values().map(({ nodes }) => parseNodes(nodes)).find(({ length }) => length > 0) ??
+    [];
+}
+
+function nodesInCluster(nodes: readonly KubernetesNode[]): Map<string, NodeInCluster> {
   return new Map(nodes.map(({ name, ready, version, isBeingUpgraded, bootId, rebootMark }) => [
     name,
     { isReady: ready === "True", kubelet: version, isBeingUpgraded, bootId, rebootMark },
@@ -135,4 +149,23 @@ export function hasEtcdSettings(
   const files = getNodePlan(plan, nodeName).files.filter(({ step }) => step === "etcd");
   const lines = new Set(answer?.etcdFiles.split("\n"));
   return files.every(({ path, content }) => lines.has(`${sha256(content)}  ${path}`));
+}
+
+/** The versions in the definition. */
+export function targetVersions(
+  { kubernetesVersion, etcdVersion, containerdVersion }: ClusterDefinition,
+): TargetVersions {
+  return { kubernetes: kubernetesVersion, etcd: etcdVersion, containerd: containerdVersion };
+}
+
+/** The state that the cluster will have without these nodes and their etcd members. */
+export function withoutNodes(state: UpgradeState, names: readonly string[]): UpgradeState {
+  const leaves = ({ node }: NodeState): boolean => names.includes(node.nodeName);
+  const urls = state.nodes.filter(leaves).map(({ node }) => peerUrl(node));
+  return {
+    ...state,
+    nodes: state.nodes.filter((node) => !leaves(node)),
+    etcdMembers: state.etcdMembers
+      ?.filter(({ name, peerUrl }) => !names.includes(name) && !urls.includes(peerUrl)),
+  };
 }

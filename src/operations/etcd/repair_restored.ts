@@ -1,5 +1,11 @@
-import type { OperationSequence } from "../sequence.ts";
+import { recordRepairs } from "../../assets/cluster_record.ts";
+import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { findReadyMasters } from "../../cluster/query_cluster.ts";
 import type { SnapshotDifferences } from "../../cluster/snapshot/compare_snapshot.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import type { Stage } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
 export function neededRepairs(differences: SnapshotDifferences): string[] {
@@ -38,4 +44,48 @@ export async function repairRestored(
   await sequence.run(first, "rewrite_secrets", { keyName });
   if (sequence.failed !== undefined || !await dropOldKeys()) return;
   for (const name of masters) await sequence.run(name, "use_keys");
+}
+
+/** Describes the field `repairs`. */
+export const repairsMeaning =
+  "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`.";
+
+/**
+ * Does the repairs that a restore has recorded in the assets.
+ * @param bare names of the masters without a control plane. `hakube install` gives them the current keys
+ */
+export async function finishRestore(
+  sequence: OperationSequence,
+  { plan, assets, ports }: LiveCluster,
+  bare: readonly string[] = [],
+): Promise<void> {
+  const { directory, clusterRecord } = assets;
+  const encryption = new EncryptionKeyAssets({ plan, directory, ports });
+  await repairRestored(sequence, clusterRecord?.repairs ?? [], {
+    masters: namesOf(plan.definition.masters).filter((name) => !bare.includes(name)),
+    keyName: (await encryption.keys())[0]?.name ?? "",
+    dropOldKeys: () => assets.change(() => encryption.dropOldKeys()),
+  });
+  if (sequence.failed === undefined) await recordRepairs(ports, directory, []);
+}
+
+/**
+ * Finishes an earlier restore. After a restore to empty machines, no API server was there yet.
+ * @param options.onlyIfReady leaves the repairs for a later command unless all masters work
+ * @returns no stage if nothing is left
+ */
+export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boolean }): Stage[] {
+  const repairs = cluster.assets.clusterRecord?.repairs ?? [];
+  const nodes = namesOf(cluster.plan.definition.masters);
+  return repairs.length === 0 ? [] : [{
+    title: "finish the restore, and update in its data",
+    details: repairs,
+    nodes,
+    async run(sequence) {
+      if (options.onlyIfReady && (await findReadyMasters(cluster)).length < nodes.length) {
+        return cluster.say("the restore stays unfinished until all masters work");
+      }
+      await finishRestore(sequence, cluster);
+    },
+  }];
 }

@@ -1,12 +1,10 @@
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { OperationName } from "../../plan/operations.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { mergedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnFact } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
-import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
 
 /** Inputs for the scripts on the masters. */
 export type RestoreInputs = {
@@ -42,40 +40,6 @@ export function planRestore(
 /** Returns the directory in which each master keeps its old etcd data. */
 export function backupDirectory({ token }: RestoreInputs): string {
   return `/var/lib/etcd/before-${token}`;
-}
-
-/** The cluster that a snapshot is restored to. */
-export interface RestoreTarget {
-  readonly clusterName: string;
-  /** ID of the assets. */
-  readonly clusterId: string;
-  readonly etcdVersion: string;
-}
-
-/**
- * Checks whether a snapshot may be restored to a cluster.
- * @param sha256 of the snapshot file
- * @returns why not, and whether the user may force it
- */
-export function snapshotViolation(
-  snapshot: SnapshotRecord,
-  sha256: string,
-  { clusterId, etcdVersion }: RestoreTarget,
-): { readonly problem: string; readonly forcible: boolean } | undefined {
-  if (snapshot.sha256 !== sha256) {
-    return { problem: "its checksum differs from the one in its .json file", forcible: false };
-  }
-  if (compareVersions(minorVersion(snapshot.etcdVersion), minorVersion(etcdVersion)) > 0) {
-    const problem = `it was taken with etcd ${snapshot.etcdVersion}, which is newer than etcd ` +
-      `${etcdVersion} in the definition`;
-    return { problem, forcible: false };
-  }
-  if (snapshot.clusterId !== clusterId) {
-    const problem =
-      `it belongs to another cluster: "${snapshot.clusterName}" (${snapshot.clusterId})`;
-    return { problem, forcible: true };
-  }
-  return undefined;
 }
 
 /** Identifies etcd after a restore. */

@@ -1,15 +1,10 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { snapshotViolation } from "../../cluster/snapshot/open_snapshot.ts";
+import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
-import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
-import {
-  backupDirectory,
-  planRestore,
-  recoverEtcd,
-  restoreEtcd,
-  snapshotViolation,
-} from "./restore_etcd.ts";
+import { backupDirectory, planRestore, recoverEtcd, restoreEtcd } from "./restore_etcd.ts";
 
 const { masters } = resolvedDefinition();
 const sha256 = "a".repeat(64);

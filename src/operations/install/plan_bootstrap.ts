@@ -185,7 +185,7 @@ function assertInstalledVersions({ facts, definition, selected }: ClusterFacts):
   if (differences.length === 0) return;
   throw new PreconditionError("installed versions differ from the definition", [
     ...differences,
-    "to install the versions in the definition: hakube upgrade DEFINITION",
+    "to install the versions in the definition: hakube apply DEFINITION",
     "to keep the installed versions, write them into the definition and render again",
   ]);
 }
@@ -223,12 +223,13 @@ function assertReleaseOfRunningCluster(
   const names = quoteAll(nodes.map(({ nodeName }) => nodeName));
   throw new PreconditionError(`${names} cannot join, because the masters run another release`, [
     ...differences,
-    "write the masters' versions into the definition, then render and install; upgrade afterwards",
+    "to upgrade the cluster first, and add them afterwards: hakube apply DEFINITION",
+    "or write the masters' versions into the definition, then render and install; upgrade afterwards",
   ]);
 }
 
 /** What to install. */
-export interface InstallRequest {
+export interface BootstrapRequest {
   readonly plan: ClusterPlan;
   readonly assets: CheckedAssets;
   /** In the definition's order. */
@@ -242,8 +243,10 @@ export interface InstallRequest {
  *   another script is running on a node
  */
 export async function planForNodes(
-  { plan, assets, nodes, allowPartial }: InstallRequest,
-  connected: Pick<ConnectedNodes, "nodes" | "failures">,
+  { plan, assets, nodes, allowPartial }: BootstrapRequest,
+  connected: Pick<ConnectedNodes, "failures"> & {
+    readonly nodes: ReadonlyMap<string, { readonly facts: NodeFacts }>;
+  },
 ): Promise<BootstrapPlan> {
   const { definition } = plan;
   const cluster: ClusterFacts = {

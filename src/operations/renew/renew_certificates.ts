@@ -1,10 +1,5 @@
-import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { quoteAll } from "../../definition/quote.ts";
-import { PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import type { NodeOutcome } from "../../runs/run_events.ts";
-import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
+import type { ListedCertificate } from "../../cluster/certificates/list_certificates.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import {
   computeQuorum,
   type Member,
@@ -12,8 +7,13 @@ import {
   quorumProblem,
   quorumViolation,
 } from "../../cluster/quorum.ts";
-import { OperationSequence, runSequentially, skippedAfter } from "../sequence.ts";
-import type { ListedCertificate } from "../../cluster/certificates/list_certificates.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { quoteAll } from "../../definition/quote.ts";
+import { PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
+import type { ScriptInputs } from "../../runs/script_runs.ts";
+import type { OperationSequence } from "../sequence.ts";
 
 /** `one by one` keeps etcd's quorum; `together` is for a cluster that has lost it. */
 export type RenewalOrder = "one by one" | "together";
@@ -158,41 +158,29 @@ export interface RenewalOptions {
 /**
  * Renews the certificates on masters, and then those of the kubelets on all nodes. If a master fails, the kubelets keep
  * their certificates, because they need an API server to get new ones.
- * @returns one outcome per node
  */
 export async function renewNodes(
-  runs: ScriptRuns,
+  sequence: OperationSequence,
+  { runs, plan }: Pick<LiveCluster, "runs" | "plan">,
   nodes: readonly NodeDefinition[],
   { order, force, forceQuorumLoss }: RenewalOptions,
-): Promise<NodeOutcome[]> {
+): Promise<void> {
   // The scripts compare this with the times of files, so it has to be the node's own clock.
   const inputs = (nodeName: string): ScriptInputs => ({
     since: `${Math.floor(runs.nodes.get(nodeName)?.facts.clock ?? 0)}`,
     force: force ? "yes" : "no",
   });
-  const tasks = nodes.filter(({ role }) => role === "master").map(({ nodeName }) => ({
-    node: nodeName,
-    run: () =>
-      runs.run(nodeName, "renew", {
-        ...inputs(nodeName),
-        days: `${clusterRenewalDays(runs.plan.definition)}`,
-        forceQuorumLoss: forceQuorumLoss ? "yes" : "no",
-        together: order === "together" ? "yes" : "no",
-      }),
-  }));
-  const sequence = new OperationSequence(runs);
-  const masters = order === "one by one"
-    ? await runSequentially(tasks)
-    : await Promise.all(tasks.map(({ run }) => run()));
-  for (const outcome of masters) sequence.add(outcome);
+  const renewMaster = (name: string): Promise<void> =>
+    sequence.run(name, "renew", {
+      ...inputs(name),
+      days: `${clusterRenewalDays(plan.definition)}`,
+      forceQuorumLoss: forceQuorumLoss ? "yes" : "no",
+      together: order === "together" ? "yes" : "no",
+    });
+  const masters = namesOf(nodes.filter(({ role }) => role === "master"));
+  if (order === "together") await Promise.all(masters.map(renewMaster));
+  else for (const name of masters) await renewMaster(name);
   // Machines that were never installed have no CA.
-  const kubelets = nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.facts.caSha256 !== "");
-  const { failed } = sequence;
-  const renewed = kubelets.map(({ nodeName }) =>
-    failed === undefined
-      ? runs.run(nodeName, "renew_kubelet", inputs(nodeName))
-      : skippedAfter(failed, nodeName)
-  );
-  for (const outcome of await Promise.all(renewed)) sequence.add(outcome);
-  return sequence.outcomes;
+  const kubelets = namesOf(nodes).filter((name) => runs.nodes.get(name)?.facts.caSha256 !== "");
+  await Promise.all(kubelets.map((name) => sequence.run(name, "renew_kubelet", inputs(name))));
 }

@@ -2,7 +2,7 @@ import type { OperationName } from "../../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
-import { runSequentially } from "../sequence.ts";
+import type { OperationSequence } from "../sequence.ts";
 import type { LeavingNode, ResetPlan } from "./plan_reset.ts";
 
 export interface ResetSettings {
@@ -17,23 +17,23 @@ export interface ResetSettings {
 type Runs = Pick<ScriptRuns, "run">;
 
 /**
- * Removes nodes from a running cluster, one after another. Stops after the first failure; the same command continues
- * there.
- * @returns one outcome per node, which includes what other nodes did for it
+ * Removes nodes from a running cluster, one after another. The outcome of a node includes what other nodes did for it.
+ * After a failure, the same command continues there.
  */
 export async function resetNodes(
-  runs: Runs,
-  plan: ResetPlan,
+  sequence: OperationSequence,
+  { coordinator, nodes }: ResetPlan,
   settings: ResetSettings,
   onEvent: OnProgress,
-): Promise<NodeOutcome[]> {
-  const tasks = plan.nodes.map((node) => ({
-    node: node.name,
-    run: () => resetNode(runs, plan.coordinator, node, settings),
-  }));
-  return await runSequentially(tasks, (outcome) => {
-    onEvent({ kind: "run-ended", node: outcome.node, outcome });
-  });
+): Promise<void> {
+  for (const node of nodes) {
+    const task = () => resetNode(sequence.runs, coordinator, node, settings);
+    onEvent({
+      kind: "run-ended",
+      node: node.name,
+      outcome: await sequence.runTask(node.name, task),
+    });
+  }
 }
 
 /** Cleans all these nodes at the same time, without removing them from the cluster. It is destroyed anyway. */

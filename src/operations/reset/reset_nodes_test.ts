@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { skippedOutcome } from "../../runs/node_outcome.ts";
-import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { OperationName } from "../../plan/operations.ts";
+import { skippedOutcome } from "../../runs/node_outcome.ts";
+import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
-import type { LeavingNode } from "./plan_reset.ts";
+import { OperationSequence } from "../sequence.ts";
+import type { LeavingNode, ResetPlan } from "./plan_reset.ts";
 import { cleanNodes, resetNodes, type ResetSettings } from "./reset_nodes.ts";
 
 const settings: ResetSettings = {
@@ -44,10 +45,21 @@ class RecordedRuns {
 
 const ignoreEvent = (): void => {};
 
+async function remove(
+  runs: RecordedRuns,
+  plan: ResetPlan,
+  how: ResetSettings,
+  onEvent: OnProgress,
+) {
+  const sequence = new OperationSequence(runs);
+  await resetNodes(sequence, plan, how, onEvent);
+  return sequence.outcomes;
+}
+
 Deno.test("resetNodes() removes nodes one after another, and stops the API server before its etcd", async () => {
   const runs = new RecordedRuns();
   const plan = { coordinator: "m1", nodes: [m0, w0] };
-  const outcomes = await resetNodes(runs, plan, settings, ignoreEvent);
+  const outcomes = await remove(runs, plan, settings, ignoreEvent);
   assert.deepEqual(runs.started, [
     "m1 leave",
     "m0 stop_control_plane",
@@ -79,7 +91,7 @@ Deno.test("resetNodes() stops after the first failure, and names the node where 
   const runs = new RecordedRuns("m1 leave");
   const events: string[] = [];
   const plan = { coordinator: "m1", nodes: [m0, w0] };
-  const outcomes = await resetNodes(runs, plan, settings, (event) => events.push(event.kind));
+  const outcomes = await remove(runs, plan, settings, (event) => events.push(event.kind));
   assert.deepEqual(runs.started, ["m1 leave"]);
   assert.deepEqual(outcomes.map(({ node, state, message }) => [node, state, message]), [
     ["m0", "failed", "failed in step drain on m1"],
@@ -91,7 +103,7 @@ Deno.test("resetNodes() stops after the first failure, and names the node where 
 Deno.test("resetNodes() starts the control plane again if etcd refuses to remove its member", async () => {
   const runs = new RecordedRuns("m1 remove_member");
   const plan = { coordinator: "m1", nodes: [m0] };
-  const [outcome] = await resetNodes(runs, plan, settings, ignoreEvent);
+  const [outcome] = await remove(runs, plan, settings, ignoreEvent);
   assert.deepEqual(runs.started.slice(1), [
     "m0 stop_control_plane",
     "m1 remove_member",
@@ -102,7 +114,7 @@ Deno.test("resetNodes() starts the control plane again if etcd refuses to remove
 
 Deno.test("resetNodes() does not delete a node that could not be cleaned", async () => {
   const runs = new RecordedRuns("m0 clean");
-  const [outcome] = await resetNodes(
+  const [outcome] = await remove(
     runs,
     { coordinator: "m1", nodes: [m0] },
     settings,
@@ -117,7 +129,7 @@ Deno.test("resetNodes() removes an unreachable node from the cluster, and report
   const runs = new RecordedRuns();
   const dead = { ...m0, unreachable: '"m0" is off' };
   const plan = { coordinator: "m1", nodes: [dead] };
-  const [outcome] = await resetNodes(runs, plan, settings, ignoreEvent);
+  const [outcome] = await remove(runs, plan, settings, ignoreEvent);
   assert.deepEqual(runs.started, ["m1 leave", "m1 remove_member", "m1 forget"]);
   assert.equal(runs.inputs[0]?.reached, "no");
   assert.equal(outcome?.state, "ok");
@@ -128,7 +140,7 @@ Deno.test("resetNodes() only cleans machines if no cluster answers", async () =>
   const runs = new RecordedRuns();
   const dead = { ...w0, unreachable: '"w0" is off' };
   const plan = { coordinator: undefined, nodes: [m0, dead] };
-  const [, outcome] = await resetNodes(runs, plan, settings, ignoreEvent);
+  const [, outcome] = await remove(runs, plan, settings, ignoreEvent);
   assert.deepEqual(runs.started, ["m0 clean"]);
   assert.equal(runs.inputs[0]?.etcdMember, "lost");
   assert.equal(outcome?.message, 'the machine was not cleaned: "w0" is off');
@@ -136,7 +148,7 @@ Deno.test("resetNodes() only cleans machines if no cluster answers", async () =>
 
 Deno.test("resetNodes() does not expect another cluster to have removed its member", async () => {
   const runs = new RecordedRuns();
-  await resetNodes(
+  await remove(
     runs,
     { coordinator: "m1", nodes: [{ ...m0, isOfOtherCluster: true }] },
     settings,

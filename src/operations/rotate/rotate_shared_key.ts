@@ -1,8 +1,28 @@
 import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
-import type { RotationStage, SharedKeyAssets } from "../../assets/rotate_shared_keys.ts";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { quoteAll } from "../../definition/quote.ts";
-import { ConnectionError, PreconditionError } from "../../errors.ts";
+import type {
+  RotationStage,
+  SharedKeyAssets,
+  SharedKeyOptions,
+} from "../../assets/rotate_shared_keys.ts";
+import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import {
+  assertAllReachable,
+  assertAllReady,
+  assertClusterInstalled,
+} from "../../cluster/preconditions.ts";
+import { findReadyMasters } from "../../cluster/query_cluster.ts";
+import { newSnapshotPath, saveSnapshot } from "../../cluster/snapshot/take_snapshot.ts";
+import {
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../../definition/cluster_definition.ts";
+import { PreconditionError } from "../../errors.ts";
+import type { OperationName } from "../../plan/operations.ts";
+import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { ask, type Change, type Operation } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import type { RotationPlan } from "./rotation_plan.ts";
 
 export interface SharedKeyRotation {
   readonly key: Pick<SharedKeyAssets, "stage" | "advance" | "finish">;
@@ -49,44 +69,129 @@ export function assertEncrypted(
   ]);
 }
 
-/**
- * A master that misses a stage could not read data from the new key, and would return errors.
- * @param ready names of the masters whose API servers are ready
- * @param needed what the masters get, for example `new key`
- * @throws PreconditionError unless all are
- */
-export function assertAllReady(
-  masters: readonly string[],
-  ready: readonly string[],
-  needed = "new key",
-): void {
-  const missing = masters.filter((name) => !ready.includes(name));
-  if (missing.length === 0) return;
-  throw new PreconditionError(
-    `all masters need the ${needed}, but the API server is not ready on ${quoteAll(missing)}`,
-    [
-      "to see what is wrong: hakube status DEFINITION",
-      `if a master is lost, remove it first: hakube reset DEFINITION ${missing.join(" ")}`,
-    ],
-  );
+/** What differs between the keys that nodes share. */
+export interface Rotation<Key extends SharedKeyAssets> {
+  readonly name: Exclude<RotationPlan["key"], "ssh-keys">;
+  readonly open: (options: SharedKeyOptions) => Key;
+  /** The nodes that get the new key. */
+  readonly nodes: (definition: ClusterDefinition) => readonly NodeDefinition[];
+  /** Refuses a cluster that this rotation would damage. */
+  readonly assertPossible?: (cluster: LiveCluster) => Promise<void>;
+  readonly describe: (key: Key, cluster: LiveCluster) => Promise<RotationDescription>;
+  /** Brings the assets to the nodes. */
+  readonly apply: (
+    sequence: OperationSequence,
+    cluster: LiveCluster,
+    stage: RotationStage,
+  ) => Promise<void>;
+  /**
+   * Makes sure that nothing needs the old key.
+   * @param run runs an operation on one master
+   * @returns why the old key stays for now, one line each; empty if nothing needs it
+   */
+  readonly replaceOldData: (key: Key, run: RunOperation, now: Date) => Promise<readonly string[]>;
 }
 
-/**
- * A node that misses the new CA could not connect to the cluster any more.
- * @param failures why nodes are unreachable, by name
- * @throws ConnectionError if there are any
- */
-export function assertAllReachable(failures: ReadonlyMap<string, ConnectionError>): void {
-  const [first] = failures;
-  if (first === undefined) return;
-  const [name, { failure, message }] = first;
-  const others = failures.size === 1 ? "" : ` (and ${failures.size - 1} more)`;
-  throw new ConnectionError(
-    failure,
-    `all nodes need the new secrets, but "${name}" is unreachable${others}: ${message}`,
-    [
-      "switch it on, and run the same command again",
-      `or remove it from the cluster and from the definition: hakube reset DEFINITION ${name}`,
-    ],
-  );
+type RunOperation = (operation: OperationName, inputs?: ScriptInputs) => Promise<void>;
+
+export interface RotationDescription {
+  readonly action: RotationPlan["action"];
+  /** What the user should know before the rotation. */
+  readonly lines: readonly string[];
+}
+
+/** The operation that replaces a shared key. */
+export function rotate<Key extends SharedKeyAssets>(rotation: Rotation<Key>): Operation {
+  return {
+    installsKeys: true,
+    prepare(cluster) {
+      const { definition } = cluster.plan;
+      const record = assertClusterInstalled(cluster);
+      if (rotation.name === "encryption-key") assertEncrypted(definition, record);
+      return rotation.nodes(definition);
+    },
+    plan: (cluster) => planRotation(cluster, rotation),
+  };
+}
+
+async function planRotation<Key extends SharedKeyAssets>(
+  cluster: LiveCluster,
+  rotation: Rotation<Key>,
+): Promise<Change> {
+  const { plan, assets: { directory }, ports } = cluster;
+  const { clusterName, masters } = plan.definition;
+  await refreshFacts(cluster);
+  assertAllReachable(cluster.runs.failures);
+  assertAllReady(namesOf(masters), await findReadyMasters(cluster));
+  await rotation.assertPossible?.(cluster);
+  const key = rotation.open({ plan, directory, ports });
+  const { action, lines: [heading, ...notes] } = await rotation.describe(key, cluster);
+  const nodes = namesOf(rotation.nodes(plan.definition));
+  const what = rotation.name === "ca" ? "CAs" : "key";
+  const document: RotationPlan = {
+    kind: "RotationPlan",
+    clusterName,
+    key: rotation.name,
+    action,
+    nodes,
+    unreachable: [],
+  };
+  let nextSteps: readonly string[] = [];
+  const run = async (sequence: OperationSequence): Promise<void> => {
+    nextSteps = await runRotation(sequence, cluster, rotation, key);
+  };
+  return {
+    document,
+    heading,
+    stages: [{ title: `replace the ${what}`, details: [], nodes, run }],
+    notes: [...notes, "At the end, hakube takes a snapshot of etcd."],
+    confirmation: ask(action === "finish" ? `Remove the old ${what}?` : `Replace the ${what}?`),
+    nextSteps: () => nextSteps,
+  };
+}
+
+/** @returns what to tell the user */
+async function runRotation<Key extends SharedKeyAssets>(
+  sequence: OperationSequence,
+  cluster: LiveCluster,
+  rotation: Rotation<Key>,
+  key: Key,
+): Promise<string[]> {
+  const [coordinator = ""] = namesOf(cluster.plan.definition.masters);
+  const run: RunOperation = (operation, inputs) => sequence.run(coordinator, operation, inputs);
+  const lines: string[] = [];
+  await rotateSharedKey({
+    key: {
+      stage: () => key.stage(),
+      advance: () => cluster.assets.change(() => key.advance()),
+      finish: () => key.finish(),
+    },
+    apply: async (stage) => {
+      await rotation.apply(sequence, cluster, stage);
+      return sequence.failed === undefined;
+    },
+    replaceOldData: async () => {
+      const reasons = await rotation.replaceOldData(key, run, cluster.ports.clock.now());
+      lines.push(...reasons);
+      return reasons.length === 0 && sequence.failed === undefined;
+    },
+    takeSnapshot: async () => {
+      if (sequence.failed === undefined) lines.push(...await takeLastSnapshot(cluster, run));
+      return sequence.failed === undefined;
+    },
+  });
+  return lines;
+}
+
+/** Takes a snapshot where the user keeps them: in S3, or on this machine. @returns what to tell the user */
+async function takeLastSnapshot(cluster: LiveCluster, run: RunOperation): Promise<string[]> {
+  const exportAgain =
+    "older copies of the assets lack the new key; export them again: hakube assets export FILE";
+  if (cluster.plan.definition.snapshots !== undefined) {
+    await run("upload_snapshot");
+    return [exportAgain];
+  }
+  const file = newSnapshotPath(cluster);
+  await saveSnapshot(cluster, file);
+  return [`saved a new snapshot of etcd: ${file}`, exportAgain];
 }

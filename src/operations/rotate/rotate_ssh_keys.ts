@@ -1,8 +1,86 @@
-import type { NewSshKey, SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
+import { type NewSshKey, SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
+import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { assertClusterInstalled } from "../../cluster/preconditions.ts";
+import { selectNodes } from "../../cluster/select_nodes.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import { formatCount } from "../../definition/quote.ts";
 import { ConnectionError } from "../../errors.ts";
+import { getNodePlan } from "../../plan/plan.ts";
 import { mergedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
+import { ask, type Change, type Operation } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import type { RotationPlan } from "./rotation_plan.ts";
+
+/** Replaces the cluster's SSH keys on all nodes, or on those that an earlier run did not finish. */
+export function replaceSshKeys(): Operation {
+  return {
+    async prepare(cluster, ports) {
+      assertClusterInstalled(cluster);
+      const started = await new SshKeyAssets(cluster.plan, cluster.assets.directory, ports)
+        .started();
+      return selectNodes(cluster.plan, namesOf(started));
+    },
+    plan: planChange,
+  };
+}
+
+async function planChange(cluster: LiveCluster): Promise<Change> {
+  const { plan, assets, ports, runs: { failures } } = cluster;
+  const { clusterName } = plan.definition;
+  const keys = new SshKeyAssets(plan, assets.directory, ports);
+  const started = await keys.started();
+  const action = started.length === 0 ? "start" : "continue";
+  const names = namesOf(selectNodes(plan, namesOf(started)));
+  await refreshFacts(cluster);
+  const document = sshKeysPlan({ clusterName, action, names, failures });
+  const run = async (sequence: OperationSequence): Promise<void> => {
+    const outcomes = await rotateSshKeys(action === "start" ? await keys.start() : started, {
+      runs: sequence.runs,
+      assets: {
+        adopt: (proven) => assets.change(() => keys.adopt(proven)),
+        finish: (done) => keys.finish(done),
+      },
+      logIn: ({ nodeName, privateKey }) =>
+        cluster.tryLogin(getNodePlan(plan, nodeName).node, privateKey),
+      onEvent: cluster.show,
+    });
+    for (const outcome of outcomes) sequence.add(outcome);
+  };
+  return {
+    document,
+    heading: `The SSH keys of "${clusterName}" will be replaced on ${
+      formatCount(document.nodes.length, "node")
+    }${action === "start" ? "" : " that an earlier run did not finish"}.`,
+    stages: [{ title: "replace the SSH keys", details: [], nodes: names, run }],
+    notes: [
+      "Copies of the assets will not be able to log in any more. Export the assets again afterwards.",
+      ...document.unreachable.map(({ node, message }) => `${node} keeps its old key: ${message}`),
+    ],
+    confirmation: ask("Replace these SSH keys?"),
+  };
+}
+
+/** Lists the nodes that get a new key, and the unreachable ones. */
+export function sshKeysPlan({ clusterName, action, names, failures }: {
+  readonly clusterName: string;
+  readonly action: "start" | "continue";
+  readonly names: readonly string[];
+  readonly failures: ReadonlyMap<string, { readonly message: string }>;
+}): RotationPlan {
+  return {
+    kind: "RotationPlan",
+    clusterName,
+    key: "ssh-keys",
+    action,
+    nodes: names.filter((name) => !failures.has(name)),
+    unreachable: names.flatMap((node) => {
+      const failure = failures.get(node);
+      return failure === undefined ? [] : [{ node, message: failure.message }];
+    }),
+  };
+}
 
 export interface SshKeyRotation {
   readonly runs: Pick<ScriptRuns, "run">;

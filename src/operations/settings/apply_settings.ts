@@ -1,7 +1,5 @@
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
-import type { NodeOutcome } from "../../runs/run_events.ts";
-import type { ScriptRuns } from "../../runs/script_runs.ts";
-import { OperationSequence } from "../sequence.ts";
+import type { OperationSequence } from "../sequence.ts";
 
 export interface SettingsRollout {
   /** Names of all masters. They change one after another. */
@@ -27,16 +25,12 @@ export interface EncryptionStart {
   readonly advance: (stage: NonNullable<ClusterRecord["encryption"]>) => Promise<void>;
 }
 
-/**
- * Gives all nodes the settings of the definition, and starts nothing new after a failure.
- * @returns one outcome per node
- */
+/** Gives all nodes the settings of the definition. */
 export async function applySettings(
-  runs: Pick<ScriptRuns, "run">,
+  sequence: OperationSequence,
   rollout: SettingsRollout,
-): Promise<NodeOutcome[]> {
+): Promise<void> {
   const { masters, workers, oldAddresses, changesKubeProxy, encryption } = rollout;
-  const sequence = new OperationSequence(runs);
   if (rollout.needsNodeCertificates) {
     const nodes = [...masters, ...workers.flat()];
     await Promise.all(nodes.map((name) => sequence.run(name, "renew_kubelet")));
@@ -63,7 +57,6 @@ export async function applySettings(
   for (const batch of workers) {
     await Promise.all(batch.map((name) => sequence.run(name, "apply_settings", addresses)));
   }
-  return sequence.outcomes;
 }
 
 /** Now all masters can read encrypted Secrets, so they may write them. */

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { OperationSequence } from "../sequence.ts";
 import { applySettings, type EncryptionStart } from "./apply_settings.ts";
 
 /** Changes two masters and three workers. The run whose log line is `failing` fails. @returns what happened, in order */
@@ -18,7 +19,7 @@ async function play(
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
   };
   const advance = (next: string) => Promise.resolve(void log.push(next));
-  await applySettings({ run }, {
+  await applySettings(new OperationSequence({ run }), {
     masters: ["m0", "m1"],
     workers: [["w0", "w1"], ["w2"]],
     oldAddresses,

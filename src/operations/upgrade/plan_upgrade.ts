@@ -1,9 +1,9 @@
-import { compareVersions, minorVersion } from "../../definition/version.ts";
-import { ConnectionError, type HakubeError, PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { quorumViolation } from "../../cluster/quorum.ts";
-import { fullMessage, isFull } from "../../cluster/state/etcd_members.ts";
+import { restartError, restartViolations } from "../../cluster/preconditions.ts";
+import { fullMessage } from "../../cluster/state/etcd_members.ts";
 import type { NodeState, TargetVersions, UpgradeState } from "../../cluster/state/upgrade_state.ts";
+import { compareVersions, minorVersion } from "../../definition/version.ts";
+import { PreconditionError } from "../../errors.ts";
+import { splitIntoBatches } from "../sequence.ts";
 
 /** The steps of an upgrade, in this order. Within each step, the nodes are in the definition's order. */
 export interface UpgradePlan {
@@ -100,12 +100,6 @@ function containerdChange(from: string, to: string): string {
   return `containerd ${from} → ${to}${skips ? warning : ""}`;
 }
 
-/** Splits a list into parts of this size. */
-export function splitIntoBatches<Item>(items: readonly Item[], size: number): Item[][] {
-  const count = Math.ceil(items.length / size);
-  return Array.from({ length: count }, (_, index) => items.slice(index * size, (index + 1) * size));
-}
-
 /** A kubelet may be three minor releases older than its API server (kubernetes.io/releases/version-skew-policy). */
 const kubeletSkew = 3;
 
@@ -126,26 +120,6 @@ export function upgradeViolations(state: UpgradeState, target: TargetVersions): 
   ];
 }
 
-/** Checks whether nodes can be drained and restarted, one after another. @returns all reasons why not */
-export function restartViolations(state: Pick<UpgradeState, "nodes" | "etcdMembers">): string[] {
-  // Then the API servers may not answer either, so nothing else is certain.
-  if (isFull(state.etcdMembers ?? [])) return [fullMessage];
-  return [...state.nodes.flatMap(checkNode), ...checkQuorum(state)];
-}
-
-/**
- * Gives a refusal to restart nodes the exit code for unreachable nodes, if there are any. They may return, and may be the
- * reason for everything else, so the same command can work later.
- */
-export function restartError(
-  refusal: PreconditionError,
-  { nodes }: Pick<UpgradeState, "nodes">,
-): HakubeError {
-  if (nodes.every(({ failure }) => failure === undefined)) return refusal;
-  const { message, hints } = refusal;
-  return new ConnectionError("unreachable", message, hints, { cause: refusal });
-}
-
 /** @throws PreconditionError or ConnectionError with all reasons why a cluster cannot be upgraded */
 export function assertUpgradable(
   clusterName: string,
@@ -161,34 +135,6 @@ export function assertUpgradable(
     ]),
     state,
   );
-}
-
-function checkNode(
-  { node: { nodeName }, failure, inCluster, hasExpiredCertificates }: NodeState,
-): string[] {
-  if (failure !== undefined) return [`${nodeName} is unreachable: ${failure}`];
-  if (hasExpiredCertificates) {
-    return [`${nodeName} has expired certificates; to renew them: hakube certs renew DEFINITION`];
-  }
-  if (inCluster === undefined) return [`${nodeName} is not in the cluster`];
-  // An interrupted upgrade or reboot may be the reason why a node is not ready.
-  if (inCluster.isReady || inCluster.isBeingUpgraded) return [];
-  return [`${nodeName} is not Ready`];
-}
-
-function checkQuorum(
-  { nodes, etcdMembers }: Pick<UpgradeState, "nodes" | "etcdMembers">,
-): string[] {
-  if (etcdMembers === undefined) return ["etcd does not answer on any master"];
-  const masters = nodes.filter(({ node }) => node.role === "master");
-  const violations = masters.flatMap(({ node }) => {
-    const url = peerUrl(node);
-    if (!etcdMembers.some((member) => member.peerUrl === url)) {
-      return [`${node.nodeName} is not an etcd member`];
-    }
-    return quorumViolation("restart", url, etcdMembers) ?? [];
-  });
-  return [...new Set(violations)];
 }
 
 function checkVersions(

@@ -1,3 +1,4 @@
+import { selectNode } from "../../../cluster/select_nodes.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { assetsDirOption, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -20,8 +21,8 @@ export function addSshCommand(program: Program, context: CommandContext): void {
       example("hakube ssh cluster.json master0 -- sudo journalctl --unit=kubelet"),
     )
     .action(async (path, name, words, options) => {
-      const [{ loadDefinition, selectNode }, { planCluster }, { readAssetsUnverified }, login] =
-        await Promise.all([
+      const [{ loadDefinition }, { planCluster }, { readAssetsUnverified }, login] = await Promise
+        .all([
           import("../../session/load_cluster.ts"),
           import("../../../plan/plan_cluster.ts"),
           import("../../../assets/check_assets.ts"),

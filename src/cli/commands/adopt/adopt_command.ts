@@ -1,6 +1,5 @@
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { withOperationOptions } from "../../options.ts";
-import { exitCodeOfOutcomes } from "../../output/error_report.ts";
+import { ignorePreflightOption, withOperationOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube adopt DEFINITION` */
@@ -17,6 +16,7 @@ export function addAdoptCommand(program: Program, context: CommandContext): void
         "interrupted, run it again to continue.",
     )
     .argument("<definition>", "cluster definition")
+    .addOption(ignorePreflightOption())
     .addHelpText(
       "after",
       example("hakube adopt cluster.json --dry-run", "hakube adopt cluster.json"),
@@ -24,6 +24,6 @@ export function addAdoptCommand(program: Program, context: CommandContext): void
     .action(async (path, options, command) => {
       const { runAdopt } = await import("./run_adopt.ts");
       const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(exitCodeOfOutcomes(await runAdopt(path, all, context)));
+      context.setExitCode(await runAdopt(path, all, context));
     });
 }

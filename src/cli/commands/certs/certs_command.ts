@@ -5,8 +5,8 @@ import {
   withLoginOptions,
   withOperationOptions,
 } from "../../options.ts";
-import { exitCodeOfOutcomes } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
+import { runOperation } from "../../session/change_command.ts";
 
 /** `hakube certs list` and `hakube certs renew` */
 export function addCertsCommand(program: Program, context: CommandContext): void {
@@ -61,9 +61,10 @@ function addRenewCommand(certs: ParentCommand, context: CommandContext): void {
       "after",
       example("hakube certs renew cluster.json", "hakube certs renew cluster.json --force --yes"),
     )
-    .action(async (path, nodes, options, command) => {
-      const { runCertsRenew } = await import("./run_certs_renew.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(exitCodeOfOutcomes(await runCertsRenew(path, nodes, all, context)));
-    });
+    .action((path, names, { force = false, forceQuorumLoss }, command) =>
+      runOperation(path, command, context, async () => {
+        const { renew } = await import("../../../operations/renew/renew.ts");
+        return renew({ names, force, forceQuorumLoss });
+      })
+    );
 }

@@ -18,18 +18,3 @@ export const certificateListDocument = jsonDocument("CertificateList", {
     message: z.string().describe("Why the node is unreachable."),
   })).describe("Nodes whose certificates are missing from the list."),
 });
-
-export const renewalPlanDocument = jsonDocument("RenewalPlan", {
-  commands: ["certs renew", "apply"],
-  meaning: "What will be renewed, before the first event. With `--dry-run`, nothing follows.",
-}, {
-  clusterName: z.string().describe("Name of the cluster."),
-  order: z.enum(["one by one", "together"])
-    .describe("`together`: etcd has lost quorum because its certificates have expired."),
-  force: z.boolean().describe("Whether certificates that do not expire soon are renewed, too."),
-  places: z.array(z.object({
-    node: z.string().optional().describe("Name of the node. Absent for the assets."),
-    certificates: z.int().describe("Number of certificates that hakube can renew."),
-    renewed: z.int().describe("Number of certificates that will be renewed."),
-  })).describe("The assets, then the nodes in the order in which they are renewed."),
-});

@@ -1,20 +1,22 @@
 import { readStateScript } from "../../../assets/templates.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
-import { exitCodes } from "../../../errors.ts";
 import {
   expiringSoon,
   listAssetCertificates,
   type ListedCertificate,
   listNodeCertificates,
 } from "../../../cluster/certificates/list_certificates.ts";
+import type { LoadedCluster } from "../../../cluster/live_cluster.ts";
+import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { queryNodes, type QueryResults } from "../../../cluster/state/query_nodes.ts";
+import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
+import { exitCodes } from "../../../errors.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { safe, type TextPart } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
-import { loadCluster, type LoadedCluster, selectNodes } from "../../session/load_cluster.ts";
+import { loadCluster } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";
 import type { certificateListDocument } from "./certs_documents.ts";
 

@@ -3,6 +3,7 @@ import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
 import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
+import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { mapLimit } from "../../../concurrency.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes, HakubeError } from "../../../errors.ts";
@@ -13,11 +14,7 @@ import { readLastScript } from "../../../runs/read_log.ts";
 import { safe, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
-import { reportProblems } from "../../output/error_report.ts";
-import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
-import { loadDefinition, selectNodes } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
-import type { diffDocument } from "./diff_documents.ts";
+import type { diffDocument } from "../../output/diff_documents.ts";
 import {
   assetDifference,
   diffFields,
@@ -26,7 +23,12 @@ import {
   type FileDifference,
   scriptDifference,
   type UnreachableNode,
-} from "./diff_view.ts";
+  wordsOfScripts,
+} from "../../output/diff_view.ts";
+import { reportProblems } from "../../output/error_report.ts";
+import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
+import { loadDefinition } from "../../session/load_cluster.ts";
+import { prepareLogin } from "../../session/prepare_login.ts";
 
 /** The options of `hakube diff`. */
 export interface DiffOptions extends GlobalOptions, LoginFlags {
@@ -64,10 +66,7 @@ export async function runDiff(
     ? await compareWithNodes(preview, plan, nodes, options, context)
     : compareWithAssets(preview, plan, names.length === 0 ? undefined : nodes);
 
-  const ownWords = new Map(plan.nodes.map(({ node: { nodeName, privateIP, publicIP } }) => [
-    scriptPath(definition, nodeName),
-    [nodeName, privateIP, publicIP],
-  ]));
+  const ownWords = wordsOfScripts(plan);
   printDifferences(preview, differences, { ...options, ownWords }, terminal);
   const { files, unreachable } = differences;
   if (unreachable.length > 0) {

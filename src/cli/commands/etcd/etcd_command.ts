@@ -1,7 +1,7 @@
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { assetsDirOption, withLoginOptions, withOperationOptions } from "../../options.ts";
-import { exitCodeOfOutcomes } from "../../output/error_report.ts";
 import { example, styledTitle } from "../../output/help_configuration.ts";
+import { runOperation } from "../../session/change_command.ts";
 
 /** Messages about a full etcd refer to this text. */
 const spaceHelp = `\
@@ -131,11 +131,18 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
         "hakube etcd restore cluster.json s3:latest --identity-file age.key",
       ),
     )
-    .action(async (path, file, options, command) => {
-      const { runEtcdRestore } = await import("./run_etcd_restore.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(exitCodeOfOutcomes(await runEtcdRestore(path, file, all, context)));
-    });
+    .action((path, file, options, command) =>
+      runOperation(path, command, context, async () => {
+        const { restore } = await import("../../../operations/etcd/restore.ts");
+        const { readDecryptionKey } = await import("../../session/age_secrets.ts");
+        return restore({
+          file,
+          readKey: (kind, name) => readDecryptionKey(kind, name, options, context.ports),
+          allowsOtherCluster: options.otherCluster ?? false,
+          takeOver: options.takeOver ?? false,
+        });
+      })
+    );
 }
 
 function addRecover(etcd: ParentCommand, context: CommandContext): void {
@@ -153,9 +160,10 @@ function addRecover(etcd: ParentCommand, context: CommandContext): void {
     .option("--lost <nodes>", "unreachable masters that will not return with their old data")
     .option("--take-over", takeOver)
     .addHelpText("after", example("hakube etcd recover cluster.json master1 --confirm prod"))
-    .action(async (path, master, options, command) => {
-      const { runEtcdRecover } = await import("./run_etcd_recover.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(exitCodeOfOutcomes(await runEtcdRecover(path, master, all, context)));
-    });
+    .action((path, master, { takeOver = false }, command) =>
+      runOperation(path, command, context, async () => {
+        const { recover } = await import("../../../operations/etcd/recover.ts");
+        return recover({ master, takeOver });
+      })
+    );
 }

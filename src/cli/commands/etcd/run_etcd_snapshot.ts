@@ -1,15 +1,19 @@
 import { dirname } from "node:path";
 import { assertPathFree } from "../../../cluster/snapshot/receive_snapshot.ts";
 import { recordPath, type SnapshotRecord } from "../../../cluster/snapshot/snapshot_record.ts";
+import {
+  findSnapshotSource,
+  snapshotPath,
+  takeSnapshot,
+} from "../../../cluster/snapshot/take_snapshot.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { connectMasters } from "../../session/connect_masters.ts";
+import { connectMasters, plainWork } from "../../session/connect_masters.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
-import { findSnapshotSource, snapshotPath, takeSnapshot } from "../../session/take_snapshot.ts";
 import type { etcdSnapshotDocument } from "./etcd_documents.ts";
 
 /** The options of `hakube etcd snapshot`. */
@@ -35,7 +39,8 @@ export async function runEtcdSnapshot(
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
   const { plan: { definition } } = cluster;
   const target = {
-    path: file ?? snapshotPath(context.directories(), definition, ports.clock.now()),
+    path: file ??
+      snapshotPath(context.directories().snapshots, definition.clusterName, ports.clock.now()),
     replace: options.force ?? false,
   };
   await assertPathFree(ports.files, target);
@@ -43,7 +48,8 @@ export async function runEtcdSnapshot(
   await using masters = await connectMasters(path, cluster, options, context);
   const source = await findSnapshotSource(masters, ports.files);
   if (file === undefined) await makeIgnoredDirectory(ports.files, dirname(target.path));
-  const record = await takeSnapshot(source, { cluster, target }, options, context);
+  using work = plainWork(options, context);
+  const record = await takeSnapshot(source, target, { ...cluster, ...work });
 
   if (options.json) {
     printDocument<typeof etcdSnapshotDocument>(terminal, { ...record, path: target.path });

@@ -1,34 +1,42 @@
 import { basename, join } from "node:path";
 import { readSnapshotScript } from "../../../assets/templates.ts";
-import { exitCodes, InterruptedError, PreconditionError } from "../../../errors.ts";
+import type { LoadedCluster, WorkContext } from "../../../cluster/live_cluster.ts";
+import {
+  describeMissingKeys,
+  type ExaminedSnapshot,
+  examineSnapshot,
+} from "../../../cluster/snapshot/examine_snapshot.ts";
+import { fetchSnapshot, isInBucket } from "../../../cluster/snapshot/fetch_snapshot.ts";
+import { type CheckedSnapshot, openSnapshot } from "../../../cluster/snapshot/open_snapshot.ts";
 import { checkTrial, trialSecret } from "../../../cluster/snapshot/restore_trial.ts";
 import { countObjects } from "../../../cluster/snapshot/snapshot_contents.ts";
 import { SnapshotSession } from "../../../cluster/snapshot/snapshot_session.ts";
+import { transferProgress } from "../../../cluster/snapshot/transfer_progress.ts";
+import { unlessAborted } from "../../../deadline.ts";
+import { exitCodes, InterruptedError, PreconditionError } from "../../../errors.ts";
 import type { Files } from "../../../ports.ts";
 import type { ConnectedNode } from "../../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import { runIdPrefix } from "../../../runs/script_runs.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { connectMasters, type MasterConnections } from "../../session/connect_masters.ts";
+import { type DecryptionOptions, readDecryptionKey } from "../../session/age_secrets.ts";
 import {
-  describeMissingKeys,
-  type ExaminedSnapshot,
-  examineSnapshot,
-} from "../../session/examine_snapshot.ts";
-import { loadCluster, type LoadedCluster } from "../../session/load_cluster.ts";
-import { TransferProgress, unlessAborted } from "../../session/take_snapshot.ts";
+  connectMasters,
+  type MasterConnections,
+  plainWork,
+} from "../../session/connect_masters.ts";
+import { loadCluster } from "../../session/load_cluster.ts";
 import { readUserSecrets } from "../../session/user_secrets.ts";
 import type { snapshotReportDocument } from "./etcd_documents.ts";
-import { fetchSnapshot, isInBucket } from "./fetch_snapshot.ts";
-import { type CheckedSnapshot, type OpenOptions, openSnapshot } from "./open_snapshot.ts";
 import type { SnapshotOptions } from "./run_etcd_snapshot.ts";
 import { describeReport, type SnapshotReport } from "./verify_view.ts";
 
 /** The options of `hakube etcd verify`. */
-export type VerifyOptions = Omit<SnapshotOptions, "force"> & LoginFlags & OpenOptions;
+export type VerifyOptions = Omit<SnapshotOptions, "force"> & DecryptionOptions & {
+  readonly otherCluster?: true | undefined;
+};
 
 /**
  * `hakube etcd verify`: restores a snapshot into a temporary etcd on one master, and reports what is in it.
@@ -44,17 +52,22 @@ export async function runEtcdVerify(
   const cluster = await loadCluster(path, { ...options, allowEdited: true }, context);
   const { snapshots } = context.directories();
   const directory = join(snapshots, `verify-${runIdPrefix(ports)}`);
-  const interrupted = new AbortController();
+  using work = plainWork(options, context);
   await using cleanup = new AsyncDisposableStack();
-  cleanup.defer(context.onInterrupt(() => interrupted.abort()));
   if (isInBucket(file, cluster.plan.definition) || file.endsWith(".age")) {
     const isNew = await ports.files.stat(snapshots) === undefined;
     await makeIgnoredDirectory(ports.files, directory);
     cleanup.defer(() => removeDirectory(ports.files, directory, isNew ? snapshots : undefined));
   }
-  const work = verifySnapshot(path, file, cluster, { ...options, directory }, context);
+  const verifying = verifySnapshot(
+    path,
+    file,
+    { ...cluster, ...work },
+    { ...options, directory },
+    context,
+  );
   const stopped = new InterruptedError("the snapshot was not verified");
-  const report = await unlessAborted(work, interrupted.signal, stopped);
+  const report = await unlessAborted(verifying, work.stop, stopped);
 
   if (options.json) printDocument<typeof snapshotReportDocument>(terminal, report);
   else if (!options.quiet || !report.restorable) terminal.out(describeReport(report));
@@ -64,20 +77,28 @@ export async function runEtcdVerify(
 async function verifySnapshot(
   path: string,
   file: string,
-  cluster: LoadedCluster,
+  cluster: LoadedCluster & WorkContext,
   options: VerifyOptions & { readonly directory: string },
   context: CommandContext,
 ): Promise<SnapshotReport> {
   const { ports } = context;
   const { definition } = cluster.plan;
-  const open = (each: string) => openSnapshot(each, cluster, options, ports);
+  const open = (each: string) =>
+    openSnapshot(each, cluster, {
+      directory: options.directory,
+      readKey: (kind, name) => readDecryptionKey(kind, name, options, ports),
+      allowsOtherCluster: options.otherCluster ?? false,
+    }, ports.files);
   const local = isInBucket(file, definition) ? undefined : await open(file);
   await using nodes = await connectMasters(path, cluster, options, context);
   const master = pickMaster(nodes);
   const download = async (): Promise<string> => {
     const userSecrets = await readUserSecrets(definition, path, context);
-    const access = { cluster, masters: [master], userSecrets, files: ports.files };
-    return await fetchSnapshot(options.directory, file, access, options, context);
+    return await fetchSnapshot(options.directory, file, {
+      ...cluster,
+      masters: [master],
+      userSecrets,
+    });
   };
   const snapshot = local ?? await open(await download());
   const name = local === undefined ? `s3:${basename(snapshot.path)}.age` : file;
@@ -86,7 +107,7 @@ async function verifySnapshot(
     throw new PreconditionError(`${name} contains no Kubernetes objects`, ["use another snapshot"]);
   }
   const missing = describeMissingKeys(examined.differences, cluster);
-  const trial = await runTrial(master, snapshot, examined, options, context);
+  const trial = await runTrial(master, snapshot, examined, cluster);
   const { keyMismatch } = nodes;
   const problems = [missing?.problem ?? [], keyMismatch?.message ?? [], trial.problems].flat();
   const hints = missing?.hints ?? keyMismatch?.hints ?? [];
@@ -119,17 +140,15 @@ async function runTrial(
   { connection, node: { nodeName } }: ConnectedNode,
   { path, size, sha256 }: CheckedSnapshot,
   { contents, keys }: ExaminedSnapshot,
-  { json, quiet }: VerifyOptions,
-  { ports: { files, clock }, terminal }: CommandContext,
+  work: WorkContext,
 ): Promise<ReturnType<typeof checkTrial>> {
-  const progress = new TransferProgress(nodeName, clock, (text) => {
-    if (!json && !quiet) terminal.err(text);
-  });
+  const { files } = work.ports;
+  const progress = transferProgress(nodeName, work);
   const program = await readSnapshotScript(files);
   await using session = await SnapshotSession.open(connection, program, nodeName);
   const upload = { size, sha256, pieces: files.readChunks(path) };
   const answer = await session.tryRestore(upload, trialSecret(contents), (sent) => {
-    progress.show("uploading the snapshot", sent, size);
+    progress("uploading the snapshot", sent, size);
   });
   return checkTrial(answer, contents, keys);
 }

@@ -1,8 +1,8 @@
-import { safeLines, type SafeText } from "../../../safe_text.ts";
+import { describeDifferences } from "../../../cluster/snapshot/compare_snapshot.ts";
 import type { DocumentFields } from "../../../json_document.ts";
+import { safeLines, type SafeText } from "../../../safe_text.ts";
 import { limitLines } from "../../output/table.ts";
 import type { snapshotReportDocument } from "./etcd_documents.ts";
-import { describeDifferences } from "./etcd_view.ts";
 
 export type SnapshotReport = DocumentFields<typeof snapshotReportDocument>;
 

@@ -1,4 +1,3 @@
-import { previewRender } from "../../../assets/preview_render.ts";
 import {
   inspectCluster,
   type InspectedNode,
@@ -6,16 +5,18 @@ import {
   type Inspection,
 } from "../../../assets/inspection/inspect_cluster.ts";
 import { readPageTemplate } from "../../../assets/page_template.ts";
+import { previewRender } from "../../../assets/preview_render.ts";
 import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
+import { selectNodes } from "../../../cluster/select_nodes.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
-import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";
-import { loadDefinition, selectNodes } from "../../session/load_cluster.ts";
+import { loadDefinition } from "../../session/load_cluster.ts";
 import { secretSource } from "./cluster_facts.ts";
 import type { inspectionDocument } from "./inspection_documents.ts";
 import { inspectionText } from "./inspection_text.ts";

@@ -1,8 +1,10 @@
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readTemplates } from "../../../assets/templates.ts";
+import { selectNode } from "../../../cluster/select_nodes.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { SshConnection } from "../../../ports.ts";
 import { logLine, type RunOutput, type RunRecord } from "../../../runs/follow_run.ts";
@@ -11,9 +13,8 @@ import { createNodeMask, findLastRun, readLog } from "../../../runs/read_log.ts"
 import { safe } from "../../../safe_text.ts";
 import type { CliContext, CommandContext, GlobalOptions } from "../../cli_context.ts";
 import type { LoginFlags } from "../../options.ts";
-import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, type Terminal } from "../../output/terminal.ts";
-import { loadDefinition, selectNode } from "../../session/load_cluster.ts";
+import { loadDefinition } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";
 import { readUserSecrets } from "../../session/user_secrets.ts";
 import type { logEventDocument } from "./logs_documents.ts";

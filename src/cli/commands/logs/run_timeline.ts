@@ -1,8 +1,6 @@
 import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readTemplates } from "../../../assets/templates.ts";
-import { mapLimit } from "../../../concurrency.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
-import { exitCodes, HakubeError } from "../../../errors.ts";
+import { selectNodes } from "../../../cluster/select_nodes.ts";
 import {
   installationId,
   newestInstallation,
@@ -12,15 +10,18 @@ import {
   slowestSteps,
   type Span,
 } from "../../../cluster/timeline.ts";
+import { mapLimit } from "../../../concurrency.ts";
+import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
+import { exitCodes, HakubeError } from "../../../errors.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safe } from "../../../safe_text.ts";
 import type { NodeConnector } from "../../../ssh/node_connector.ts";
 import type { CliContext, CommandContext } from "../../cli_context.ts";
-import type { DocumentFields } from "../../../json_document.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { cutLine, lineWidth, padText, span } from "../../progress/live_screen.ts";
-import { loadDefinition, selectNodes } from "../../session/load_cluster.ts";
+import { loadDefinition } from "../../session/load_cluster.ts";
 import { prepareLogin } from "../../session/prepare_login.ts";
 import type { timelineDocument } from "./logs_documents.ts";
 import type { LogsOptions } from "./run_logs.ts";

@@ -25,7 +25,7 @@ export function addPreflightCommand(program: Program, context: CommandContext): 
       ),
     )
     .action(async (path, nodes, options, command) => {
-      const { runPreflight } = await import("./run_preflight.ts");
-      await runPreflight(path, nodes, { ...options, ...command.optsWithGlobals() }, context);
+      const { runPreflightCommand } = await import("./run_preflight.ts");
+      await runPreflightCommand(path, nodes, { ...options, ...command.optsWithGlobals() }, context);
     });
 }

@@ -1,0 +1,45 @@
+import type { CommandContext, Program } from "../cli_context.ts";
+import { ignorePreflightOption, parseCount, withOperationOptions } from "../options.ts";
+import { example } from "../output/help_configuration.ts";
+import { runOperation } from "../session/change_command.ts";
+
+/** `hakube apply DEFINITION` */
+export function addApplyCommand(program: Program, context: CommandContext): void {
+  withOperationOptions(program.command("apply"))
+    .summary("change the cluster to match the definition")
+    .description(
+      "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
+        "Then it installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
+        "boot scripts, and renews certificates after half of their life.\n\n" +
+        "If the definition has changed since the last render, the plan starts with the changed scripts. " +
+        "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +
+        "The cluster stays in use. If the command is interrupted, run it again to continue.",
+    )
+    .argument("<definition>", "cluster definition, or - for standard input")
+    .option("--render", "if the definition has changed, render it first, even without a terminal")
+    .option(
+      "--allow-outside-files",
+      "for the render: allow files that are not in the definition's directory",
+    )
+    .addOption(ignorePreflightOption())
+    .option("--remove-nodes", "remove nodes from the cluster that are not in the definition")
+    .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
+    .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
+    .option("--allow-edited", "allow boot scripts that were edited by hand")
+    .addHelpText(
+      "after",
+      example("hakube apply", "hakube apply --render --dry-run"),
+    )
+    .action((path, options, command) =>
+      runOperation(path, command, context, async () => {
+        const { apply } = await import("../../operations/apply/apply.ts");
+        const { parseIgnoredChecks } = await import("../../preflight/preflight_report.ts");
+        return apply({
+          removesNodes: options.removeNodes ?? false,
+          maxUnavailable: options.maxUnavailable,
+          drainSeconds: options.drainTimeout,
+          ignored: parseIgnoredChecks(options.ignorePreflight),
+        });
+      }, { offersRender: true })
+    );
+}

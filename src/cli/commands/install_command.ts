@@ -1,0 +1,39 @@
+import type { CommandContext, Program } from "../cli_context.ts";
+import { ignorePreflightOption, withOperationOptions } from "../options.ts";
+import { example } from "../output/help_configuration.ts";
+import { runOperation } from "../session/change_command.ts";
+
+/** `hakube install DEFINITION [NODE...]` */
+export function addInstallCommand(program: Program, context: CommandContext): void {
+  withOperationOptions(program.command("install"))
+    .summary("install the cluster (run again to resume or repair)")
+    .description(
+      "Install the cluster: run the boot scripts on all nodes in parallel. Run the same command " +
+        "again to resume an installation, or to repair nodes. To change a running cluster, use hakube apply.\n\n" +
+        "In a terminal, hakube asks for passwords, and before it trusts unknown host keys. Without " +
+        "a terminal, use an SSH agent or password files. If a host key is not known yet, add " +
+        "--accept-new-host-keys.",
+    )
+    .argument("<definition>", "cluster definition, or - for standard input")
+    .argument("[nodes...]", "names of nodes (default: all)")
+    .addOption(ignorePreflightOption())
+    .option("--open-firewall", "add missing rules to ufw or firewalld on the nodes")
+    .option("--allow-edited", "run boot scripts that were edited by hand")
+    .option("--allow-partial", "install only some masters of a new cluster")
+    .addHelpText(
+      "after",
+      example("hakube install cluster.json", "hakube install cluster.json worker1"),
+    )
+    .action((path, names, options, command) =>
+      runOperation(path, command, context, async () => {
+        const { install } = await import("../../operations/install/install.ts");
+        const { parseIgnoredChecks } = await import("../../preflight/preflight_report.ts");
+        return install({
+          names,
+          allowPartial: options.allowPartial ?? false,
+          opensFirewall: options.openFirewall ?? false,
+          ignored: parseIgnoredChecks(options.ignorePreflight),
+        });
+      })
+    );
+}

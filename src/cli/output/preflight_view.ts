@@ -1,0 +1,92 @@
+import type {
+  PreflightReport,
+  preflightReportDocument,
+  ReportedFinding,
+} from "../../preflight/preflight_report.ts";
+import { safe, safeLines } from "../../safe_text.ts";
+import { withDefinition } from "./error_report.ts";
+import { printDocument, styled, type Terminal } from "./terminal.ts";
+
+/** Which findings to print. `concerns`: everything worth knowing before an installation. */
+export type PreflightDetail = "errors" | "concerns" | "all";
+
+const maxListedNodes = 5;
+const maxLinesPerCheck = 8;
+
+const printedSeverities: Readonly<Record<PreflightDetail, readonly ReportedFinding["severity"][]>> =
+  {
+    errors: ["error"],
+    concerns: ["error", "warning", "ignored"],
+    all: ["error", "warning", "info", "ignored"],
+  };
+
+const labels = { error: "error", warning: "warning", info: "note", ignored: "ignored" } as const;
+const colors = { error: "red", warning: "yellow", info: "bold", ignored: "bold" } as const;
+
+/** Prints the findings, errors first, and with `all` a summary. */
+export function printPreflight(
+  { findings, passed, nodes }: PreflightReport,
+  terminal: Terminal,
+  detail: PreflightDetail,
+): void {
+  const printed = findings.filter(({ severity }) => printedSeverities[detail].includes(severity));
+  const groups = Map.groupBy(printed, ({ severity, id }) => `${severity} ${id}`);
+  for (const group of groups.values()) printCheck(group, terminal);
+  if (detail !== "all") return;
+  const counts = printedSeverities.all
+    .map((severity) => ({
+      severity,
+      count: findings.filter((finding) => finding.severity === severity).length,
+    }))
+    .filter(({ count }) => count > 0)
+    .map(({ severity, count }) => `${count} ${plural(labels[severity], count)}`);
+  const result = passed ? styled(terminal, "green", "passed") : styled(terminal, "red", "failed");
+  terminal.err(
+    safe`${nodes} ${plural("node", nodes)}: ${result}${counts.map((count) => `, ${count}`)}\n`,
+  );
+}
+
+function printCheck(findings: readonly ReportedFinding[], terminal: Terminal): void {
+  const printed = findings.slice(0, maxLinesPerCheck);
+  for (const [remedy, same] of Map.groupBy(printed, (finding) => finding.remedy)) {
+    for (const { severity, nodes, measured, needed, id } of same) {
+      const label = styled(terminal, colors[severity], labels[severity]);
+      const requirement = severity === "info"
+        ? ""
+        : `; ${severity === "warning" ? "better" : "needed"}: ${needed}`;
+      terminal.err(safe`${label}: ${formatNodes(nodes)}: ${measured}${requirement} [${id}]\n`);
+    }
+    if (remedy !== "" && same[0]?.severity !== "ignored") {
+      const [hint = "", ...commands] = remedy.split("\n");
+      terminal.err(safe`  hint: ${hint}\n${safeLines(commands.map((line) => `    ${line}`))}`);
+    }
+  }
+  const more = findings.length - maxLinesPerCheck;
+  if (more > 0) terminal.err(safe`  and ${more} more of this check; --json lists all\n`);
+}
+
+function formatNodes(nodes: readonly string[]): string {
+  if (nodes.length <= maxListedNodes) return nodes.join(", ");
+  return `${nodes.length} nodes (${nodes.slice(0, maxListedNodes).join(", ")}, ...)`;
+}
+
+function plural(word: string, count: number): string {
+  return word === "ignored" || count === 1 ? word : `${word}s`;
+}
+
+/** Prints a report with commands that can be pasted. @param definition from `clusterArguments` */
+export function printPreflightReport(
+  report: PreflightReport,
+  definition: string,
+  terminal: Terminal,
+  format: PreflightDetail | "json",
+): void {
+  const findings = report.findings.map((finding) => {
+    const [remedy = ""] = withDefinition([finding.remedy], definition);
+    return { ...finding, remedy };
+  });
+  if (format === "json") {
+    const fields = { kind: "PreflightReport", ...report, findings } as const;
+    printDocument<typeof preflightReportDocument>(terminal, fields);
+  } else printPreflight({ ...report, findings }, terminal, format);
+}

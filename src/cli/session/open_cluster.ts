@@ -1,0 +1,130 @@
+import { operationRenderer } from "../../assets/render_script.ts";
+import { readTemplates } from "../../assets/templates.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import type { Operation } from "../../operations/change.ts";
+import { runnerFromEnvironment } from "../../runs/launcher.ts";
+import { assertNoNewerMaster } from "../../runs/newer_nodes.ts";
+import { ScriptRuns, type ScriptRunsOptions } from "../../runs/script_runs.ts";
+import type { NodeConnector } from "../../ssh/node_connector.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { OperationOptions } from "../options.ts";
+import type { ChangeView } from "../progress/change_view.ts";
+import type { InterruptHandler } from "../progress/interrupt_handler.ts";
+import { checkSharedKeys } from "./check_shared_keys.ts";
+import type { PrepareLogin } from "./prepare_login.ts";
+import { readUserSecrets } from "./user_secrets.ts";
+
+/** What a login needs to know about its command. */
+export interface ClusterLogin {
+  /** Of the definition. */
+  readonly path: string;
+  readonly operation: Operation;
+  readonly options: OperationOptions;
+  readonly logins: PrepareLogin;
+  readonly view: ChangeView;
+  readonly interrupts: InterruptHandler;
+  /** Gets everything that has to be closed. */
+  readonly resources: AsyncDisposableStack;
+}
+
+/**
+ * Logs in to all masters and to the given nodes. Unreachable nodes are in `runs.failures`.
+ * @throws ConnectionError when logging in cannot be prepared; AssetsError when a node belongs to another cluster
+ */
+export async function openCluster(
+  loaded: Pick<LiveCluster, "plan" | "assets" | "pendingFiles">,
+  nodes: readonly NodeDefinition[],
+  login: ClusterLogin,
+  context: CommandContext,
+): Promise<LiveCluster> {
+  const { path, operation, options, view, interrupts } = login;
+  const { definition } = loaded.plan;
+  const userSecrets = await readUserSecrets(definition, path, context);
+  const connectors = new Connectors(loaded, login);
+  await connectors.add([...definition.masters, ...nodes]);
+  const runs = await openRuns({ ...loaded, nodes, userSecrets }, connectors, login, context);
+  const allowed = operation.allowsOtherCluster ? namesOf(nodes) : [];
+  const others = await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
+  view.pause();
+  const own = new Map([...runs.nodes].filter(([name]) => !others.has(name)));
+  const { installsKeys } = operation;
+  if (installsKeys) assertNoNewerMaster(definition, own);
+  await checkSharedKeys(own, loaded, { ...options, installsKeys, path }, context);
+  return {
+    ...loaded,
+    runs,
+    userSecrets,
+    masters: definition.masters.flatMap(({ nodeName }) => own.get(nodeName) ?? []),
+    nodesOfOtherClusters: others,
+    ports: context.ports,
+    snapshotDirectory: context.directories().snapshots,
+    startedBy: context.startedBy(),
+    concurrency: options.concurrency,
+    stop: interrupts.stop,
+    show: (event) => view.show(event),
+    say: (line) => view.say(line),
+    async connect(more) {
+      await runs.connect(await connectors.add(more));
+      view.pause();
+      await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
+    },
+    async tryLogin(node, key) {
+      await using _connection = await connectors.of(node).connectWithKey(node, key);
+    },
+  };
+}
+
+/** Prepares the login to each node once. */
+class Connectors {
+  readonly #byName = new Map<string, NodeConnector>();
+  readonly #prepare: (nodes: readonly NodeDefinition[]) => Promise<NodeConnector>;
+
+  constructor(cluster: Pick<LiveCluster, "plan" | "assets">, { logins, resources }: ClusterLogin) {
+    // Connections to jump hosts close last.
+    const shared = resources.use(new AsyncDisposableStack());
+    this.#prepare = async (nodes) => shared.use(await logins(cluster, nodes));
+  }
+
+  /** @returns the nodes that are new */
+  async add(nodes: readonly NodeDefinition[]): Promise<NodeDefinition[]> {
+    const added = [...new Set(nodes)].filter(({ nodeName }) => !this.#byName.has(nodeName));
+    if (added.length === 0) return [];
+    const connector = await this.#prepare(added);
+    for (const { nodeName } of added) this.#byName.set(nodeName, connector);
+    return added;
+  }
+
+  of({ nodeName }: NodeDefinition): NodeConnector {
+    const connector = this.#byName.get(nodeName);
+    if (connector === undefined) throw new Error(`the login to "${nodeName}" was not prepared`);
+    return connector;
+  }
+}
+
+async function openRuns(
+  cluster: Pick<ScriptRunsOptions, "plan" | "assets" | "nodes" | "userSecrets">,
+  connectors: Connectors,
+  { options, view, interrupts, resources }: ClusterLogin,
+  { ports, startedBy, environment }: CommandContext,
+): Promise<ScriptRuns> {
+  const templates = await readTemplates(ports.files);
+  return resources.use(
+    await ScriptRuns.open({
+      ...cluster,
+      ports,
+      render: operationRenderer(cluster.plan, templates),
+      connect: (node) => connectors.of(node).connect(node),
+      concurrency: options.concurrency,
+      logDirectory: options.logDir,
+      startedBy: startedBy(),
+      launcher: templates.launcher,
+      runner: runnerFromEnvironment(environment),
+      stop: interrupts.stop,
+      leave: interrupts.leave,
+      reconnectSeconds: options.reconnectTimeout * 60,
+      onEvent: (event) => view.show(event),
+    }),
+  );
+}

@@ -1,0 +1,93 @@
+import { PreconditionError } from "../../errors.ts";
+import type { JsonDocument } from "../../json_document.ts";
+import type { Change, Stage } from "../../operations/change.ts";
+import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
+import { safe, safeLines, type SafeText } from "../../safe_text.ts";
+import type { OperationOptions } from "../options.ts";
+import { assetDifference, diffText, wordsOfScripts } from "../output/diff_view.ts";
+import { withDefinition } from "../output/error_report.ts";
+import { printPreflightReport } from "../output/preflight_view.ts";
+import { limitLines } from "../output/table.ts";
+import { printDocument, type Terminal } from "../output/terminal.ts";
+import type { OutsideFile } from "./approved_files.ts";
+import type { PendingRender } from "./pending_render.ts";
+
+/** A change, and what comes with it on this machine. */
+export interface ShownPlan {
+  readonly change: Change;
+  readonly plan: ClusterPlan;
+  /** From `clusterArguments`. */
+  readonly definition: string;
+  readonly render: PendingRender | undefined;
+  readonly outsideFiles: readonly OutsideFile[];
+}
+
+/**
+ * Prints what a change will do, and the results of its preflight checks.
+ * @throws PreconditionError if these have failed
+ */
+export function printPlan(shown: ShownPlan, options: OperationOptions, terminal: Terminal): void {
+  const { json, quiet, verbose, dryRun } = options;
+  const { document, preflight, confirmation } = shown.change;
+  // Without a question, there is nothing to approve.
+  if (confirmation.kind === "none" && !dryRun) return;
+  if (json) printDocument<JsonDocument>(terminal, document);
+  else if (!quiet || dryRun) terminal.err(planText(shown, verbose ?? false, terminal));
+  if (preflight === undefined) return;
+  const detail = quiet ? "errors" : verbose ? "all" : "concerns";
+  printPreflightReport(preflight, shown.definition, terminal, json ? "json" : detail);
+  if (preflight.passed) return;
+  const failed = preflight.findings.filter(({ severity }) => severity === "error");
+  const ids = [...new Set(failed.map(({ id }) => id))];
+  throw new PreconditionError(`preflight checks failed: ${ids.join(", ")}`, [
+    "nothing was changed; fix the problems, then run the same command again",
+    `to continue anyway: --ignore-preflight ${ids.join(",")}`,
+  ]);
+}
+
+function planText(shown: ShownPlan, listsAll: boolean, terminal: Terminal): SafeText {
+  const { change, plan, definition, outsideFiles } = shown;
+  return safe`${renderText(shown, listsAll, terminal)}${
+    safeLines([
+      ...describeChange(change, plan.definition.clusterName, listsAll),
+      ...withDefinition(change.hints ?? [], definition),
+      ...outsideFiles.map(({ line }) => `not in the definition's directory: ${line}`),
+    ])
+  }`;
+}
+
+/** Lists the stages of a change in the order in which they run. */
+export function describeChange(
+  { heading, stages, notes = [] }: Pick<Change, "heading" | "stages" | "notes">,
+  clusterName: string,
+  listsAll = false,
+): string[] {
+  const details = (stage: Stage): string[] =>
+    limitLines(stage.details, listsAll || stage.listsAll ? Infinity : undefined);
+  const numbered = (stage: Stage, index: number): string[] => [
+    `  ${index + 1}. ${stage.title}${stage.details.length === 0 ? "" : ":"}`,
+    ...details(stage).map((line) => `   ${line}`),
+  ];
+  return [
+    heading ?? `"${clusterName}" changes in this order:`,
+    ...stages.flatMap(heading !== undefined && stages.length === 1 ? details : numbered),
+    ...notes,
+  ];
+}
+
+/** A new hakube changes thousands of lines, which would push the plan off the screen. */
+const maxDiffLines = 200;
+
+function renderText({ render, plan }: ShownPlan, listsAll: boolean, { color }: Terminal): SafeText {
+  if (render === undefined) return safe``;
+  const files = render.changes.filter(({ path }) => path !== assetPaths.manifest).map(
+    assetDifference,
+  );
+  const options = { color, each: false, ownWords: wordsOfScripts(plan) };
+  const full = diffText(files, options);
+  const isShort = listsAll || `${full}`.split("\n").length <= maxDiffLines;
+  const list = files.map(({ path, text }) => `${path}: ${text}`);
+  return safe`The definition has changed, so hakube first renders the assets:\n${
+    isShort ? full : safeLines([...limitLines(list), "To see all changed lines, add --verbose"])
+  }${safeLines(render.warnings.map((warning) => `warning: ${warning}`))}\n`;
+}

@@ -1,0 +1,146 @@
+import { changeableAssets } from "../../assets/change_assets.ts";
+import { expiringCertificates } from "../../assets/expiring_certificates.ts";
+import type { LiveCluster, LoadedCluster } from "../../cluster/live_cluster.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import { carryOut } from "../../operations/carry_out.ts";
+import { ask, type Change, linesIf, type Operation } from "../../operations/change.ts";
+import { safe, safeLines } from "../../safe_text.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { OperationOptions } from "../options.ts";
+import {
+  clusterArguments,
+  exitCodeOfOutcomes,
+  reportProblems,
+  withDefinition,
+} from "../output/error_report.ts";
+import { styled } from "../output/terminal.ts";
+import { ChangeView } from "../progress/change_view.ts";
+import { InterruptHandler } from "../progress/interrupt_handler.ts";
+import { confirmChange, type ConfirmFlags } from "./confirm.ts";
+import { loadCluster } from "./load_cluster.ts";
+import { type ClusterLogin, openCluster } from "./open_cluster.ts";
+import { findOutsideFiles } from "./outside_files.ts";
+import { loadOrRender, type RenderChoices } from "./pending_render.ts";
+import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
+import { printPlan } from "./print_plan.ts";
+
+/** The options of commands that change machines. Each command has only some of them. */
+export type ChangeOptions = OperationOptions & ConfirmFlags & RenderChoices & {
+  readonly allowEdited?: true | undefined;
+};
+
+/** What only some commands need. */
+export interface ChangeExtras {
+  /** Whether the change may start with a render, if the definition has changed. */
+  readonly offersRender?: boolean;
+  /** If the command has logged in before. */
+  readonly logins?: PrepareLogin;
+}
+
+/**
+ * Does everything around an operation: load once, log in once, run all checks, show the plan, ask once, run exactly its
+ * stages, and print one summary. A dry run ends before the question.
+ * @param path of the definition
+ * @returns the exit code
+ */
+export async function runChange(
+  path: string,
+  operation: Operation,
+  options: ChangeOptions,
+  context: CommandContext,
+  { offersRender = false, logins }: ChangeExtras = {},
+): Promise<number> {
+  const { ports, terminal } = context;
+  const definition = clusterArguments(path, options.assetsDir);
+  const { render, ...loaded } = await load(path, operation, options, context, offersRender);
+  const { plan } = loaded;
+  const nodes = await operation.prepare(loaded, ports);
+  if (!options.json && !options.quiet) {
+    reportProblems(path, loaded.warnings, terminal);
+    if (!operation.renewsCertificates) await warnAboutExpiry(definition, loaded, context);
+  }
+
+  await using resources = new AsyncDisposableStack();
+  const names = namesOf([...new Set([...plan.definition.masters, ...nodes])]);
+  // Disposed first, because closing connections can take a while.
+  using view = new ChangeView(names, definition, options, context);
+  const interrupts = new InterruptHandler(context, view);
+  logins ??= await shareLogins(options, context);
+  const login = { path, operation, options, logins, view, interrupts, resources };
+  const cluster = await openCluster(loaded, nodes, login, context);
+
+  const change = await operation.plan(cluster);
+  const outsideFiles = operation.runsBootScripts && change.stages.length > 0
+    ? await findOutsideFiles(plan.definition, path, context)
+    : [];
+  printPlan({ change, plan, definition, render, outsideFiles }, options, terminal);
+  if (options.dryRun) return 0;
+  if (change.stages.length > 0 || render !== undefined) {
+    const confirmation = render ? ask("Render the assets, and apply them?") : change.confirmation;
+    await confirmChange(confirmation, plan.definition.clusterName, options, ports.prompter);
+  }
+  await render?.write();
+  await change.correctRecord?.();
+  return change.stages.length === 0 ? 0 : await watch(change, cluster, login, context);
+}
+
+async function load(
+  path: string,
+  { runsBootScripts = false, changesSettings = false }: Operation,
+  options: ChangeOptions,
+  context: CommandContext,
+  offersRender: boolean,
+) {
+  const allowEdited = !runsBootScripts || (options.allowEdited ?? false);
+  const how = { ...options, allowEdited, changesSettings };
+  const { render, ...loaded } = offersRender
+    ? await loadOrRender(path, how, context)
+    : { ...await loadCluster(path, how, context), render: undefined };
+  const assets = changeableAssets(loaded.plan, loaded.assets, context.ports, allowEdited);
+  return { ...loaded, assets, render, pendingFiles: render?.changes.map(({ path }) => path) ?? [] };
+}
+
+/** Shows the progress of the stages, handles Ctrl-C, and prints the summary. @returns the exit code */
+async function watch(
+  change: Change,
+  cluster: LiveCluster,
+  { path, options, view, interrupts }: ClusterLogin,
+  { terminal }: CommandContext,
+): Promise<number> {
+  const { stages } = change;
+  interrupts.listen(cluster.runs);
+  const { outcomes, finished, error } = await carryOut(change, cluster, view)
+    .finally(() => interrupts.ignore());
+  view.pause();
+  if (outcomes.length > 0) view.summarize(outcomes);
+  const lines = finished === stages.length ? change.nextSteps?.() ?? [] : linesIf([
+    stages.length > 1 && outcomes.length > 0,
+    `Stopped in stage ${
+      finished + 1
+    } of ${stages.length}. To continue, run the same command again.`,
+  ]);
+  if (lines.length > 0 && !options.json && !options.quiet) {
+    terminal.err(
+      safeLines(["", ...withDefinition(lines, clusterArguments(path, options.assetsDir))]),
+    );
+  }
+  if (error !== undefined) throw error;
+  return exitCodeOfOutcomes(outcomes);
+}
+
+/** Warns about certificates in the assets that expire soon, and says how to renew them. */
+async function warnAboutExpiry(
+  definition: string,
+  { plan, assets }: LoadedCluster,
+  { ports: { clock }, terminal }: CommandContext,
+): Promise<void> {
+  const expiring = await expiringCertificates(plan, assets, clock.now());
+  for (const { path, daysLeft } of expiring) {
+    const when = daysLeft < 0 ? "has expired" : `expires in ${daysLeft} days`;
+    terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${path} ${when}\n`);
+  }
+  if (expiring.length === 0) return;
+  const command = assets.clusterRecord === undefined ? "render" : "certs renew";
+  const [hint = ""] = withDefinition([`hakube ${command} DEFINITION`], definition);
+  terminal.err(safe`  hint: to renew all certificates except the CAs: ${hint}\n`);
+}

@@ -1,0 +1,62 @@
+import type { ChangeableAssets } from "../assets/change_assets.ts";
+import type { CheckedAssets } from "../assets/check_assets.ts";
+import type { CheckedDefinition } from "../definition/check_definition.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import type { Ports } from "../ports.ts";
+import type { UserSecrets } from "../runs/bundle.ts";
+import { type ConnectedNode, type ConnectedNodes, waitUntilIdle } from "../runs/connect_nodes.ts";
+import type { NodeFacts } from "../runs/launcher.ts";
+import type { OnProgress } from "../runs/run_events.ts";
+import type { ScriptRuns } from "../runs/script_runs.ts";
+
+/** A definition and its rendered assets. */
+export interface LoadedCluster {
+  readonly plan: ClusterPlan;
+  readonly assets: CheckedAssets;
+  readonly warnings: CheckedDefinition["warnings"];
+}
+
+/** How long work reports its progress, and learns that the user has stopped it. */
+export interface WorkContext {
+  readonly ports: Pick<Ports, "files" | "clock" | "random">;
+  /** Tells people something while they wait. */
+  readonly say: (line: string) => void;
+  /** Aborted when the user stops the command: start nothing new. */
+  readonly stop: AbortSignal;
+}
+
+/** A cluster that is loaded once, and whose nodes hakube has logged in to once. It knows no terminal and no options. */
+export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
+  readonly assets: ChangeableAssets;
+  /** Paths of the assets that a render will write before the first stage. {@link assets} has their new content. */
+  readonly pendingFiles: readonly string[];
+  readonly runs: ScriptRuns;
+  /** The masters that answered and belong to this cluster, in the definition's order. */
+  readonly masters: readonly ConnectedNode[];
+  /** Names of the nodes that belong to another cluster, which the user allowed. */
+  readonly nodesOfOtherClusters: ReadonlySet<string>;
+  readonly userSecrets: UserSecrets;
+  readonly snapshotDirectory: string;
+  /** `user@host`. */
+  readonly startedBy: string;
+  /** How many nodes hakube works with at a time. */
+  readonly concurrency: number;
+  readonly show: OnProgress;
+  /** Logs in to those of these nodes that hakube has not tried yet. */
+  readonly connect: (nodes: readonly NodeDefinition[]) => Promise<void>;
+  /** Proves that a node accepts this private key. @throws ConnectionError */
+  readonly tryLogin: (node: NodeDefinition, key: string) => Promise<void>;
+}
+
+/** Waits for runs in progress, for example of an interrupted command, and reads the facts of all nodes again. */
+export async function refreshFacts({ runs, ports, stop, say }: LiveCluster): Promise<void> {
+  await waitUntilIdle(runs.nodes, ports.clock, stop, (node, startedBy) => {
+    say(`${node}: waiting for a run to finish that was started by ${startedBy}`);
+  });
+}
+
+/** What the connected nodes have reported last, by name. */
+export function factsOf({ nodes }: Pick<ConnectedNodes, "nodes">): Map<string, NodeFacts> {
+  return new Map([...nodes].map(([name, { facts }]) => [name, facts]));
+}

@@ -1,0 +1,179 @@
+import type { ClusterRecord } from "../assets/cluster_record.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import { quote, quoteAll } from "../definition/quote.ts";
+import { ConnectionError, type HakubeError, PreconditionError, UsageError } from "../errors.ts";
+import { peerUrl } from "../plan/etcd_environment.ts";
+import { assetPaths } from "../plan/plan.ts";
+import { assertSameCluster, belongsToOtherCluster, readCADigests } from "../runs/connect_nodes.ts";
+import type { NodeFacts } from "../runs/launcher.ts";
+import type { LiveCluster, LoadedCluster } from "./live_cluster.ts";
+import { quorumViolation } from "./quorum.ts";
+import { fullMessage, isFull } from "./state/etcd_members.ts";
+import type { NodeState, UpgradeState } from "./state/upgrade_state.ts";
+
+/**
+ * @returns the record of the cluster
+ * @throws PreconditionError when the assets have none
+ */
+export function assertClusterInstalled(
+  { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
+): ClusterRecord {
+  if (assets.clusterRecord !== undefined) return assets.clusterRecord;
+  throw new PreconditionError(
+    `cluster "${definition.clusterName}" has not been installed from these assets`,
+    [
+      `if you installed it with other assets, which contain ${assetPaths.cluster}, add: --assets-dir DIRECTORY`,
+      "otherwise install it first: hakube install DEFINITION",
+    ],
+  );
+}
+
+/**
+ * Finds the nodes that belong to another cluster than the assets.
+ * @param nodes by name
+ * @param allowed names of the nodes that may
+ * @throws AssetsError when any other node does
+ */
+export async function findNodesOfOtherClusters(
+  nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "caSha256"> }>,
+  { plan: { definition: { clusterName } }, assets }: {
+    readonly plan: { readonly definition: { readonly clusterName: string } };
+    readonly assets: Pick<LoadedCluster["assets"], "read">;
+  },
+  allowed: readonly string[] = [],
+): Promise<ReadonlySet<string>> {
+  const caSha256 = await readCADigests(assets);
+  const facts = [...nodes].map(([name, { facts }]) => [name, facts] as const);
+  assertSameCluster(facts.filter(([name]) => !allowed.includes(name)), { clusterName, caSha256 });
+  return new Set(
+    facts.filter(([, known]) => belongsToOtherCluster(known, caSha256)).map(([name]) => name),
+  );
+}
+
+/**
+ * Runs the checks before a change. If they refuse it while a node is unreachable, the error says so, because the same
+ * command may work later.
+ * @param nodes the nodes that the checks need
+ */
+export async function blameUnreachable<Value>(
+  { runs }: LiveCluster,
+  nodes: readonly NodeDefinition[],
+  checks: () => Promise<Value>,
+): Promise<Value> {
+  try {
+    return await checks();
+  } catch (error) {
+    const failures = nodes.flatMap(({ nodeName }) => runs.failures.get(nodeName) ?? []);
+    const [first] = failures;
+    if (!(error instanceof PreconditionError) || first === undefined) throw error;
+    const known = [error.message, ...error.hints].join("\n");
+    const reasons = failures.map(({ message }) => message)
+      .filter((message) => !known.includes(message));
+    throw new ConnectionError(first.failure, error.message, [...reasons, ...error.hints], {
+      cause: error,
+    });
+  }
+}
+
+/**
+ * A master that misses a stage could not read data from the new key, and would return errors.
+ * @param ready names of the masters whose API servers are ready
+ * @param needed what the masters get, for example `new key`
+ * @throws PreconditionError unless all are
+ */
+export function assertAllReady(
+  masters: readonly string[],
+  ready: readonly string[],
+  needed = "new key",
+): void {
+  const missing = masters.filter((name) => !ready.includes(name));
+  if (missing.length === 0) return;
+  throw new PreconditionError(
+    `all masters need the ${needed}, but the API server is not ready on ${quoteAll(missing)}`,
+    [
+      "to see what is wrong: hakube status DEFINITION",
+      `if a master is lost, remove it first: hakube reset DEFINITION ${missing.join(" ")}`,
+    ],
+  );
+}
+
+/**
+ * A node that misses the new CA could not connect to the cluster any more.
+ * @param failures why nodes are unreachable, by name
+ * @throws ConnectionError if there are any
+ */
+export function assertAllReachable(failures: ReadonlyMap<string, ConnectionError>): void {
+  const [first] = failures;
+  if (first === undefined) return;
+  const [name, { failure, message }] = first;
+  const others = failures.size === 1 ? "" : ` (and ${failures.size - 1} more)`;
+  throw new ConnectionError(
+    failure,
+    `all nodes need the new secrets, but "${name}" is unreachable${others}: ${message}`,
+    [
+      "switch it on, and run the same command again",
+      `or remove it from the cluster and from the definition: hakube reset DEFINITION ${name}`,
+    ],
+  );
+}
+
+/** Checks whether nodes can be drained and restarted, one after another. @returns all reasons why not */
+export function restartViolations(state: Pick<UpgradeState, "nodes" | "etcdMembers">): string[] {
+  // Then the API servers may not answer either, so nothing else is certain.
+  if (isFull(state.etcdMembers ?? [])) return [fullMessage];
+  return [...state.nodes.flatMap(checkNode), ...checkQuorum(state)];
+}
+
+/**
+ * Gives a refusal to restart nodes the exit code for unreachable nodes, if there are any. They may return, and may be the
+ * reason for everything else, so the same command can work later.
+ */
+export function restartError(
+  refusal: PreconditionError,
+  { nodes }: Pick<UpgradeState, "nodes">,
+): HakubeError {
+  if (nodes.every(({ failure }) => failure === undefined)) return refusal;
+  const { message, hints } = refusal;
+  return new ConnectionError("unreachable", message, hints, { cause: refusal });
+}
+
+function checkNode(
+  { node: { nodeName }, failure, inCluster, hasExpiredCertificates }: NodeState,
+): string[] {
+  if (failure !== undefined) return [`${nodeName} is unreachable: ${failure}`];
+  if (hasExpiredCertificates) {
+    return [`${nodeName} has expired certificates; to renew them: hakube certs renew DEFINITION`];
+  }
+  if (inCluster === undefined) return [`${nodeName} is not in the cluster`];
+  // An interrupted upgrade or reboot may be the reason why a node is not ready.
+  if (inCluster.isReady || inCluster.isBeingUpgraded) return [];
+  return [`${nodeName} is not Ready`];
+}
+
+function checkQuorum(
+  { nodes, etcdMembers }: Pick<UpgradeState, "nodes" | "etcdMembers">,
+): string[] {
+  if (etcdMembers === undefined) return ["etcd does not answer on any master"];
+  const masters = nodes.filter(({ node }) => node.role === "master");
+  const violations = masters.flatMap(({ node }) => {
+    const url = peerUrl(node);
+    if (!etcdMembers.some((member) => member.peerUrl === url)) {
+      return [`${node.nodeName} is not an etcd member`];
+    }
+    return quorumViolation("restart", url, etcdMembers) ?? [];
+  });
+  return [...new Set(violations)];
+}
+
+/**
+ * Whether the user allows etcd to lose its quorum, by naming the cluster.
+ * @param name the value of `--force-quorum-loss`
+ * @throws UsageError when it names another cluster
+ */
+export function confirmQuorumLoss(name: string | undefined, clusterName: string): boolean {
+  if (name === undefined || name === clusterName) return name !== undefined;
+  throw new UsageError(
+    `--force-quorum-loss names ${quote(name)}, but this cluster is ${quote(clusterName)}`,
+    [`to allow etcd to lose its quorum: --force-quorum-loss ${clusterName}`],
+  );
+}

@@ -1,0 +1,27 @@
+import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
+import { quote } from "../definition/quote.ts";
+import { didYouMean } from "../definition/suggest.ts";
+import { UsageError } from "../errors.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+
+/** Returns the named nodes, or all, in the definition's order. @throws UsageError for an unknown name */
+export function selectNodes(
+  { definition }: ClusterPlan,
+  names: readonly string[],
+): NodeDefinition[] {
+  const nodes = allNodes(definition);
+  if (names.length === 0) return nodes;
+  const known = nodes.map(({ nodeName }) => nodeName);
+  for (const name of names) {
+    if (known.includes(name)) continue;
+    throw new UsageError(`the definition has no node ${quote(name)}`, [didYouMean(name, known)]);
+  }
+  return nodes.filter(({ nodeName }) => names.includes(nodeName));
+}
+
+/** Returns the node with this name. @throws UsageError when there is none */
+export function selectNode(plan: ClusterPlan, name: string): NodeDefinition {
+  const [node] = selectNodes(plan, [name]);
+  if (node === undefined) throw new Error(`"${name}" was not selected`);
+  return node;
+}

@@ -1,0 +1,131 @@
+import { dirname, join } from "node:path";
+import { readSnapshotScript, readStateScript } from "../../assets/templates.ts";
+import { unlessAborted } from "../../deadline.ts";
+import { ConnectionError, InterruptedError, PreconditionError } from "../../errors.ts";
+import { clientUrl } from "../../plan/etcd_environment.ts";
+import type { Files } from "../../ports.ts";
+import {
+  assertCertificatesValid,
+  type ConnectedNode,
+  type ConnectedNodes,
+} from "../../runs/connect_nodes.ts";
+import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
+import type { LiveCluster, LoadedCluster, WorkContext } from "../live_cluster.ts";
+import { computeQuorum, quorumHints, quorumProblem } from "../quorum.ts";
+import { fetchEtcdMembers } from "../state/query_nodes.ts";
+import {
+  assertPathFree,
+  receiveSnapshot,
+  type SnapshotOrigin,
+  type SnapshotTarget,
+} from "./receive_snapshot.ts";
+import type { SnapshotRecord } from "./snapshot_record.ts";
+import { SnapshotSession, type TakenSnapshot } from "./snapshot_session.ts";
+import { pickSnapshotSource } from "./snapshot_source.ts";
+import { transferProgress } from "./transfer_progress.ts";
+
+type Master = Pick<ConnectedNode, "connection" | "node" | "facts">;
+
+/** The connected masters, and why others are unreachable. */
+interface Masters extends Pick<ConnectedNodes, "failures"> {
+  readonly connected: readonly Master[];
+}
+
+/**
+ * Picks the best master for a snapshot.
+ * @throws PreconditionError when no etcd member is healthy, or certificates have expired; ConnectionError when no
+ *   master is reachable
+ */
+export async function findSnapshotSource(nodes: Masters, files: Files): Promise<Master> {
+  const [failure] = nodes.failures.values();
+  if (nodes.connected.length === 0 && failure !== undefined) throw failure;
+  const members = await fetchEtcdMembers(nodes.connected, await readStateScript(files));
+  const findMaster = (url: string) => nodes.connected.find(({ node }) => url === clientUrl(node));
+  const member = pickSnapshotSource(members ?? [], ({ clientUrl }) => !!findMaster(clientUrl));
+  const source = findMaster(member?.clientUrl ?? "");
+  if (source !== undefined) return source;
+  const failures = [...nodes.failures.values()].map(({ message }) => message);
+  if (members === undefined) {
+    assertCertificatesValid(nodes.connected.map(({ node, facts }) => [node.nodeName, facts]));
+    throw new PreconditionError("etcd does not answer on any master that hakube can reach", [
+      ...failures,
+      ...quorumHints(members),
+    ]);
+  }
+  const problem = quorumProblem(computeQuorum(members)) ??
+    "it must be healthy, voting and without alarms";
+  throw new PreconditionError(`no etcd member can provide a snapshot: ${problem}`, [
+    ...failures,
+    ...quorumHints(members),
+  ]);
+}
+
+/**
+ * Takes a snapshot on a master, and saves it on this machine.
+ * @throws what {@link receiveSnapshot} throws
+ */
+export async function takeSnapshot(
+  { node, connection }: Master,
+  target: SnapshotTarget,
+  cluster: WorkContext & Pick<LoadedCluster, "plan" | "assets">,
+): Promise<SnapshotRecord> {
+  const { ports: { files, clock }, stop } = cluster;
+  const takenAt = clock.now().toISOString();
+  const progress = transferProgress(node.nodeName, cluster);
+  const program = await readSnapshotScript(files);
+  await using session = await SnapshotSession.open(connection, program, node.nodeName);
+  const taking = session.take((bytes) => progress("taking a snapshot", bytes));
+  const stream = await unlessAborted(taking, stop, new InterruptedError("no snapshot was taken"));
+  return await receiveSnapshot(stream, {
+    files,
+    target,
+    origin: snapshotOrigin(cluster, node.nodeName, stream.taken, takenAt),
+    onReceived: (bytes) => progress("downloading", bytes, stream.taken.size),
+    signal: stop,
+  });
+}
+
+/** Saves a snapshot on this machine, because the master that it is taken from could be the one that fails. */
+export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<void> {
+  const { masters, runs: { failures }, ports: { files } } = cluster;
+  const target = { path, replace: false };
+  await assertPathFree(files, target);
+  const source = await findSnapshotSource({ connected: masters, failures }, files);
+  await makeIgnoredDirectory(files, dirname(path));
+  await takeSnapshot(source, target, cluster);
+}
+
+function snapshotOrigin(
+  { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  node: string,
+  { status }: TakenSnapshot,
+  takenAt: string,
+): SnapshotOrigin {
+  if (status === undefined) {
+    throw new ConnectionError(
+      "lost",
+      `"${node}" did not report which etcd cluster the snapshot belongs to`,
+    );
+  }
+  const [{ Status }] = status;
+  return {
+    clusterName: definition.clusterName,
+    clusterId: assets.manifest.clusterId,
+    etcdClusterId: Status.header.cluster_id,
+    node,
+    takenAt,
+    etcdVersion: Status.version,
+    kubernetesVersion: definition.kubernetesVersion,
+  };
+}
+
+/** Returns the default path of a snapshot: `snapshots/NAME-20261128T093000Z.db`. */
+export function snapshotPath(directory: string, clusterName: string, now: Date): string {
+  const time = now.toISOString().replaceAll(/[-:]|\.\d+/g, "");
+  return join(directory, `${clusterName}-${time}.db`);
+}
+
+/** The path for a snapshot that an operation takes now. */
+export function newSnapshotPath({ snapshotDirectory, plan, ports }: LiveCluster): string {
+  return snapshotPath(snapshotDirectory, plan.definition.clusterName, ports.clock.now());
+}

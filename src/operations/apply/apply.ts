@@ -1,0 +1,239 @@
+import { z } from "zod";
+import { replaceSettings } from "../../assets/cluster_record.ts";
+import type { RecordedSettings } from "../../assets/cluster_settings.ts";
+import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { blameUnreachable } from "../../cluster/preconditions.ts";
+import { queryCluster, queryUpgradeState } from "../../cluster/query_cluster.ts";
+import { selectNodes } from "../../cluster/select_nodes.ts";
+import { type UpgradeState, withoutNodes } from "../../cluster/state/upgrade_state.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import type { PreflightReport } from "../../preflight/preflight_report.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import type { DrainLimits } from "../drain_limits.ts";
+import { repairsMeaning, repairStages } from "../etcd/repair_restored.ts";
+import { type PreflightChoices, quickPreflight } from "../install/check_machines.ts";
+import { assertScriptsCanRun } from "../install/earlier_clusters.ts";
+import { bootScriptStage, install, joiningStages } from "../install/install.ts";
+import { comparisonHint, loadBalancerNote } from "../install/install_plan.ts";
+import { planForNodes } from "../install/plan_bootstrap.ts";
+import { renewalStage } from "../renew/renew.ts";
+import { planRemoval, removalStage } from "../reset/reset.ts";
+import {
+  assertSettingsCanChange,
+  findCorrectedSettings,
+  type SettingsAnswers,
+} from "../settings/check_settings.ts";
+import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
+import { assertPackagesExist } from "../upgrade/check_packages.ts";
+import { isEmpty } from "../upgrade/plan_upgrade.ts";
+import { upgradeNotes, upgradeStage, upgradeStepFields } from "../upgrade/upgrade.ts";
+import { type Differences, findDifferences } from "./differences.ts";
+import { orderParts, type Part } from "./order_parts.ts";
+
+export const applyPlanDocument = jsonDocument("ApplyPlan", {
+  commands: ["apply"],
+  meaning:
+    "What differs between the cluster and the definition. A `PreflightReport` follows if boot scripts will run. " +
+    "Without `--dry-run`, events follow, and the plans of other commands when their stages start.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  render: z.array(z.string()).describe("Files in the assets that hakube renders first."),
+  install: z.array(z.string()).describe("Nodes that are not in the cluster yet."),
+  repairs: z.array(z.string()).describe(repairsMeaning),
+  settings: z.array(z.object(settingFields)).describe("Kubernetes settings that will change."),
+  upgrade: z.object(upgradeStepFields).describe("Versions that will change."),
+  update: z.array(z.string()).describe("Nodes whose boot script has changed, and will run again."),
+  remove: z.array(z.string())
+    .describe(
+      "Nodes of the cluster that are not in the definition. They stay without `--remove-nodes`.",
+    ),
+  renewsCertificates: z.boolean().describe(
+    "Whether certificates will be renewed: after half of their life, and in every upgrade.",
+  ),
+});
+
+export interface ApplyRequest extends DrainLimits, PreflightChoices {
+  /** Whether nodes that are not in the definition leave the cluster. */
+  readonly removesNodes: boolean;
+}
+
+/** Changes a running cluster to match its definition, with the stages of other operations. It also installs a new one. */
+export function apply(request: ApplyRequest): Operation {
+  const first = install({ ...request, names: [], allowPartial: false });
+  return {
+    ...first,
+    async prepare({ plan, assets }) {
+      await assertScriptsCanRun(plan, assets);
+      return allNodes(plan.definition);
+    },
+    plan(cluster) {
+      if (cluster.assets.clusterRecord === undefined) return first.plan(cluster);
+      const nodes = allNodes(cluster.plan.definition);
+      return blameUnreachable(cluster, nodes, () => planApply(cluster, request));
+    },
+  };
+}
+
+/** Everything that the stages are made from. */
+interface Situation {
+  readonly cluster: LiveCluster;
+  readonly request: ApplyRequest;
+  /** The settings that the cluster has. */
+  readonly settings: RecordedSettings;
+  readonly differences: Differences;
+  /** The nodes that are in the cluster while its settings and versions change. */
+  readonly present: readonly NodeDefinition[];
+}
+
+async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<Change> {
+  const { plan, assets, ports } = cluster;
+  await refreshFacts(cluster);
+  const [state, { answers }] = await Promise.all([
+    queryUpgradeState(cluster),
+    queryCluster(cluster, "settings"),
+  ]);
+  const corrected = findCorrectedSettings(cluster, answers);
+  const settings = corrected ?? assets.clusterRecord ?? {};
+  const differences = await findDifferences(cluster, state, settings, request.maxUnavailable);
+  const parts = orderParts(differences, request.removesNodes);
+  const later = namesIn(parts.slice(parts.findIndex(changesCluster) + 1), "install");
+  const present = allNodes(plan.definition).filter(({ nodeName }) => !later.includes(nodeName));
+  const situation = { cluster, request, settings, differences, present };
+
+  await assertHealthy(situation, parts, state, answers);
+  const stages: Stage[] = [];
+  for (const part of parts) stages.push(...await stagesOf(part, situation));
+  const preflight = await checkBootScripts(situation);
+  return {
+    ...describeApply(situation, stages.length === 0),
+    stages,
+    preflight,
+    confirmation: ask("Change the cluster?"),
+    async correctRecord() {
+      if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
+    },
+  };
+}
+
+function changesCluster({ kind }: Part): boolean {
+  return kind === "settings" || kind === "upgrade";
+}
+
+function namesIn(parts: readonly Part[], kind: Part["kind"]): string[] {
+  return parts.flatMap((part) => part.kind === kind && "names" in part ? part.names : []);
+}
+
+/** Checks the cluster without the nodes that it loses or gets first. The stages check the rest when they start. */
+async function assertHealthy(
+  { cluster, differences: { missing, needsRepairs, upgrade } }: Situation,
+  parts: readonly Part[],
+  state: UpgradeState,
+  answers: SettingsAnswers,
+): Promise<void> {
+  const removed = namesIn(parts.slice(0, 1), "remove");
+  const rest = withoutNodes(state, [...missing, ...removed]);
+  const hasMaster = rest.nodes.some(({ node }) => node.role === "master");
+  // New nodes may be the cure for a cluster that is not healthy. Restored data has old settings until its repair.
+  const isNeeded = missing.length === 0 || hasMaster && parts.some(changesCluster);
+  if (isNeeded && !needsRepairs) await assertSettingsCanChange(cluster, rest, answers);
+  await assertPackagesExist(cluster, upgrade);
+}
+
+async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
+  const { cluster, request, settings, differences, present } = situation;
+  const { plan } = cluster;
+  switch (part.kind) {
+    case "remove": {
+      const { drainSeconds } = request;
+      const removal = {
+        names: part.names,
+        settings: { drainSeconds, force: false, forceQuorumLoss: false, purgePackages: false },
+        uncleaned: "it is a new one, and still empty",
+      };
+      return [removalStage(cluster, await planRemoval(cluster, removal), removal)];
+    }
+    case "install": {
+      const nodes = selectNodes(plan, part.names);
+      return [
+        ...await joiningStages(cluster, nodes, joiningMasters(situation)),
+        bootScriptStage(cluster, "install", nodes),
+      ];
+    }
+    case "update":
+      return [
+        bootScriptStage(cluster, "run the changed boot script", selectNodes(plan, part.names)),
+      ];
+    case "repair":
+      return repairStages(cluster, { onlyIfReady: false });
+    case "settings":
+      return [settingsStage(cluster, settings, present, request.maxUnavailable)];
+    case "upgrade":
+      return [upgradeStage(cluster, differences.upgrade, present, request)];
+    case "renew":
+      return [renewalStage(cluster, allNodes(plan.definition))];
+  }
+}
+
+function joiningMasters({ cluster, differences }: Situation): string[] {
+  return namesOf(cluster.plan.definition.masters).filter((name) =>
+    differences.missing.includes(name)
+  );
+}
+
+/** Runs the checks of `hakube install` with the versions that the nodes will have by then. */
+async function checkBootScripts(
+  { cluster, request, differences: { missing, changedScripts, upgrade } }: Situation,
+): Promise<PreflightReport | undefined> {
+  const { plan, assets, runs } = cluster;
+  if (missing.length + changedScripts.length === 0) return undefined;
+  const nodes = selectNodes(plan, [...missing, ...changedScripts]);
+  const upgraded = [...upgrade.etcd, ...upgrade.masters, ...upgrade.workers.flat()]
+    .map(({ node }) => node);
+  const { kubernetesVersion: version, etcdVersion, containerdVersion } = plan.definition;
+  const target = {
+    kubeadmVersion: version,
+    kubeletVersion: version,
+    etcdVersion,
+    containerdVersion,
+  };
+  const expected = [...factsOf(runs)].map(([name, facts]) =>
+    [name, { facts: upgraded.includes(name) ? { ...facts, ...target } : facts }] as const
+  );
+  const connected = { nodes: new Map(expected), failures: runs.failures };
+  await planForNodes({ plan, assets, nodes, allowPartial: false }, connected);
+  return await quickPreflight(cluster, nodes, request, upgraded);
+}
+
+function describeApply(
+  situation: Situation,
+  isDone: boolean,
+): Pick<Change, "document" | "heading" | "notes" | "hints"> {
+  const { cluster: { plan, assets, pendingFiles }, settings, differences, present } = situation;
+  const { missing, changedScripts, upgrade } = differences;
+  const extra = differences.extra.map(({ name }) => name);
+  const document: DocumentFields<typeof applyPlanDocument> = {
+    kind: "ApplyPlan",
+    clusterName: plan.definition.clusterName,
+    render: pendingFiles,
+    install: missing,
+    repairs: assets.clusterRecord?.repairs ?? [],
+    settings: describeChanges(settings, plan),
+    upgrade,
+    update: changedScripts,
+    remove: extra,
+    renewsCertificates: !isEmpty(upgrade) || differences.isRenewalDue,
+  };
+  return {
+    document,
+    heading: isDone ? "the cluster already matches the definition" : undefined,
+    notes: [
+      ...(isEmpty(upgrade) ? [] : upgradeNotes(upgrade, present)),
+      ...loadBalancerNote(plan.definition, joiningMasters(situation)),
+      ...(situation.request.removesNodes ? [] : extra).map((name) =>
+        `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`
+      ),
+    ],
+    hints: pendingFiles.length > 0 ? [] : comparisonHint(changedScripts.length, plan.nodes.length),
+  };
+}

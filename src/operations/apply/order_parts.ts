@@ -1,0 +1,50 @@
+import { isEmpty } from "../upgrade/plan_upgrade.ts";
+import type { Differences, ExtraNode } from "./differences.ts";
+
+/** A part of `hakube apply`. Each becomes the stages of another operation. */
+export type Part =
+  | { readonly kind: "remove" | "install" | "update"; readonly names: readonly string[] }
+  | { readonly kind: "repair" | "settings" | "upgrade" | "renew" };
+
+/**
+ * Decides what `hakube apply` does, and in which order.
+ * @param removesNodes whether nodes that are not in the definition leave the cluster
+ */
+export function orderParts(differences: Differences, removesNodes: boolean): Part[] {
+  const { missing, replaced, changedScripts } = differences;
+  const upgrades = !isEmpty(differences.upgrade);
+  // New nodes must not be newer than the masters, and use the new address of the API. Otherwise they come first,
+  // because a lost master weakens etcd.
+  const installsLast = upgrades || differences.changesAddress;
+  const leaving = removesNodes ? differences.extra : [];
+  // etcd accepts no new member while one is down, and kubeadm finishes no upgrade while a master is left out.
+  const blocks = ({ isMaster, isReady }: ExtraNode): boolean => isMaster && (upgrades || !isReady);
+  const names = (nodes: readonly ExtraNode[]): string[] =>
+    nodes.toSorted((one, other) => Number(one.isReady) - Number(other.isReady)).map(({ name }) =>
+      name
+    );
+  const install = forNodes("install", missing);
+  const renew = onlyIf("renew", upgrades || differences.isRenewalDue);
+  // A renewal restarts etcd, so it waits for new masters. Otherwise it is the end of the upgrade.
+  const renewsEarly = upgrades && missing.length === 0;
+  return [
+    ...forNodes("remove", [...(installsLast ? replaced : []), ...names(leaving.filter(blocks))]),
+    ...(installsLast ? [] : install),
+    ...onlyIf("repair", differences.needsRepairs),
+    ...onlyIf("settings", differences.changesSettings),
+    ...onlyIf("upgrade", upgrades),
+    ...(renewsEarly ? renew : []),
+    ...(installsLast ? install : []),
+    ...forNodes("update", changedScripts),
+    ...forNodes("remove", names(leaving.filter((node) => !blocks(node)))),
+    ...(renewsEarly ? [] : renew),
+  ];
+}
+
+function forNodes(kind: "remove" | "install" | "update", names: readonly string[]): Part[] {
+  return names.length === 0 ? [] : [{ kind, names }];
+}
+
+function onlyIf(kind: "repair" | "settings" | "upgrade" | "renew", isNeeded: boolean): Part[] {
+  return isNeeded ? [{ kind }] : [];
+}

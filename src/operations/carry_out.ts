@@ -1,0 +1,88 @@
+import { operationRenderer } from "../assets/render_script.ts";
+import { readTemplates } from "../assets/templates.ts";
+import { type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
+import { AssetsError, InterruptedError } from "../errors.ts";
+import { skippedOutcome } from "../runs/node_outcome.ts";
+import type { NodeOutcome } from "../runs/run_events.ts";
+import type { ScriptRuns } from "../runs/script_runs.ts";
+import type { Change, PlanDocument, Stage } from "./change.ts";
+import { OperationSequence } from "./sequence.ts";
+
+/** How far a change has come. */
+export interface ChangeResult {
+  /** One per node. A node is `ok` only if all its stages have run. */
+  readonly outcomes: readonly NodeOutcome[];
+  /** Number of stages that have succeeded. */
+  readonly finished: number;
+  /** What has stopped the change, unless that was the outcome of a node. */
+  readonly error?: unknown;
+}
+
+export interface ChangeObserver {
+  /** @param number counts from 1 */
+  startStage(stage: Stage, number: number, of: number): void;
+  /** Gets the plans of other operations, if the change has their stages. */
+  showDocument(document: PlanDocument): void;
+}
+
+/** Runs the stages of a change in their order, and starts nothing new after a failure. */
+export async function carryOut(
+  change: Change,
+  cluster: LiveCluster,
+  observer: ChangeObserver,
+): Promise<ChangeResult> {
+  const total = new OperationSequence(cluster.runs);
+  const { stages } = change;
+  for (const [index, stage] of stages.entries()) {
+    const sequence = new OperationSequence(await runsFor(stage, cluster));
+    let error: unknown;
+    try {
+      if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
+      await assertSameAssets(cluster);
+      observer.startStage(stage, index + 1, stages.length);
+      // The operation has just checked what the first stage needs.
+      if (index > 0 && stage.check !== undefined) await refreshFacts(cluster).then(stage.check);
+      const document = await stage.document?.();
+      if (document !== undefined && document.kind !== change.document.kind) {
+        observer.showDocument(document);
+      }
+      await stage.run(sequence);
+    } catch (thrown) {
+      error = thrown;
+    }
+    for (const outcome of sequence.outcomes) total.add(outcome);
+    if (error === undefined && sequence.failed === undefined) continue;
+    if (total.outcomes.length > 0) {
+      const reached = new Set(sequence.outcomes.map(({ node }) => node));
+      const left = [
+        ...(error === undefined ? [] : stage.nodes.filter((node) => !reached.has(node))),
+        ...stages.slice(index + 1).flatMap(({ nodes }) => nodes),
+      ];
+      const message = `not finished: stage ${index + 1} of ${stages.length} did not succeed`;
+      for (const node of left) total.add(skippedOutcome(node, message));
+    }
+    return { outcomes: total.outcomes, finished: index, error };
+  }
+  return { outcomes: total.outcomes, finished: stages.length };
+}
+
+async function runsFor({ plan }: Stage, { runs, ports }: LiveCluster): Promise<ScriptRuns> {
+  if (plan === undefined) return runs;
+  return runs.withPlan(plan, operationRenderer(plan, await readTemplates(ports.files)));
+}
+
+/** Earlier stages change the record of the cluster. But another user may have rendered another definition, too. */
+async function assertSameAssets({ assets }: LiveCluster): Promise<void> {
+  try {
+    await assets.reload();
+  } catch (cause) {
+    if (!(cause instanceof AssetsError)) throw cause;
+    throw new AssetsError(
+      `the assets in ${assets.directory} have changed since hakube made its plan`,
+      [
+        "to see the new plan, run the same command again",
+      ],
+      { cause },
+    );
+  }
+}

@@ -1,0 +1,95 @@
+import type { LiveCluster, LoadedCluster, WorkContext } from "../cluster/live_cluster.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import type { PreflightReport } from "../preflight/preflight_report.ts";
+import type { OperationSequence } from "./sequence.ts";
+
+/** What a user can ask hakube to do to a cluster. It only reads: the stages of its change do the work. */
+export interface Operation {
+  /**
+   * Refuses what it can without a login.
+   * @returns the nodes to log in to, in addition to all masters
+   */
+  prepare(cluster: LoadedCluster, ports: WorkContext["ports"]): Nodes | Promise<Nodes>;
+  /** @throws with all reasons why the change is not possible */
+  plan(cluster: LiveCluster): Promise<Change>;
+  /** It creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
+  readonly changesSettings?: boolean;
+  /** Boot scripts that were edited by hand need the user's consent. */
+  readonly runsBootScripts?: boolean;
+  /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
+  readonly installsKeys?: boolean;
+  /** The user needs no warning about certificates that expire. */
+  readonly renewsCertificates?: boolean;
+  /** Whether the nodes from {@link prepare} may belong to another cluster. */
+  readonly allowsOtherCluster?: boolean;
+}
+
+type Nodes = readonly NodeDefinition[];
+
+/** What `--json` prints about a change before it starts. */
+export interface PlanDocument {
+  readonly kind: string;
+}
+
+/** What an operation will do. The user approves these stages, and exactly these run. */
+export interface Change {
+  readonly document: PlanDocument;
+  /** The first line of the plan. Default: it says that the cluster changes in this order. */
+  readonly heading?: string | undefined;
+  /** Empty: there is nothing to do. */
+  readonly stages: readonly Stage[];
+  /** What the user should know before, one line each. */
+  readonly notes?: readonly string[];
+  /** Notes with commands. As in the hints of errors, `DEFINITION` stands for the user's own arguments. */
+  readonly hints?: readonly string[];
+  /** No stage runs unless it has passed. */
+  readonly preflight?: PreflightReport | undefined;
+  readonly confirmation: Confirmation;
+  /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
+  readonly correctRecord?: () => Promise<void>;
+  /** What the user can do after a success, in the form of {@link hints}. */
+  readonly nextSteps?: () => readonly string[];
+}
+
+export type Confirmation =
+  | { readonly kind: "none" }
+  | { readonly kind: "question"; readonly question: string }
+  | {
+    /** The change loses data, so the user has to name the cluster. */
+    readonly kind: "name";
+    /** A clause such as `this resets "prod" to the state in the snapshot`. */
+    readonly consequence: string;
+    /** Names of masters that must never return. */
+    readonly lost?: readonly string[];
+  };
+
+/** One part of a change. It starts only after all earlier ones have succeeded. */
+export interface Stage {
+  readonly title: string;
+  /** One line each, for the plan. */
+  readonly details: readonly string[];
+  /** Whether the plan shows all details, however many there are. */
+  readonly listsAll?: boolean;
+  /** Names of the nodes that run scripts. */
+  readonly nodes: readonly string[];
+  /** Its scripts are rendered from this plan, and not from that of the cluster. */
+  readonly plan?: ClusterPlan;
+  /** Printed at its start if the change is of another operation, such as `apply`. */
+  readonly document?: (() => PlanDocument | Promise<PlanDocument>) | undefined;
+  /** Checks again what earlier stages may have changed. It can refuse, but never add work. */
+  readonly check?: () => Promise<void>;
+  readonly run: (sequence: OperationSequence) => Promise<void>;
+}
+
+/** Asks the user with yes or no. */
+export function ask(question: string): Confirmation {
+  return { kind: "question", question };
+}
+
+/** Returns the lines whose condition is true. */
+export function linesIf(
+  ...lines: readonly (readonly [isNeeded: boolean, line: string])[]
+): string[] {
+  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
+}

@@ -1,0 +1,64 @@
+import { recordRepairs } from "../../assets/cluster_record.ts";
+import { type ClusterSettings, hasOtherSettings } from "../../assets/cluster_settings.ts";
+import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
+import type { LiveCluster, LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
+import {
+  type SnapshotDifferences,
+  storedSettings,
+} from "../../cluster/snapshot/compare_snapshot.ts";
+import { describeMissingKeys, examineSnapshot } from "../../cluster/snapshot/examine_snapshot.ts";
+import { AssetsError } from "../../errors.ts";
+import type { EncryptionKey } from "../../plan/secret_documents.ts";
+import { neededRepairs } from "./repair_restored.ts";
+
+/** How a restore makes a snapshot fit the cluster. */
+export interface RepairPlan {
+  readonly differences: SnapshotDifferences;
+  readonly repairs: readonly string[];
+  /** The encryption keys that the masters need in addition to theirs. */
+  readonly oldKeys: readonly EncryptionKey[];
+  /** The settings of the snapshot, if the nodes do not have those of the definition yet. Then only `apply` can store these. */
+  readonly leftToApply: ClusterSettings | undefined;
+}
+
+/**
+ * Compares a snapshot with the cluster that it returns to.
+ * @returns undefined if hakube cannot read it. Then etcd decides, because a restore must stay possible
+ * @throws AssetsError if the API servers could not read its Secrets
+ */
+export async function planRepairs(
+  file: string,
+  cluster: Pick<LoadedCluster, "plan" | "assets">,
+  ports: WorkContext["ports"],
+): Promise<RepairPlan | undefined> {
+  const examined = await examineSnapshot(file, cluster, ports);
+  if (examined === undefined) return undefined;
+  const { differences, contents } = examined;
+  const missing = describeMissingKeys(differences, cluster);
+  if (missing !== undefined) {
+    throw new AssetsError(`${file} cannot be restored: ${missing.problem}`, missing.hints);
+  }
+  const needsApply = differences.settings.length > 0 &&
+    hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
+  const used = new Set([...contents.secrets.values()].flatMap(({ key }) => key ?? []));
+  return {
+    differences,
+    oldKeys: [...used].filter(({ name }) => differences.oldKeys.includes(name)),
+    repairs: neededRepairs(needsApply ? { ...differences, settings: [] } : differences),
+    leftToApply: needsApply ? storedSettings(contents) : undefined,
+  };
+}
+
+/** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
+export async function prepareRepairs(
+  { oldKeys, repairs, leftToApply }: RepairPlan,
+  { plan, assets, ports }: Pick<LiveCluster, "plan" | "assets" | "ports">,
+): Promise<void> {
+  const { directory, clusterRecord } = assets;
+  const all = [...new Set([...clusterRecord?.repairs ?? [], ...repairs])];
+  await assets.change(async () => {
+    await recordRepairs(ports, directory, all, leftToApply);
+    if (oldKeys.length === 0) return;
+    await new EncryptionKeyAssets({ plan, directory, ports }).addKeys(oldKeys);
+  });
+}

@@ -1,0 +1,216 @@
+import { expiringCertificates } from "../../assets/expiring_certificates.ts";
+import { readSnapshotScript } from "../../assets/templates.ts";
+import {
+  type LiveCluster,
+  type LoadedCluster,
+  refreshFacts,
+  type WorkContext,
+} from "../../cluster/live_cluster.ts";
+import { assertClusterInstalled } from "../../cluster/preconditions.ts";
+import { fetchSnapshot, isInBucket } from "../../cluster/snapshot/fetch_snapshot.ts";
+import {
+  type CheckedSnapshot,
+  type OpenOptions,
+  openSnapshot,
+} from "../../cluster/snapshot/open_snapshot.ts";
+import { SnapshotSession } from "../../cluster/snapshot/snapshot_session.ts";
+import { transferProgress } from "../../cluster/snapshot/transfer_progress.ts";
+import { mapLimit } from "../../concurrency.ts";
+import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { AssetsError, ConnectionError, unreachableMastersError } from "../../errors.ts";
+import { type Change, linesIf, type Operation } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import type { MasterClaims } from "./master_claims.ts";
+import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
+import { finishRestore } from "./repair_restored.ts";
+import {
+  backupDirectory,
+  planRestore,
+  restoreEtcd,
+  type RestoreInputs,
+  type RestoreResult,
+} from "./restore_etcd.ts";
+import { describeRestore, describeResumed, restoreFields } from "./restore_plan.ts";
+import { planClaims, runClaimed } from "./run_claimed.ts";
+
+export interface RestoreRequest extends OpenOptions {
+  /** A path, `s3:latest` or `s3:NAME`. */
+  readonly file: string;
+  /** Whether to take over the masters from an abandoned operation. */
+  readonly takeOver: boolean;
+}
+
+interface FittedSnapshot extends CheckedSnapshot {
+  /** undefined if hakube cannot read the snapshot. */
+  readonly fit: RepairPlan | undefined;
+}
+
+/** Replaces the etcd data on all masters with a snapshot. */
+export function restore(request: RestoreRequest): Operation {
+  const { file } = request;
+  let local: FittedSnapshot | undefined;
+  return {
+    installsKeys: true,
+    async prepare(cluster, ports) {
+      const { definition } = cluster.plan;
+      assertClusterInstalled(cluster);
+      await assertNoExpiredCertificates(cluster, ports.clock.now());
+      if (!isInBucket(file, definition)) {
+        local = await checkSnapshot(file, { ...cluster, ports }, request);
+      }
+      return definition.workers;
+    },
+    async plan(cluster) {
+      assertAllMastersConnected(cluster);
+      const download = () => fetchSnapshot(cluster.snapshotDirectory, file, cluster);
+      const snapshot = local ?? await checkSnapshot(await download(), cluster, request);
+      return restoreChange(cluster, await planData(cluster, snapshot, request.takeOver));
+    },
+  };
+}
+
+interface PlannedRestore {
+  readonly snapshot: FittedSnapshot;
+  readonly claims: MasterClaims;
+  readonly inputs: RestoreInputs;
+  /** Names of the masters without a control plane. */
+  readonly bare: readonly string[];
+}
+
+async function planData(
+  cluster: LiveCluster,
+  snapshot: FittedSnapshot,
+  takeOver: boolean,
+): Promise<PlannedRestore> {
+  const { masters } = cluster.plan.definition;
+  // An interrupted restore may still be running. Plan from the state that it leaves.
+  await refreshFacts(cluster);
+  const bare = namesOf(masters).filter((name) => !cluster.runs.nodes.get(name)?.facts.controlPlane);
+  const claims = await planClaims(
+    cluster,
+    { command: "restore", source: snapshot.sha256 },
+    takeOver,
+  );
+  const inputs = planRestore(
+    masters,
+    claims.claim,
+    snapshot.sha256,
+    bare.length === masters.length,
+  );
+  return { snapshot, claims, inputs, bare };
+}
+
+function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
+  const { definition } = cluster.plan;
+  const { snapshot, claims, inputs, bare } = planned;
+  const { resumed } = claims;
+  const summary = { definition, snapshot, resumed, backupDirectory: backupDirectory(inputs) };
+  const [heading, ...notes] = describeRestore(summary);
+  let isComplete = false;
+  const run = async (sequence: OperationSequence): Promise<void> => {
+    isComplete = await runClaimed(sequence, cluster, claims, {
+      restore: () => replaceData(cluster, planned),
+      // Without any control plane, `hakube install` does it.
+      repair: inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare),
+    });
+  };
+  return {
+    document: restoreFields(summary),
+    heading,
+    stages: [{ title: "restore etcd", details: [], nodes: namesOf(allNodes(definition)), run }],
+    notes,
+    confirmation: {
+      kind: "name",
+      consequence: `this resets "${definition.clusterName}" to the state in the snapshot`,
+    },
+    nextSteps: () => isComplete ? nextSteps(planned) : [],
+  };
+}
+
+async function replaceData(
+  cluster: LiveCluster,
+  { snapshot, claims, inputs }: PlannedRestore,
+): Promise<RestoreResult> {
+  const { masters, workers } = cluster.plan.definition;
+  await uploadSnapshot(cluster, snapshot, inputs);
+  if (snapshot.fit !== undefined) await prepareRepairs(snapshot.fit, cluster);
+  const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
+  return await restoreEtcd(cluster.runs, nodes, inputs, claims.resumed !== undefined);
+}
+
+/**
+ * The masters get the certificates from the assets. With expired ones, etcd could not reach quorum.
+ * @throws AssetsError
+ */
+async function assertNoExpiredCertificates(
+  { plan, assets }: LoadedCluster,
+  now: Date,
+): Promise<void> {
+  const expired = (await expiringCertificates(plan, assets, now))
+    .filter(({ daysLeft }) => daysLeft < 0);
+  if (expired.length === 0) return;
+  const paths = expired.map(({ path }) => path).join(", ");
+  throw new AssetsError(`certificates have expired: ${paths}`, [
+    "to renew all certificates except the CAs: hakube render DEFINITION",
+  ]);
+}
+
+async function checkSnapshot(
+  path: string,
+  cluster: Pick<LoadedCluster, "plan" | "assets"> & Pick<WorkContext, "ports">,
+  options: OpenOptions,
+): Promise<FittedSnapshot> {
+  const snapshot = await openSnapshot(path, cluster, options, cluster.ports.files);
+  return { ...snapshot, fit: await planRepairs(snapshot.path, cluster, cluster.ports) };
+}
+
+/** A master that keeps its old data would diverge from the others. */
+function assertAllMastersConnected({ runs, plan }: LiveCluster): void {
+  const masters = new Set(namesOf(plan.definition.masters));
+  const failures = [...runs.failures].filter(([name]) => masters.has(name));
+  if (failures.length === 0) return;
+  const hint = "a restore needs all masters; if some are lost for good, remove them from the " +
+    "definition, run hakube render, and restore again";
+  throw unreachableMastersError(new ConnectionError("unreachable", hint, [hint]), failures);
+}
+
+async function uploadSnapshot(
+  cluster: LiveCluster,
+  { path, size, sha256 }: CheckedSnapshot,
+  { token }: RestoreInputs,
+): Promise<void> {
+  const { files } = cluster.ports;
+  const program = await readSnapshotScript(files);
+  await mapLimit(cluster.masters, cluster.concurrency, async ({ node, connection }) => {
+    const progress = transferProgress(node.nodeName, cluster);
+    await using session = await SnapshotSession.open(connection, program, node.nodeName);
+    const pieces = files.readChunks(path);
+    await session.put(token, { size, sha256, pieces }, (sent) => {
+      progress("uploading the snapshot", sent, size);
+    });
+  });
+}
+
+function nextSteps(
+  { snapshot: { fit }, claims: { resumed }, inputs, bare }: PlannedRestore,
+): string[] {
+  return [
+    ...(resumed === undefined ? [] : [describeResumed(resumed), ""]),
+    `Each master keeps a copy of its old etcd data in ${backupDirectory(inputs)}`,
+    "Delete it once the cluster works as expected.",
+    ...linesIf(
+      [
+        bare.length > 0,
+        `To create the control plane on ${bare.join(", ")}: hakube install DEFINITION`,
+      ],
+      [
+        fit?.leftToApply !== undefined,
+        "To replace the settings of the snapshot: hakube apply DEFINITION",
+      ],
+      [
+        fit?.differences.otherCA === true,
+        "Restart your pods. Some may have started with the CA of the snapshot.",
+      ],
+    ),
+  ];
+}

@@ -1,0 +1,72 @@
+import { z } from "zod";
+import {
+  recordEtcdRevision,
+  replaceEtcdCluster,
+  restoredRevision,
+} from "../../assets/cluster_record.ts";
+import { readSnapshotScript } from "../../assets/templates.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { assertClusterInstalled } from "../../cluster/preconditions.ts";
+import type { OperationSequence } from "../sequence.ts";
+import { type ClaimOptions, MasterClaims } from "./master_claims.ts";
+import type { RestoreResult } from "./restore_etcd.ts";
+
+export const backupDirectoryField = z.string().describe(
+  "Directory on the masters with a copy of the replaced data.",
+);
+
+/** Plans the claims on all masters that answered. @param takeOver whether to replace those of other operations */
+export async function planClaims(
+  cluster: LiveCluster,
+  operation: ClaimOptions["operation"],
+  takeOver: boolean,
+): Promise<MasterClaims> {
+  const { ports, startedBy } = cluster;
+  return await MasterClaims.plan(
+    cluster.masters.map((master) => ({ master, facts: master.facts })),
+    {
+      clusterName: cluster.plan.definition.clusterName,
+      operation,
+      startedBy,
+      takeOver,
+      recordedRevision: restoredRevision(assertClusterInstalled(cluster)),
+      ports,
+      program: await readSnapshotScript(ports.files),
+    },
+  );
+}
+
+interface RestoreWork {
+  readonly restore: () => Promise<RestoreResult>;
+  /** Runs once the cluster is back. */
+  readonly repair?: (() => Promise<void>) | undefined;
+}
+
+/**
+ * Claims the masters, restores or recovers etcd, and records the result in the assets. If the masters are left in between,
+ * they keep their claims, so that only the same command can continue.
+ * @returns whether it is complete
+ */
+export async function runClaimed(
+  sequence: OperationSequence,
+  cluster: LiveCluster,
+  claims: MasterClaims,
+  { restore, repair }: RestoreWork,
+): Promise<boolean> {
+  const { ports, assets: { directory } } = cluster;
+  const before = assertClusterInstalled(cluster);
+  await claims.take();
+  const { outcomes, restored, revision, isUnchanged } = await restore();
+  if (restored === undefined) {
+    for (const outcome of outcomes) sequence.add(outcome);
+    if (revision !== undefined) await recordEtcdRevision(ports, directory, before, revision);
+  } else {
+    // A worker that is off does not stop the repairs.
+    for (const outcome of outcomes) sequence.tolerate(outcome);
+    await replaceEtcdCluster(ports, directory, before, restored);
+    await repair?.();
+  }
+  const isComplete = restored !== undefined && sequence.failed === undefined;
+  if (isComplete || isUnchanged) await claims.release();
+  return isComplete;
+}

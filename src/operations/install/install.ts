@@ -1,0 +1,154 @@
+import { assertSameAddress } from "../../assets/cluster_settings.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { queryCluster } from "../../cluster/query_cluster.ts";
+import { selectNodes } from "../../cluster/select_nodes.ts";
+import { hasEtcdSettings } from "../../cluster/state/upgrade_state.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { InterruptedError, UsageError } from "../../errors.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { repairStages } from "../etcd/repair_restored.ts";
+import { loadBalancerStages } from "../load_balancers.ts";
+import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
+import { assertNoUpdate, assertScriptsCanRun } from "./earlier_clusters.ts";
+import {
+  comparisonHint,
+  describeScripts,
+  firstSteps,
+  type InstallationSummary,
+  installHeading,
+  installPlanFields,
+  loadBalancerNote,
+} from "./install_plan.ts";
+import { Installation } from "./installation.ts";
+
+export interface InstallRequest extends PreflightChoices {
+  /** None for all nodes. */
+  readonly names: readonly string[];
+  /** Whether a new cluster may start without some of its masters. */
+  readonly allowPartial: boolean;
+}
+
+/** Runs the boot scripts: for a new cluster, for new nodes, or to repair nodes. */
+export function install(request: InstallRequest): Operation {
+  if (request.opensFirewall && request.names.length > 0) {
+    throw new UsageError("--open-firewall does not work for single nodes", [
+      "use it for all nodes, because each node has rules for the others: " +
+      "hakube install --open-firewall DEFINITION",
+    ]);
+  }
+  return {
+    changesSettings: true,
+    runsBootScripts: true,
+    installsKeys: true,
+    async prepare({ plan, assets }) {
+      await assertScriptsCanRun(plan, assets);
+      assertSameAddress(assets.clusterRecord ?? {}, plan);
+      return selectNodes(plan, request.names);
+    },
+    plan: (cluster) => planInstall(cluster, request),
+  };
+}
+
+async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Change> {
+  const { plan, assets } = cluster;
+  const nodes = selectNodes(plan, request.names);
+  const planned = await planInstallation(cluster, nodes, request.allowPartial);
+  const { bootstrap, changed, joiningMasters } = planned.summary;
+  const isFirst = assets.clusterRecord === undefined;
+  return {
+    document: installPlanFields(plan, nodes, planned.summary, assets.directory),
+    heading: installHeading(plan.definition, bootstrap),
+    stages: [
+      ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
+      ...await joiningStages(cluster, nodes, joiningMasters),
+      bootScriptStage(cluster, "run the boot scripts", nodes, planned),
+      ...repairStages(cluster, { onlyIfReady: true }),
+    ],
+    notes: loadBalancerNote(plan.definition, joiningMasters),
+    hints: comparisonHint(changed.length, nodes.length),
+    preflight: await quickPreflight(cluster, nodes, request),
+    confirmation: ask("Run these scripts as root on these machines?"),
+    nextSteps: () => isFirst ? firstSteps(assets.directory) : [],
+  };
+}
+
+/** Tells the load balancers on existing nodes about joining masters, unless their own boot scripts will do it in time. */
+export async function joiningStages(
+  cluster: LiveCluster,
+  nodes: readonly NodeDefinition[],
+  joiningMasters: readonly string[],
+): Promise<Stage[]> {
+  const { plan } = cluster;
+  const isInTime = plan.definition.loadBalancer.type === "local" &&
+    nodes.length === plan.nodes.length;
+  if (joiningMasters.length === 0 || isInTime) return [];
+  return await loadBalancerStages(cluster, plan, joiningMasters);
+}
+
+interface PlannedScripts {
+  readonly installation: Installation;
+  readonly summary: InstallationSummary;
+}
+
+/**
+ * Runs the boot scripts of these nodes in parallel.
+ * @param planned without it, the stage decides at its start how the nodes form the cluster
+ */
+export function bootScriptStage(
+  cluster: LiveCluster,
+  title: string,
+  nodes: readonly NodeDefinition[],
+  planned?: PlannedScripts,
+): Stage {
+  const { plan, assets: { directory } } = cluster;
+  const known = planned?.summary ?? { inProgress: [], changed: [] };
+  const current = async () => planned ??= await planInstallation(cluster, nodes, false);
+  return {
+    title,
+    details: describeScripts(plan, nodes, known, directory),
+    nodes: namesOf(nodes),
+    // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
+    ...(planned === undefined && { check: async () => void await current() }),
+    document: async () => installPlanFields(plan, nodes, (await current()).summary, directory),
+    async run(sequence) {
+      const { installation } = await current();
+      for (const outcome of await installation.run()) sequence.add(outcome);
+      if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
+      throw new InterruptedError("stopped before the final steps, which configure the cluster", [
+        "run the same command again to finish",
+      ]);
+    },
+  };
+}
+
+async function planInstallation(
+  cluster: LiveCluster,
+  nodes: readonly NodeDefinition[],
+  allowPartial: boolean,
+): Promise<PlannedScripts> {
+  const installation = await Installation.plan({
+    ...cluster,
+    nodes,
+    allowPartial,
+    onEvent: cluster.show,
+  });
+  const { bootstrap, inProgress, joiningMasters } = installation;
+  const changed = await installation.changedScripts();
+  await assertEtcdIsUpdated(cluster, changed);
+  return { installation, summary: { bootstrap, inProgress, changed, joiningMasters } };
+}
+
+/** After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd. */
+async function assertEtcdIsUpdated(
+  cluster: LiveCluster,
+  changed: readonly string[],
+): Promise<void> {
+  const { plan, assets: { clusterRecord } } = cluster;
+  if (clusterRecord === undefined || clusterRecord.createdWith !== undefined) return;
+  const masters = cluster.masters.filter(({ node, facts }) =>
+    changed.includes(node.nodeName) && facts.etcdData
+  );
+  const { answers } = await queryCluster(cluster, "versions", masters);
+  const outdated = [...answers].filter(([name, answer]) => !hasEtcdSettings(plan, name, answer));
+  assertNoUpdate(plan.definition.clusterName, outdated.map(([name]) => name), []);
+}

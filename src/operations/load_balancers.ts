@@ -1,0 +1,47 @@
+import { oldAddresses } from "../assets/cluster_settings.ts";
+import type { LiveCluster } from "../cluster/live_cluster.ts";
+import { nodesWithOldMasters } from "../cluster/old_masters.ts";
+import { queryKubernetesNodes } from "../cluster/query_cluster.ts";
+import { namesOf } from "../definition/cluster_definition.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import type { Stage } from "./change.ts";
+import type { OperationSequence } from "./sequence.ts";
+
+/**
+ * Updates the lists of masters in the load balancers on the nodes, before or after the masters change. A node that is off
+ * keeps its old list, and `hakube status` reports it.
+ * @param plan has the masters for the lists
+ * @param except names of nodes that other stages change
+ * @returns no stage if all lists are right
+ */
+export async function loadBalancerStages(
+  cluster: LiveCluster,
+  plan: ClusterPlan,
+  except: readonly string[],
+): Promise<Stage[]> {
+  const { definition } = plan;
+  const { type } = definition.loadBalancer;
+  // `hakube apply` installs another load balancer, with a new list.
+  const changes = oldAddresses(cluster.assets.clusterRecord ?? {}, plan).length > 0;
+  if (changes || type === "external") return [];
+  const running = (await queryKubernetesNodes(cluster)).filter(({ ready }) => ready !== "Unknown");
+  const nodes = nodesWithOldMasters(definition, running, definition.masters)
+    .filter(({ nodeName }) => !except.includes(nodeName));
+  if (nodes.length === 0) return [];
+  await cluster.connect(nodes);
+  const update = async (sequence: OperationSequence, node: string): Promise<void> => {
+    const outcome = await sequence.runs.run(node, "load_balancer");
+    cluster.show({ kind: "run-ended", node, outcome });
+    // keepalived on a joining master would claim the virtual IP if another master did not know it.
+    if (type === "local" && outcome.state === "unreachable") sequence.tolerate(outcome);
+    else sequence.add(outcome);
+  };
+  const names = namesOf(nodes);
+  return [{
+    title: "update the list of masters on the other nodes",
+    details: names,
+    nodes: names,
+    plan,
+    run: async (sequence) => void await Promise.all(names.map((name) => update(sequence, name))),
+  }];
+}

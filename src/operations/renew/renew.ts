@@ -1,0 +1,209 @@
+import { z } from "zod";
+import { renewLeaves } from "../../assets/renew_leaves.ts";
+import {
+  expiringSoon,
+  type ListedCertificate,
+} from "../../cluster/certificates/list_certificates.ts";
+import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { blameUnreachable, confirmQuorumLoss } from "../../cluster/preconditions.ts";
+import { queryCertificates, queryEtcdMembers } from "../../cluster/query_cluster.ts";
+import { selectNodes } from "../../cluster/select_nodes.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
+import { isLeafFile } from "../../plan/plan_secrets.ts";
+import { ask, type Operation, type Stage } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import {
+  chooseRenewalOrder,
+  type RenewalOptions,
+  type RenewalOrder,
+  renewNodes,
+  sortUnhealthyFirst,
+} from "./renew_certificates.ts";
+
+export const renewalPlanDocument = jsonDocument("RenewalPlan", {
+  commands: ["certs renew", "apply", "adopt"],
+  meaning: "What will be renewed, before the first event. With `--dry-run`, nothing follows.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  order: z.enum(["one by one", "together"])
+    .describe("`together`: etcd has lost quorum because its certificates have expired."),
+  force: z.boolean().describe("Whether certificates that do not expire soon are renewed, too."),
+  places: z.array(z.object({
+    node: z.string().optional().describe("Name of the node. Absent for the assets."),
+    certificates: z.int().describe("Number of certificates that hakube can renew."),
+    renewed: z.int().describe("Number of certificates that will be renewed."),
+  })).describe("The assets, then the nodes in the order in which they are renewed."),
+});
+
+type RenewalPlan = DocumentFields<typeof renewalPlanDocument>;
+
+export interface RenewRequest {
+  /** None for all nodes. */
+  readonly names: readonly string[];
+  /** Whether to renew certificates that do not expire soon, too. */
+  readonly force: boolean;
+  /** The name of the cluster, if etcd may lose its quorum. */
+  readonly forceQuorumLoss: string | undefined;
+}
+
+/** Renews the certificates in the assets and on the nodes. */
+export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operation {
+  return {
+    installsKeys: true,
+    renewsCertificates: true,
+    prepare({ plan }) {
+      confirmQuorumLoss(forceQuorumLoss, plan.definition.clusterName);
+      return selectNodes(plan, names);
+    },
+    async plan(cluster) {
+      const { definition } = cluster.plan;
+      const choices = { force, forceQuorumLoss: forceQuorumLoss !== undefined };
+      await refreshFacts(cluster);
+      const renewal = await blameUnreachable(
+        cluster,
+        definition.masters,
+        () => planRenewal(cluster, selectNodes(cluster.plan, names), choices),
+      );
+      const { document, nodes } = renewal;
+      return {
+        document,
+        heading: force
+          ? `All certificates of "${definition.clusterName}" will be renewed:`
+          : `Certificates of "${definition.clusterName}" that expire within ${
+            clusterRenewalDays(definition)
+          } days will be renewed:`,
+        stages: [{
+          title: "renew certificates",
+          details: describePlaces(renewal),
+          nodes: namesOf(nodes),
+          run: (sequence) => runRenewal(sequence, cluster, renewal),
+        }],
+        notes: [describeRestarts(renewal)],
+        confirmation: ask("Renew these certificates?"),
+      };
+    },
+  };
+}
+
+/** Renews all certificates of these nodes. Their order depends on the health that etcd has by then. */
+export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinition[]): Stage {
+  let planned: Promise<Renewal> | undefined;
+  const plan = () =>
+    planned ??= planRenewal(cluster, nodes, { force: true, forceQuorumLoss: false });
+  return {
+    title: "renew all certificates, one master after another",
+    details: [],
+    nodes: namesOf(nodes),
+    check: async () => void await plan(),
+    document: async () => (await plan()).document,
+    run: async (sequence) => await runRenewal(sequence, cluster, await plan()),
+  };
+}
+
+interface Renewal extends RenewalOptions {
+  /** In their order: masters first. */
+  readonly nodes: readonly NodeDefinition[];
+  readonly document: RenewalPlan;
+}
+
+/** @throws PreconditionError if etcd would lose its quorum */
+async function planRenewal(
+  cluster: LiveCluster,
+  named: readonly NodeDefinition[],
+  { force, forceQuorumLoss }: Omit<RenewalOptions, "order">,
+): Promise<Renewal> {
+  const { clusterName, masters } = cluster.plan.definition;
+  const certificates = await queryCertificates(cluster);
+  const etcdMembers = await queryEtcdMembers(cluster);
+  const selected = sortUnhealthyFirst(named.filter(({ role }) => role === "master"), etcdMembers);
+  const order = chooseRenewalOrder({
+    clusterName,
+    masters,
+    selected,
+    connected: new Set(cluster.runs.nodes.keys()),
+    etcdMembers,
+    certificates: certificates.filter(({ node }) => namesOf(masters).includes(node ?? "")),
+    etcdClusters: new Map(
+      cluster.masters.map(({ node, facts }) => [node.nodeName, facts.etcdClusterId]),
+    ),
+    forceQuorumLoss,
+  });
+  const nodes = [...selected, ...named.filter(({ role }) => role === "worker")];
+  const days = clusterRenewalDays(cluster.plan.definition);
+  const document = renewalPlan({ clusterName, nodes, certificates, order, force, days });
+  return { nodes, order, force, forceQuorumLoss, document };
+}
+
+async function runRenewal(
+  sequence: OperationSequence,
+  cluster: LiveCluster,
+  renewal: Renewal,
+): Promise<void> {
+  const { plan, assets, ports, say } = cluster;
+  const isForced = renewal.force ? belongsTo(plan, renewal.nodes) : () => false;
+  const written = await assets.change(() => renewLeaves(plan, assets.directory, ports, isForced));
+  for (const { path, reason } of written) say(`${assets.directory}/${path}: ${reason}`);
+  await renewNodes(sequence, cluster, renewal.nodes, renewal);
+}
+
+/** Returns a test for whether a certificate is for one of these nodes. */
+function belongsTo(
+  plan: ClusterPlan,
+  nodes: readonly NodeDefinition[],
+): (certificate: CertificatePlan) => boolean {
+  const paths = new Set(
+    nodes.flatMap(({ nodeName }) =>
+      getNodePlan(plan, nodeName).secrets.filter(isLeafFile).map(({ source }) =>
+        source.kind === "asset" ? source.path : ""
+      )
+    ),
+  );
+  return ({ certificatePath }) => paths.has(certificatePath);
+}
+
+/** Counts what will be renewed in the assets and on each node. */
+export function renewalPlan({ clusterName, nodes, certificates, order, force, days }: {
+  readonly clusterName: string;
+  readonly nodes: readonly NodeDefinition[];
+  /** In the assets and on the nodes. */
+  readonly certificates: readonly ListedCertificate[];
+  readonly order: RenewalOrder;
+  readonly force: boolean;
+  /** Without `force`, certificates with fewer days left are renewed. */
+  readonly days: number;
+}): RenewalPlan {
+  const places = [undefined, ...nodes.map(({ nodeName }) => nodeName)].map((node) => {
+    const renewable = certificates.filter((certificate) =>
+      certificate.node === node && ["render", "renew"].includes(certificate.renewal)
+    );
+    const renewed = force ? renewable.length : expiringSoon(renewable, days).length;
+    return { node, certificates: renewable.length, renewed };
+  });
+  return { kind: "RenewalPlan", clusterName, order, force, places };
+}
+
+function describePlaces({ document, nodes }: Renewal): string[] {
+  const byName = new Map(nodes.map((node) => [node.nodeName, node]));
+  return document.places.flatMap(({ node: name, certificates, renewed }) => {
+    const node = byName.get(name ?? "");
+    // There may be hundreds of workers, and most of them need nothing.
+    if (node?.role === "worker" && renewed === 0) return [];
+    const place = node === undefined ? "assets" : `${name} (${node.ssh.host})`;
+    return [`${place}: ${renewed} of ${certificates}`];
+  });
+}
+
+function describeRestarts({ order, nodes }: Renewal): string {
+  const restart = "etcd and the control plane restart on";
+  if (order === "together") {
+    return `${restart} all masters at the same time, because etcd has already lost quorum`;
+  }
+  const masters = nodes.filter(({ role }) => role === "master").length;
+  if (masters === 0) return "the kubelets restart, and pods keep running";
+  return masters > 1
+    ? `${restart} one master after another`
+    : `${restart} this master; if it is the only one, the API is unavailable for a moment`;
+}

@@ -1,0 +1,95 @@
+import { retireClusterRecord } from "../../assets/cluster_record.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { confirmQuorumLoss } from "../../cluster/preconditions.ts";
+import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { quote } from "../../definition/quote.ts";
+import { UsageError } from "../../errors.ts";
+import type { DocumentFields } from "../../json_document.ts";
+import { ask, type Change, type Operation } from "../change.ts";
+import { otherClusterNote, type resetPlanDocument, type ResetRequest } from "./reset.ts";
+import { cleanNodes } from "./reset_nodes.ts";
+
+export interface DestroyRequest
+  extends Pick<ResetRequest, "purgePackages" | "forceQuorumLoss" | "allowsOtherCluster"> {
+  /** Has to be the name of the cluster. */
+  readonly confirm: string | undefined;
+}
+
+/** Cleans all machines, which deletes all data of the cluster. */
+export function destroy(request: DestroyRequest): Operation {
+  return {
+    allowsOtherCluster: request.allowsOtherCluster,
+    prepare({ plan: { definition } }) {
+      const { clusterName } = definition;
+      if (request.confirm !== clusterName) {
+        throw new UsageError(`--all destroys the cluster ${quote(clusterName)} and all its data`, [
+          `to confirm, add: --confirm ${clusterName}`,
+        ]);
+      }
+      confirmQuorumLoss(request.forceQuorumLoss, clusterName);
+      return allNodes(definition);
+    },
+    plan: (cluster) => Promise.resolve(planDestruction(cluster, request)),
+  };
+}
+
+function planDestruction(cluster: LiveCluster, request: DestroyRequest): Change {
+  const { plan: { definition }, assets: { directory }, runs: { failures }, ports } = cluster;
+  const names = namesOf(allNodes(definition));
+  let retired: string | undefined;
+  return {
+    document: destructionFields(definition, failures, cluster.nodesOfOtherClusters),
+    heading: `This destroys the cluster "${definition.clusterName}" and all its data:`,
+    stages: [{
+      title: "clean all machines",
+      details: describeDestruction(definition, failures, cluster.nodesOfOtherClusters),
+      nodes: names,
+      async run(sequence) {
+        const outcomes = await cleanNodes(sequence.runs, names, request, cluster.show);
+        for (const outcome of outcomes) sequence.add(outcome);
+        if (sequence.failed === undefined) retired = await retireClusterRecord(ports, directory);
+      },
+    }],
+    confirmation: ask(`Destroy the cluster ${quote(definition.clusterName)}?`),
+    nextSteps: () =>
+      retired === undefined ? [] : [
+        `Renamed ${directory}/cluster.json to ${retired}`,
+        "The secrets in the assets are kept for the next cluster.",
+        "To install the cluster again: hakube install DEFINITION",
+      ],
+  };
+}
+
+/**
+ * One line per machine.
+ * @param failures why nodes are unreachable, by name
+ * @param foreign names of the nodes that belong to another cluster
+ */
+export function describeDestruction(
+  definition: ClusterDefinition,
+  failures: ReadonlyMap<string, { readonly message: string }>,
+  foreign: ReadonlySet<string>,
+): string[] {
+  return allNodes(definition).map(({ nodeName, role }) => {
+    const failure = failures.get(nodeName);
+    if (failure !== undefined) return `${nodeName}: unreachable: ${failure.message}`;
+    const data = role === "master" ? " and delete its etcd data" : "";
+    return `${nodeName}: clean the machine${data}${foreign.has(nodeName) ? otherClusterNote : ""}`;
+  });
+}
+
+/** Describes what `--all` will do, as JSON. The parameters are those of {@link describeDestruction}. */
+export function destructionFields(
+  definition: ClusterDefinition,
+  failures: ReadonlyMap<string, { readonly message: string }>,
+  foreign: ReadonlySet<string>,
+): DocumentFields<typeof resetPlanDocument> {
+  const nodes = allNodes(definition).map(({ nodeName: name }) => ({
+    name,
+    // The etcd members are not removed one by one.
+    peerUrl: "",
+    unreachable: failures.get(name)?.message,
+    isOfOtherCluster: foreign.has(name),
+  }));
+  return { kind: "ResetPlan", clusterName: definition.clusterName, all: true, nodes };
+}

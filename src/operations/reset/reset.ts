@@ -1,0 +1,244 @@
+import { z } from "zod";
+import { removedNodes } from "../../assets/orphans.ts";
+import { factsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
+import {
+  assertClusterInstalled,
+  blameUnreachable,
+  confirmQuorumLoss,
+} from "../../cluster/preconditions.ts";
+import {
+  findReadyMasters,
+  queryEtcdMembers,
+  queryKubernetesNodes,
+} from "../../cluster/query_cluster.ts";
+import type { EtcdMember } from "../../cluster/state/etcd_members.ts";
+import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { quote } from "../../definition/quote.ts";
+import { didYouMean } from "../../definition/suggest.ts";
+import { UsageError } from "../../errors.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import { ask, type Change, linesIf, type Operation, type Stage } from "../change.ts";
+import { loadBalancerStages } from "../load_balancers.ts";
+import { planReset, type ResetPlan } from "./plan_reset.ts";
+import { resetNodes, type ResetSettings } from "./reset_nodes.ts";
+
+export const resetPlanDocument = jsonDocument("ResetPlan", {
+  commands: ["reset", "apply"],
+  meaning: "The nodes that will be reset. Events follow, except with `--dry-run`.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  all: z.boolean().describe("Whether the whole cluster will be destroyed."),
+  coordinator: z.string().optional().describe(
+    "Master that drains nodes and removes them from the cluster. Absent if only machines are cleaned.",
+  ),
+  nodes: z.array(z.object({
+    name: z.string().describe("Name of the node."),
+    peerUrl: z.string().describe("Peer URL of the etcd member to remove. Empty if there is none."),
+    unreachable: z.string().optional()
+      .describe("Why the machine cannot be cleaned. Absent if it will be cleaned."),
+    isOfOtherCluster: z.boolean().describe("Whether the machine belongs to another cluster."),
+  })).describe("Nodes in the order of their removal."),
+});
+
+export interface ResetRequest extends Omit<ResetSettings, "forceQuorumLoss"> {
+  readonly names: readonly string[];
+  /** Whether to log in to the nodes and clean them. */
+  readonly cleans: boolean;
+  /** The name of the cluster, if etcd may lose its quorum. */
+  readonly forceQuorumLoss: string | undefined;
+  readonly allowsOtherCluster: boolean;
+}
+
+/** Removes nodes from the cluster, and cleans their machines. */
+export function reset(request: ResetRequest): Operation {
+  const { names, cleans, allowsOtherCluster } = request;
+  return {
+    allowsOtherCluster,
+    prepare(cluster) {
+      const { definition } = cluster.plan;
+      confirmQuorumLoss(request.forceQuorumLoss, definition.clusterName);
+      if (cluster.assets.clusterRecord === undefined) assertKnown(names, localNames(cluster));
+      // Machines of another cluster can be cleaned before this cluster is installed.
+      if (!allowsOtherCluster) assertClusterInstalled(cluster);
+      return allNodes(definition).filter(({ nodeName, role }) =>
+        names.includes(nodeName) && (cleans || role === "master")
+      );
+    },
+    plan: (cluster) => planChange(cluster, request),
+  };
+}
+
+async function planChange(cluster: LiveCluster, request: ResetRequest): Promise<Change> {
+  const { names, cleans } = request;
+  const { definition } = cluster.plan;
+  const { clusterName } = definition;
+  const settings = { ...request, forceQuorumLoss: request.forceQuorumLoss !== undefined };
+  const masters = definition.masters.filter(({ nodeName }) => !names.includes(nodeName));
+  const removal = { names, settings, uncleaned: cleans ? undefined : "you used --no-clean" };
+  const plan = cluster.assets.clusterRecord === undefined
+    ? planCleaning(names, cluster)
+    : await blameUnreachable(cluster, masters, () => planRemoval(cluster, removal));
+  const { coordinator } = plan;
+  const hasMasters = masters.length < definition.masters.length;
+  return {
+    document: resetFields(clusterName, plan),
+    heading: coordinator === undefined
+      ? `Only the machines are cleaned, because the cluster "${clusterName}" does not answer:`
+      : `These nodes are removed from the cluster "${clusterName}", one at a time, by ${coordinator}:`,
+    stages: [
+      removalStage(cluster, plan, removal),
+      ...(coordinator !== undefined && hasMasters
+        ? await loadBalancerStages(cluster, planCluster({ ...definition, masters }), names)
+        : []),
+    ],
+    confirmation: ask("Remove these nodes from the cluster?"),
+    nextSteps: () =>
+      linesIf(
+        // Without a coordinator, the machines were only cleaned.
+        [
+          coordinator !== undefined,
+          "The cluster refuses these nodes until you install them again.",
+        ],
+        [
+          coordinator !== undefined,
+          "If an attacker had access to a machine, give its replacement another node name, because " +
+          "Kubernetes cannot revoke the old certificate.",
+        ],
+        [true, "To add them again: hakube apply DEFINITION"],
+        [
+          true,
+          "To remove them for good, delete them from the definition, then run: hakube render --prune DEFINITION",
+        ],
+        [
+          hasMasters && definition.loadBalancer.type === "external",
+          "Also remove the masters from your load balancer.",
+        ],
+      ),
+  };
+}
+
+/** Which nodes leave the cluster, and how. */
+export interface Removal {
+  readonly names: readonly string[];
+  readonly settings: ResetSettings;
+  /** Why hakube leaves their machines alone; undefined: it cleans those that it can reach. */
+  readonly uncleaned: string | undefined;
+}
+
+/** @throws UsageError for an unknown node; PreconditionError */
+export async function planRemoval(
+  cluster: LiveCluster,
+  { names, settings, uncleaned: message }: Removal,
+): Promise<ResetPlan> {
+  const members = await queryEtcdMembers(cluster);
+  await assertKnownToCluster(names, cluster, members);
+  return planReset({
+    definition: cluster.plan.definition,
+    names,
+    facts: factsOf(cluster.runs),
+    ready: new Set(await findReadyMasters(cluster)),
+    failures: message === undefined
+      ? cluster.runs.failures
+      : new Map(names.map((name) => [name, { message }])),
+    foreign: cluster.nodesOfOtherClusters,
+    members,
+    forceQuorumLoss: settings.forceQuorumLoss,
+  });
+}
+
+/** Removes the nodes of the plan, one after another. */
+export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Removal): Stage {
+  const { coordinator = [] } = plan;
+  return {
+    title: "remove from the cluster",
+    details: describeReset(plan, removal.settings),
+    nodes: [coordinator, removal.names].flat(),
+    document: () => resetFields(cluster.plan.definition.clusterName, plan),
+    check: async () => void await planRemoval(cluster, removal),
+    run: (sequence) => resetNodes(sequence, plan, removal.settings, cluster.show),
+  };
+}
+
+/**
+ * Before this cluster is installed, only machines of another cluster can be reset. There is no cluster to remove them
+ * from, so they are only cleaned.
+ * @throws PreconditionError for any other machine; ConnectionError
+ */
+function planCleaning(names: readonly string[], cluster: LiveCluster): ResetPlan {
+  const nodes = names.map((name) => {
+    const failure = cluster.runs.failures.get(name);
+    if (failure !== undefined) throw failure;
+    if (!cluster.nodesOfOtherClusters.has(name)) assertClusterInstalled(cluster);
+    return { name, peerUrl: "", unreachable: undefined, isOfOtherCluster: true };
+  });
+  return { coordinator: undefined, nodes };
+}
+
+/** Names of the nodes in the definition and in the assets. */
+function localNames({ plan, assets }: Pick<LoadedCluster, "plan" | "assets">): string[] {
+  return [...namesOf(allNodes(plan.definition)), ...removedNodes(assets.manifest, plan)];
+}
+
+/**
+ * A name that is not in the definition or the assets may still be a node of the cluster, or the name or id of an etcd
+ * member.
+ * @throws UsageError
+ */
+async function assertKnownToCluster(
+  names: readonly string[],
+  cluster: LiveCluster,
+  members: readonly EtcdMember[] | undefined,
+): Promise<void> {
+  const local = localNames(cluster);
+  if (names.every((name) => local.includes(name))) return;
+  const nodes = (await queryKubernetesNodes(cluster)).map(({ name }) => name);
+  // The member of a defined master must be removed by the master's name, so that its machine is cleaned too.
+  const urls = cluster.plan.definition.masters.map(peerUrl);
+  const orphans = (members ?? []).filter((member) => !urls.includes(member.peerUrl));
+  const orphanNames = orphans.flatMap(({ name, id }) => [name, id]);
+  assertKnown(names, [...local, ...new Set([...nodes, ...orphanNames])]);
+}
+
+function assertKnown(names: readonly string[], known: readonly string[]): void {
+  for (const name of names) {
+    if (name !== "" && known.includes(name)) continue;
+    throw new UsageError(
+      `there is no node ${quote(name)} in the definition, the assets or the cluster`,
+      [didYouMean(name, known)],
+    );
+  }
+}
+
+/** Marks a machine in the plan. */
+export const otherClusterNote = " (belongs to another cluster)";
+
+/** One line for each node that leaves. */
+export function describeReset(
+  { coordinator, nodes }: ResetPlan,
+  { drainSeconds, force }: Pick<ResetSettings, "drainSeconds" | "force">,
+): string[] {
+  const limit = `at most ${drainSeconds} s${force ? ", then delete its pods" : ""}`;
+  return nodes.map(({ name, peerUrl, unreachable, isOfOtherCluster }) => {
+    const isCleaned = unreachable === undefined;
+    const steps = linesIf(
+      [
+        coordinator !== undefined,
+        `drain${isCleaned ? "" : " if its kubelet still responds"} (${limit})`,
+      ],
+      [coordinator !== undefined && peerUrl !== "", "remove its etcd member"],
+      [isCleaned, `clean the machine${isOfOtherCluster ? otherClusterNote : ""}`],
+      [!isCleaned, `do not clean the machine: ${unreachable}`],
+    );
+    return `${name}: ${steps.join(", ")}`;
+  });
+}
+
+/** Describes how nodes will be removed, as JSON. */
+export function resetFields(
+  clusterName: string,
+  { coordinator, nodes }: ResetPlan,
+): DocumentFields<typeof resetPlanDocument> {
+  return { kind: "ResetPlan", clusterName, all: false, coordinator, nodes };
+}

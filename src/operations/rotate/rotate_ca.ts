@@ -1,0 +1,76 @@
+import { CAAssets } from "../../assets/rotate_cas.ts";
+import type { RotationStage } from "../../assets/rotate_shared_keys.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { queryCluster } from "../../cluster/query_cluster.ts";
+import { allNodes } from "../../definition/cluster_definition.ts";
+import type { Operation } from "../change.ts";
+import { renewNodes } from "../renew/renew_certificates.ts";
+import type { OperationSequence } from "../sequence.ts";
+import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
+import { assertSeparateSigningCA } from "./signing_ca.ts";
+
+/**
+ * Replaces the CAs, and all certificates from them.
+ * @param finish whether to remove the old CAs
+ */
+export function rotateCA(finish: boolean): Operation {
+  return rotate({
+    name: "ca",
+    open: (options) => new CAAssets(options),
+    nodes: allNodes,
+    assertPossible: async (cluster) =>
+      assertSeparateSigningCA(await queryCluster(cluster, "settings")),
+    describe: async (cas, { plan }) =>
+      describe(await cas.stage(), finish, plan.definition.autoscaling !== undefined),
+    apply: renewAll,
+    replaceOldData: () =>
+      Promise.resolve(
+        finish ? [] : [
+          "the new CAs issue all certificates; certificates from the old CAs are still accepted",
+          "  hint: create new kubeconfigs, then remove the old CAs: hakube rotate ca DEFINITION --finish",
+        ],
+      ),
+  });
+}
+
+function describe(
+  stage: RotationStage | undefined,
+  finish: boolean,
+  hasAutoscaling: boolean,
+): RotationDescription {
+  const isNew = stage === undefined || stage === "accepted";
+  const removesOld = finish || stage === "only";
+  return {
+    action: stage === undefined ? "start" : removesOld ? "finish" : "continue",
+    lines: [
+      ...(isNew
+        ? ["New CAs for Kubernetes, etcd and the front proxy will issue all certificates again."]
+        : []),
+      "etcd, the control plane and the kubelet restart on one master after another. Pods keep running.",
+      ...(removesOld
+        ? [
+          "The old CAs will be removed, so older kubeconfigs stop working. Create them again.",
+          ...(hasAutoscaling
+            ? [
+              "Workers that joined with older user data leave the cluster. Replace their machines first.",
+            ]
+            : []),
+          "Most pods trust the old CA until they restart. Restart yours soon.",
+        ]
+        : ["Certificates from the old CAs stay valid until you run this again with --finish."]),
+    ],
+  };
+}
+
+/** Renews the certificates on one master after another, then those of all kubelets. */
+async function renewAll(
+  sequence: OperationSequence,
+  cluster: LiveCluster,
+  stage: RotationStage,
+): Promise<void> {
+  const { definition } = cluster.plan;
+  const options = { order: "one by one", force: false, forceQuorumLoss: false } as const;
+  await renewNodes(sequence, cluster, allNodes(definition), options);
+  const [first] = definition.masters;
+  if (stage === "only" && first !== undefined) await sequence.run(first.nodeName, "remove_old_cas");
+}

@@ -1,0 +1,100 @@
+import {
+  EncryptionKeyAssets,
+  oldEncryptionKeys,
+  type RotationStage,
+  ServiceAccountKeyAssets,
+} from "../../assets/rotate_shared_keys.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { Operation } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
+
+/** Installs the keys on one master after another. */
+const onMasters = {
+  nodes: ({ masters }: ClusterDefinition) => masters,
+  apply: async (sequence: OperationSequence, { plan }: LiveCluster) => {
+    for (const { nodeName } of plan.definition.masters) await sequence.run(nodeName, "use_keys");
+  },
+};
+
+/** Replaces the key that encrypts Secrets, and encrypts all of them again. */
+export function rotateEncryptionKey(): Operation {
+  return rotate({
+    ...onMasters,
+    name: "encryption-key",
+    open: (options) => new EncryptionKeyAssets(options),
+    describe: async (key, { assets }) => ({
+      action: await key.stage() === undefined ? "start" : "continue",
+      lines: [
+        "All Secrets will be encrypted with a new key. The API servers restart one by one, three times.",
+        `The old key stays in ${assets.directory}/${oldEncryptionKeys}, because older snapshots need it.`,
+      ],
+    }),
+    replaceOldData: async (key, run) => {
+      await run("rewrite_secrets", { keyName: (await key.newKey()).name });
+      return [];
+    },
+  });
+}
+
+/** Kubelets replace the tokens of their pods after 24 hours at the latest. The last master switches a bit later. */
+const tokenHours = 25;
+
+/**
+ * Replaces the key that signs the tokens of service accounts.
+ * @param finish whether to remove the old key, even if pods still use its tokens
+ */
+export function rotateServiceAccountKey(finish: boolean): Operation {
+  const removalTime = async (key: ServiceAccountKeyAssets, now: Date): Promise<Date> =>
+    new Date((await key.replacedAt() ?? now).getTime() + tokenHours * 3_600_000);
+  let removes = finish;
+  return rotate({
+    ...onMasters,
+    name: "service-account-key",
+    open: (options) => new ServiceAccountKeyAssets(options),
+    describe: async (key, { ports }) => {
+      const stage = await key.stage();
+      const now = ports.clock.now();
+      removes ||= stage === "only" || stage === "used" && await removalTime(key, now) <= now;
+      return serviceAccountDescription(stage, removes);
+    },
+    replaceOldData: async (key, run, now) => {
+      if (removes) {
+        await run("replace_tokens");
+        return [];
+      }
+      const time = await removalTime(key, now);
+      return [
+        `old tokens stay valid; to remove the old key, run this again after ${time.toISOString()}`,
+        "  hint: after a compromise, remove it now: hakube rotate service-account-key DEFINITION --finish",
+      ];
+    },
+  });
+}
+
+function serviceAccountDescription(
+  stage: RotationStage | undefined,
+  removes: boolean,
+): RotationDescription {
+  const restarts = "The API servers and controller managers restart one by one.";
+  if (!removes) {
+    return {
+      action: stage === undefined ? "start" : "continue",
+      lines: [
+        stage === "used"
+          ? "A new key already signs the tokens of service accounts, and the old one stays for now."
+          : `A new key will sign the tokens of service accounts. ${restarts}`,
+        "Pods keep running: their old tokens stay valid, and every pod gets a new one within a day.",
+      ],
+    };
+  }
+  return {
+    action: stage === undefined ? "start" : "finish",
+    lines: [
+      `The old key will be removed, so tokens that it has signed stop working. ${restarts}`,
+      "A pod that still uses an old token cannot use the API until it reads its new one. Restart such pods.",
+      "Tokens in Secrets are replaced. Copy them again to the programs outside of the cluster that use them.",
+    ],
+  };
+}

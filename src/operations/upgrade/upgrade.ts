@@ -1,0 +1,207 @@
+import { z } from "zod";
+import { recordVersions } from "../../assets/cluster_record.ts";
+import { expiringSoon } from "../../cluster/certificates/list_certificates.ts";
+import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { blameUnreachable } from "../../cluster/preconditions.ts";
+import {
+  findCoordinator,
+  queryCertificates,
+  queryUpgradeState,
+} from "../../cluster/query_cluster.ts";
+import { newSnapshotPath, saveSnapshot } from "../../cluster/snapshot/take_snapshot.ts";
+import { targetVersions } from "../../cluster/state/upgrade_state.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
+import {
+  ask,
+  type Change,
+  linesIf,
+  type Operation,
+  type PlanDocument,
+  type Stage,
+} from "../change.ts";
+import { type DrainLimits, drainNote } from "../drain_limits.ts";
+import { renewalStage } from "../renew/renew.ts";
+import type { OperationSequence } from "../sequence.ts";
+import { assertPackagesExist } from "./check_packages.ts";
+import {
+  assertUpgradable,
+  isEmpty,
+  type PlannedChange,
+  planUpgrade,
+  type UpgradePlan,
+} from "./plan_upgrade.ts";
+
+const change = {
+  node: z.string().describe("Name of the node."),
+  changes: z.array(z.string()).describe("Text such as `Kubernetes 1.36.3 → 1.37.2`."),
+};
+
+/** The steps of an upgrade. */
+export const upgradeStepFields = {
+  etcd: z.array(z.object(change)).describe("etcd members, upgraded first and one at a time."),
+  masters: z.array(z.object({
+    ...change,
+    apply: z.boolean().describe("Whether this master also upgrades cluster-wide resources."),
+  })).describe("Masters, upgraded next and one at a time."),
+  workers: z.array(z.array(z.object(change)))
+    .describe("Workers, upgraded last. Each inner list is upgraded in parallel."),
+};
+
+export const upgradePlanDocument = jsonDocument("UpgradePlan", {
+  commands: ["upgrade", "apply"],
+  meaning:
+    "The planned upgrade. Events follow, except with `--dry-run` or if all nodes are up to " +
+    "date.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  ...upgradeStepFields,
+  snapshot: z.string().optional().describe(
+    "File on this machine for an etcd snapshot. Absent if the upgrade does not change etcd data.",
+  ),
+  renewsCertificates: z.boolean()
+    .describe(
+      "True for every upgrade, which ends with new certificates. If all nodes are up to date: whether some expire soon.",
+    ),
+});
+
+/** Gives all nodes the versions of the definition, while the cluster stays in use. */
+export function upgrade(limits: DrainLimits): Operation {
+  return {
+    changesSettings: true,
+    installsKeys: true,
+    prepare: ({ plan }) => allNodes(plan.definition),
+    plan: (cluster) =>
+      blameUnreachable(
+        cluster,
+        allNodes(cluster.plan.definition),
+        () => planChange(cluster, limits),
+      ),
+  };
+}
+
+async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Change> {
+  const { plan: { definition }, assets, ports } = cluster;
+  await refreshFacts(cluster);
+  const state = await queryUpgradeState(cluster);
+  assertUpgradable(definition.clusterName, state, targetVersions(definition));
+  const plan = planUpgrade(state, targetVersions(definition), limits.maxUnavailable);
+  const confirmation = ask("Upgrade the cluster?");
+  if (isEmpty(plan)) {
+    const expire = await hasExpiringCertificates(cluster);
+    return {
+      document: upgradeFields(definition.clusterName, plan, undefined, expire),
+      heading: "all nodes already have the versions in the definition",
+      stages: [],
+      hints: linesIf([expire, "some certificates expire soon: hakube certs renew DEFINITION"]),
+      confirmation,
+      // The last upgrade may have ended without hakube, or with another copy of the assets.
+      correctRecord: () => recordVersions(ports, assets.directory, definition),
+    };
+  }
+  await assertPackagesExist(cluster, plan);
+  const nodes = state.nodes.map(({ node }) => node);
+  const stage = upgradeStage(cluster, plan, nodes, limits);
+  return {
+    document: stage.document(),
+    heading: `"${definition.clusterName}" is upgraded in this order:`,
+    // kubeadm renews the certificates that it manages. This renews the others, which restarts etcd once more.
+    stages: [stage, { ...renewalStage(cluster, nodes), document: undefined }],
+    notes: upgradeNotes(plan, nodes),
+    confirmation,
+  };
+}
+
+async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
+  const renewable = (await queryCertificates(cluster))
+    .filter(({ renewal }) => renewal === "render" || renewal === "renew");
+  return expiringSoon(renewable, clusterRenewalDays(cluster.plan.definition)).length > 0;
+}
+
+/** @param nodes that are in the cluster by then */
+export function upgradeStage(
+  cluster: LiveCluster,
+  plan: UpgradePlan,
+  nodes: readonly NodeDefinition[],
+  { drainSeconds }: DrainLimits,
+): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
+  const { plan: { definition }, assets, ports } = cluster;
+  const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
+  const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
+  const workers = new Set(plan.workers.flat().map(({ node }) => node));
+  return {
+    title: "upgrade, one node after another",
+    details: [
+      ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
+      ...describeUpgrade(plan),
+    ],
+    nodes: namesOf(
+      nodes.filter(({ role, nodeName }) => role === "master" || workers.has(nodeName)),
+    ),
+    document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
+    async check() {
+      const state = await queryUpgradeState(cluster);
+      const own = { ...state, nodes: state.nodes.filter(({ node }) => nodes.includes(node)) };
+      assertUpgradable(definition.clusterName, own, targetVersions(definition));
+    },
+    async run(sequence) {
+      const coordinator = await findCoordinator(cluster);
+      if (snapshot !== undefined) await saveSnapshot(cluster, snapshot);
+      await upgradeNodes(sequence, plan, coordinator, drainSeconds);
+      if (sequence.failed === undefined) await recordVersions(ports, assets.directory, definition);
+    },
+  };
+}
+
+/** @param coordinator name of the master that drains workers */
+export async function upgradeNodes(
+  sequence: OperationSequence,
+  { etcd, masters, workers }: UpgradePlan,
+  coordinator: string,
+  drainSeconds: number,
+): Promise<void> {
+  const inputs = (apply = false) => ({
+    drainSeconds: `${drainSeconds}`,
+    apply: apply ? "yes" : "no",
+  });
+  const upgradeNode = (node: string, apply?: boolean) =>
+    sequence.run(node, "upgrade_node", inputs(apply));
+  for (const { node } of etcd) await sequence.run(node, "upgrade_etcd", inputs());
+  for (const { node, apply } of masters) await upgradeNode(node, apply);
+  for (const batch of workers) {
+    const names = batch.map(({ node }) => node);
+    await sequence.runDrained(names, coordinator, drainSeconds, (node) => upgradeNode(node));
+  }
+}
+
+/** One line per step of an upgrade. */
+export function describeUpgrade({ etcd, masters, workers }: UpgradePlan): string[] {
+  const text = ({ node, changes }: PlannedChange): string => `${node}: ${changes.join(", ")}`;
+  return [
+    ...etcd.map(text),
+    ...masters.map((master) => `${text(master)}${master.apply ? ", cluster-wide resources" : ""}`),
+    ...workers.map((batch) => batch.map(text).join("; ")),
+  ];
+}
+
+/** What an upgrade interrupts. @param nodes that are in the cluster during it */
+export function upgradeNotes(plan: UpgradePlan, nodes: readonly NodeDefinition[]): string[] {
+  return linesIf(
+    [plan.masters.length + plan.workers.length > 0, drainNote],
+    [
+      nodes.filter(({ role }) => role === "master").length < 3,
+      "With fewer than three masters, the API is unavailable while a master restarts.",
+    ],
+  );
+}
+
+/** Describes the steps of an upgrade, as JSON. */
+export function upgradeFields(
+  clusterName: string,
+  plan: UpgradePlan,
+  snapshot: string | undefined,
+  renewsCertificates: boolean,
+): DocumentFields<typeof upgradePlanDocument> {
+  return { kind: "UpgradePlan", clusterName, ...plan, snapshot, renewsCertificates };
+}

@@ -1,0 +1,74 @@
+import assert from "node:assert/strict";
+import { skippedOutcome } from "../../runs/node_outcome.ts";
+import type { NodeOutcome } from "../../runs/run_events.ts";
+import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { OperationSequence } from "../sequence.ts";
+import type { UpgradePlan } from "./plan_upgrade.ts";
+import { upgradeNodes } from "./upgrade.ts";
+
+const change = (node: string) => ({ node, changes: [] });
+const plan: UpgradePlan = {
+  etcd: [change("m0"), change("m1")],
+  masters: [{ ...change("m0"), apply: true }, { ...change("m1"), apply: false }],
+  workers: [[change("w0"), change("w1")], [change("w2")]],
+};
+
+/** Carries out the plan. The first run whose log line starts with `failing` fails. */
+async function play(failing?: string): Promise<{ log: string[]; outcomes: NodeOutcome[] }> {
+  const log: string[] = [];
+  const run = (node: string, operation: string, inputs: ScriptInputs = {}) => {
+    const parts = [node, operation, inputs.nodes, inputs.apply === "yes" ? "apply" : undefined];
+    const text = parts.filter((part) => part !== undefined).join(" ");
+    log.push(text);
+    const state = failing !== undefined && text.startsWith(failing)
+      ? "failed" as const
+      : "ok" as const;
+    return Promise.resolve({ ...skippedOutcome(node, ""), changed: [operation], state });
+  };
+  const sequence = new OperationSequence({ run });
+  await upgradeNodes(sequence, plan, "m0", 300);
+  return { log, outcomes: sequence.outcomes };
+}
+
+Deno.test("upgradeNodes() follows the plan", async () => {
+  const { log, outcomes } = await play();
+  assert.deepEqual(log, [
+    "m0 upgrade_etcd",
+    "m1 upgrade_etcd",
+    "m0 upgrade_node apply",
+    "m1 upgrade_node",
+    "m0 drain_nodes w0 w1",
+    "w0 upgrade_node",
+    "w1 upgrade_node",
+    "m0 uncordon_nodes w0 w1",
+    "m0 drain_nodes w2",
+    "w2 upgrade_node",
+    "m0 uncordon_nodes w2",
+  ]);
+  assert.deepEqual(outcomes.map(({ node, state }) => `${node} ${state}`), [
+    "m0 ok",
+    "m1 ok",
+    "w0 ok",
+    "w1 ok",
+    "w2 ok",
+  ]);
+  assert.deepEqual(outcomes[1]?.changed, ["upgrade_etcd", "upgrade_node"]);
+});
+
+Deno.test("upgradeNodes() starts nothing after a failure", async () => {
+  const { log, outcomes } = await play("m1 upgrade_node");
+  assert.equal(log.at(-1), "m1 upgrade_node");
+  assert.deepEqual(outcomes.map(({ node, state }) => `${node} ${state}`), [
+    "m0 ok",
+    "m1 failed",
+    "w0 skipped",
+    "w1 skipped",
+    "w2 skipped",
+  ]);
+});
+
+Deno.test("upgradeNodes() uncordons upgraded workers even if another one of the batch has failed", async () => {
+  const { log, outcomes } = await play("w0 upgrade_node");
+  assert.equal(log.at(-1), "m0 uncordon_nodes w1");
+  assert.deepEqual(outcomes.slice(2).map(({ state }) => state), ["failed", "ok", "skipped"]);
+});

@@ -1,0 +1,70 @@
+import { z } from "zod";
+import { blameUnreachable } from "../../cluster/preconditions.ts";
+import { findCoordinator } from "../../cluster/query_cluster.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import type { Operation } from "../change.ts";
+import type { OperationSequence } from "../sequence.ts";
+import {
+  type VerifyCheckName,
+  verifyChecks,
+  verifyCheckSchema,
+  VerifyFindings,
+  type VerifyReport,
+  verifyReportSchema,
+} from "./verify_report.ts";
+
+export const verifyPlanDocument = jsonDocument("VerifyPlan", {
+  commands: ["verify"],
+  meaning: "What `hakube verify` would check. Printed only with `--dry-run`.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  node: z.string().describe("The master that would run the checks."),
+  checks: z.array(verifyCheckSchema).describe("All checks, in order."),
+});
+
+export const verifyReportDocument = jsonDocument("VerifyReport", {
+  commands: ["verify"],
+  meaning: "The results of all checks. Printed last.",
+}, verifyReportSchema.shape);
+
+/**
+ * Tests from one master that the cluster works.
+ * @param onReport is called unless the script fails
+ */
+export function verify(onReport: (report: VerifyReport) => void): Operation {
+  return {
+    prepare: () => [],
+    async plan(cluster) {
+      const { clusterName, masters } = cluster.plan.definition;
+      const node = await blameUnreachable(cluster, masters, () => findCoordinator(cluster));
+      const run = async (sequence: OperationSequence): Promise<void> => {
+        const findings = new VerifyFindings();
+        sequence.add(
+          await sequence.runs.run(node, "verify", {}, (name, value) => {
+            // Another verify is in progress, possibly on another master.
+            if (name === "waiting") cluster.show({ kind: "waiting", node, startedBy: value });
+            else findings.add(name, value);
+          }),
+        );
+        if (sequence.failed !== undefined) return;
+        onReport(findings.report({ clusterName, masters: masters.length, node }));
+      };
+      return {
+        document: verifyPlan(clusterName, node),
+        heading:
+          `hakube would write test data to etcd and start pods from ${node}, and remove them again`,
+        stages: [{ title: "verify", details: [], nodes: [node], run }],
+        confirmation: { kind: "none" },
+      };
+    },
+  };
+}
+
+/** Describes what `hakube verify` would check. */
+export function verifyPlan(
+  clusterName: string,
+  node: string,
+): DocumentFields<typeof verifyPlanDocument> {
+  const checks = Object.keys(verifyChecks) as VerifyCheckName[];
+  return { kind: "VerifyPlan", clusterName, node, checks };
+}

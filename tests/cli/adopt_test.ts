@@ -1,0 +1,121 @@
+import assert from "node:assert/strict";
+import { stringify } from "yaml";
+import { exitCodes } from "../../src/errors.ts";
+import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { typingPrompter } from "../fakes/typing_prompter.ts";
+import { validHostKey } from "../fakes/valid_definition.ts";
+import { documentsIn } from "../json_documents.ts";
+
+/** Tests `hakube adopt` with simulated nodes. */
+
+const adopt = ["adopt", "/other/cluster.json"];
+
+/** A cluster that answers like one of kubeadm, and a definition with only its first master. */
+async function kubeadmCluster(etcdManifest = ""): Promise<SimulatedCluster> {
+  const cluster = await SimulatedCluster.install();
+  const pki = async (path: string) =>
+    new TextDecoder().decode(await cluster.files.read(`/site/assets/pki/${path}`));
+  const nodes = [...cluster.nodes.values()].map(({ definition }) => definition);
+  const { etcdVersion } = cluster.plan.definition;
+  cluster.answers = {
+    keys: {
+      kubernetesCA: await pki("kubernetes/ca.crt"),
+      kubernetesCAKey: await pki("kubernetes/ca.key"),
+      etcdCA: await pki("etcd/ca.pem"),
+      etcdCAKey: await pki("etcd/ca-key.pem"),
+      frontProxyCA: await pki("kubernetes/front-proxy-ca.crt"),
+      frontProxyCAKey: await pki("kubernetes/front-proxy-ca.key"),
+      serviceAccountKey: await pki("kubernetes/sa.key"),
+    },
+    adoption: {
+      etcd: etcdManifest,
+      etcdVersion: JSON.stringify({ etcdserver: etcdVersion }),
+      masters: "node/m0\nnode/m1\nnode/m2\n",
+      workloads: "kube-flannel/kube-flannel-ds\nkube-system/coredns\n",
+    },
+    settings: {
+      manifests: "compared",
+      controlPlane: "",
+      given: "",
+      network: "",
+      cluster: stringify({
+        clusterName: "old",
+        controlPlaneEndpoint: "10.88.0.9:6443",
+        etcd: { local: { dataDir: "/var/lib/etcd" } },
+        networking: {
+          dnsDomain: "cluster.local",
+          podSubnet: "10.244.0.0/16",
+          serviceSubnet: "10.96.0.0/12",
+        },
+      }),
+      kubelet: "cgroupDriver: systemd",
+      kubeProxy: "",
+    },
+  };
+  const [first, ...others] = nodes.map(({ nodeName, privateIP }) => ({
+    nodeName,
+    privateIP,
+    sshHostKey: validHostKey,
+  }));
+  cluster.files.directories.set("/other", 0o755);
+  cluster.files.edit(
+    "/other/cluster.json",
+    JSON.stringify({
+      masters: [first],
+      workers: others,
+      ignorePreflight: ["sources", "etcd-disk", "load-balancer"],
+    }),
+  );
+  return cluster;
+}
+
+Deno.test("adopt asks once, moves etcd one master after another, then installs and changes settings", async () => {
+  const cluster = await kubeadmCluster();
+  const prompter = typingPrompter(["yes"]);
+  const { code, stdout } = await cluster.run([...adopt, "--json"], { prompter });
+  assert.equal(code, 0, stdout);
+  assert.deepEqual(prompter.questions, ["Take over this cluster?"]);
+  const phases = cluster.runs.map((run) => run.split(" ")[1]);
+  assert.deepEqual(cluster.runs.slice(0, 3), ["m0 adopt", "m1 adopt", "m2 adopt"]);
+  assert.deepEqual([...new Set(phases)], [
+    "adopt",
+    "node",
+    "cluster",
+    "renew_kubelet",
+    "apply_settings",
+  ]);
+  const kinds = documentsIn(stdout).map(({ kind }) => kind).filter((kind) =>
+    !["ProgressEvent", "Stage"].includes(kind)
+  );
+  assert.deepEqual(kinds, ["AdoptionPlan", "PreflightReport", "InstallPlan", "RunSummary"]);
+});
+
+Deno.test("adopt --dry-run writes no file, and runs nothing", async () => {
+  const cluster = await kubeadmCluster();
+  const before = await cluster.files.read("/other/cluster.json");
+  const { code, stderr } = await cluster.run([...adopt, "--dry-run"], {});
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /The definition of this cluster:[^]*"old" changes in this order/);
+  assert.deepEqual(await cluster.files.list("/other"), ["cluster.json"]);
+  assert.deepEqual(await cluster.files.read("/other/cluster.json"), before);
+  assert.deepEqual(cluster.runs, []);
+});
+
+Deno.test("adopt refuses a cluster before the first change", async () => {
+  const command = ["etcd", "--quota-backend-bytes=8000000000"];
+  const otherEtcd = await kubeadmCluster(stringify({ spec: { containers: [{ command }] } }));
+  const otherKubelet = await kubeadmCluster();
+  Object.assign(otherKubelet.nodes.get("w0") ?? {}, { kubernetesVersion: "1.35.0" });
+  const noSystemd = await kubeadmCluster();
+  noSystemd.machines = { systemd: false };
+  const cases = [
+    [otherEtcd, /cannot keep etcd's setting --quota-backend-bytes/],
+    [otherKubelet, /w0 needs the package kubelet 1.36.0, but has 1.35.0/],
+    [noSystemd, /--ignore-preflight systemd/],
+  ] as const;
+  for (const [cluster, message] of cases) {
+    const { code, stderr } = await cluster.run(adopt, {});
+    assert.match(stderr, message);
+    assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
+  }
+});
