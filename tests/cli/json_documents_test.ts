@@ -178,7 +178,7 @@ Deno.test("documentsIn() rejects documents that do not match their description",
   equal(documentIn(line(known)).kind, "KnownHosts");
   throws(() => documentsIn(line({ ...known, more: 1 })), /more/);
   throws(() => documentsIn(line({ kind: "KnownHosts", node: "a" })), /forgotten/);
-  throws(() => documentsIn(line({ kind: "Unheard" })), /this kind is missing/);
+  throws(() => documentsIn(line({ kind: "Unheard" })), /no module exports/);
   throws(() => documentsIn(line(known).trimEnd()), /is incomplete/);
   throws(() => documentsIn(line(known).replace("v1", "v2")), /apiVersion/);
 });

@@ -26,7 +26,7 @@ await requirePrograms("vagrant", "haproxy", "ruby", ...emulation);
 const patience = { timeoutSeconds: 60 };
 const coreDNS = { name: "coredns", readinessProbe: patience, livenessProbe: patience };
 const patch = JSON.stringify({ spec: { template: { spec: { containers: [coreDNS] } } } });
-const patches = "/home/vagrant/patches";
+const patches = "/var/tmp/patches";
 const writePatches = `mkdir ${patches} && echo '${patch}' >${patches}/corednsdeployment.json`;
 const withoutElection = { extraArgs: [{ name: "leader-elect", value: "false" }] };
 

@@ -32,7 +32,7 @@ export interface RenderChoices {
 
 /**
  * Loads a cluster. If its definition has changed, it has the assets that a render would write.
- * @throws AssetsError if it has changed, and nobody has asked for a render or can approve one
+ * @throws AssetsError if it has changed, unless the user has asked for a render or can approve one
  */
 export async function loadOrRender(
   path: string,
