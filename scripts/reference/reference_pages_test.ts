@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { definitionKeys, definitionPage } from "../../src/cli/reference/pages/definition_page.ts";
+import { definitionPage } from "../../src/cli/reference/pages/definition_page.ts";
 import { exitCodesPage } from "../../src/cli/reference/pages/exit_codes_page.ts";
+import { listKeys } from "../../src/definition/keys/list_keys.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
+import { releaseCatalog } from "../../src/plan/release_catalog.ts";
 import { commandsReference } from "./commands_reference.ts";
 import { markdownPage, table } from "./markdown.ts";
 
@@ -28,25 +29,6 @@ Deno.test("commandsReference() describes a shared option once, and names it wher
   assert.match(section("kubeconfig"), /^ {2}-o, --output <file> /m);
 });
 
-Deno.test("definitionKeys() finds every key of a definition", () => {
-  const paths = definitionKeys().map(({ path }) => path);
-  for (const key of Object.keys(validDefinition())) assert.ok(paths.includes(key), key);
-  for (const path of ["masters[].taints[].effect", "mirrors.images.<registry>.url"]) {
-    assert.ok(paths.includes(path), path);
-  }
-});
-
-Deno.test("definitionKeys() returns the type of each key, and whether it is required", () => {
-  const keys = new Map(definitionKeys().map((key) => [key.path, key]));
-  assert.equal(keys.get("masters")?.required, true);
-  assert.equal(keys.get("clusterName")?.required, false);
-  assert.equal(keys.get("sshPort")?.type, "a whole number from 1 to 65535");
-  assert.equal(
-    keys.get("masterFQDNs")?.type,
-    "a list; each entry is an IP address or a DNS name",
-  );
-});
-
 Deno.test("definitionPage() shows types, defaults and required keys", () => {
   const page = markdownPage(definitionPage());
   assert.match(
@@ -56,13 +38,15 @@ Deno.test("definitionPage() shows types, defaults and required keys", () => {
   assert.match(page, /\| `privateIP` \| [^|]+ \| [^|]+ \| \*\*required\*\* \|/);
 });
 
-Deno.test("definitionPage() fails if a key has no description, or a description has no key", () => {
-  const keys = definitionKeys();
-  const added = { path: "color", type: "a text", required: false };
-  assert.throws(() => definitionPage([...keys, added]), /missing keys \[color\]/);
-  assert.throws(() => definitionPage(keys.slice(1)), /unknown keys \[\$schema\]/);
-  const onlyWorkers = { path: "workers[].gpu", type: "a text", required: false };
-  assert.throws(() => definitionPage([...keys, onlyWorkers]), /different keys/);
+Deno.test("definitionPage() has one row for every key, and lists the keys that cannot change", () => {
+  const [tables = "", fixed = ""] = markdownPage(definitionPage()).split("## What cannot change");
+  const rows = [...tables.matchAll(/^\| `([^`]+)`/gm)].map(([, path]) => path);
+  const paths = listKeys(releaseCatalog).filter(({ path }) => !path.startsWith("workers[]"))
+    .map(({ path }) => path.replace("masters[].", ""));
+  assert.deepEqual(rows.toSorted(), paths.toSorted());
+  assert.match(tables, /\| a list; each entry is an IP address or a DNS name \| none \|/);
+  assert.match(fixed, /^- `serviceCIDR`$[^]*^- `encryptionAtRest`, after [^]*^- `taints`$/m);
+  assert.doesNotMatch(fixed, /`audit`|`labels`/);
 });
 
 Deno.test("exitCodesPage() contains every code", () => {

@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { JsonObject, JsonValue } from "../definition/cluster_definition.ts";
 import { formatEndpoint, localEndpoint } from "../definition/endpoint.ts";
 import { valueAt } from "../definition/json_path.ts";
+import { listKeys } from "../definition/keys/list_keys.ts";
+import { writtenDefinition } from "../definition/written_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { isObject } from "../json.ts";
 import { initDocuments, usesKubeProxy } from "../plan/kubeadm_documents.ts";
@@ -9,6 +11,7 @@ import { knownSettings } from "../plan/known_settings.ts";
 import { argumentValues } from "../plan/merged_settings.ts";
 import { nodePaths } from "../plan/node_paths.ts";
 import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
+import { releaseCatalog } from "../plan/release_catalog.ts";
 
 /** Settings that all nodes of a running cluster share, by their path in the definition. */
 export type ClusterSettings = Readonly<Record<string, JsonValue>>;
@@ -36,27 +39,26 @@ const changeable = ["apiServer", "controllerManager", "scheduler", "kubelet", "k
 /** Settings for one run of kubeadm, which the cluster does not keep. */
 const notKept = ["timeouts"] as const;
 
+/** `clusterName` and nodes have their own checks. Directories and names of CAs are checked together with the CAs. */
+const fixedKeys = listKeys(releaseCatalog).flatMap(({ path, fixed }) =>
+  fixed === undefined || path === "clusterName" || path.includes("[]") ? [] : [path]
+);
+
 /**
  * The settings that Kubernetes, kubeadm and the kubelets keep. `cluster.json` records them, so that hakube notices
  * changes.
- *
- * `clusterName` has its own check. Directories and names of CAs are checked together with the CAs.
  */
 export function clusterSettings({ definition, release }: ClusterPlan): ClusterSettings {
   const { masterLoadBalancerAddress: endpoint, hooks, masters } = definition;
   const { reference, source } = hooks.networkProvider;
   const [, cluster, kubelet, kubeProxy] = masters.slice(0, 1)
     .flatMap((master) => initDocuments(definition, release, master));
+  const written = writtenDefinition(definition);
   return {
     [apiAddress]: formatEndpoint(endpoint),
-    podNetworkCIDR: definition.podNetworkCIDR,
-    podNetworkMTU: definition.podNetworkMTU ?? null,
-    serviceCIDR: definition.serviceCIDR,
-    dnsDomain: definition.dnsDomain,
-    encryptionAtRest: definition.encryptionAtRest,
+    ...Object.fromEntries(fixedKeys.map((key) => [key, valueAt(written, key.split(".")) ?? null])),
     // The path of a custom script may change.
     "hooks.networkProvider": source === "file" ? "custom" : reference,
-    "hooks.cloudProvider": hooks.cloudProvider ?? null,
     "kubeadm.clusterConfiguration": without(
       knownSettings(definition, "clusterConfiguration"),
       ...changeable,

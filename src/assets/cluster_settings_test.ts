@@ -83,6 +83,16 @@ Deno.test("a running cluster refuses settings that cannot change, and shows both
   assert.deepEqual(rendering.files.snapshot(), before);
 });
 
+Deno.test("clusterSettings() has the names that cluster.json stores", () => {
+  const recorded = Object.keys(clusterSettings(planCluster(resolvedDefinition())));
+  assert.deepEqual(recorded, [
+    ...["masterLoadBalancerAddress", "podNetworkCIDR", "podNetworkMTU", "serviceCIDR", "dnsDomain"],
+    ...["encryptionAtRest", "hooks.networkProvider", "hooks.cloudProvider"],
+    ...["kubeadm.clusterConfiguration", "kubeadm.initConfiguration"],
+    ...["apiServer", "controllerManager", "scheduler", "kubelet", "kubeProxy"],
+  ]);
+});
+
 Deno.test("the refusal has one line for each setting", async () => {
   const rendering = await runningCluster();
   await assert.rejects(

@@ -15,11 +15,7 @@ import type {
   TrustedCA,
   Versions,
 } from "./cluster_definition.ts";
-import {
-  defaultRange,
-  definitionDefaults as defaults,
-  snapshotDefaults,
-} from "./definition_defaults.ts";
+import { defaultRange, definitionDefaults as defaults } from "./definition_defaults.ts";
 import type { DefinitionFacts } from "./definition_facts.ts";
 import type {
   DefinitionInput,
@@ -32,6 +28,8 @@ import { normalizeDirectory } from "./directory.ts";
 import { durationHours } from "./duration.ts";
 import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
+import { defaultsOf } from "./keys/key.ts";
+import { snapshotsSchema } from "./keys/nested_keys.ts";
 import { minorVersion } from "./version.ts";
 
 type CompletionFacts = Pick<DefinitionFacts, "releases" | "hookText" | "fileText" | "localPath">;
@@ -216,13 +214,14 @@ function completeSnapshots(
 ): Snapshots | undefined {
   if (snapshots === undefined) return undefined;
   const { every, keep, recipient, s3: { url, region, ca, credentialsFile } } = snapshots;
+  const usual = { ...defaultsOf(snapshotsSchema), ...defaultsOf(snapshotsSchema.shape.s3) };
   return {
-    everySeconds: durationHours(every ?? snapshotDefaults.every) * 3600,
-    keep: keep ?? snapshotDefaults.keep,
+    everySeconds: durationHours(every ?? usual.every) * 3600,
+    keep: keep ?? usual.keep,
     recipient,
     s3: {
       url: url.replace(/\/$/, ""),
-      region: region ?? snapshotDefaults.region,
+      region: region ?? usual.region,
       ca: ca === undefined ? undefined : extractCertificates(fileText(ca) ?? ""),
       credentialsFile,
     },

@@ -1,166 +1,240 @@
 import { z } from "zod";
+import { object, optional, required } from "./keys/key.ts";
+import { mirrorsSchema } from "./keys/mirror_keys.ts";
+import * as nested from "./keys/nested_keys.ts";
+import { loginKeys, nodeSchema, systemKeys } from "./keys/node_keys.ts";
 import { text } from "./text_formats.ts";
-
-/** SSH settings of the cluster. A node can override them. */
-const loginShape = {
-  sshJumpHost: text("ssh-jump-host").optional(),
-  sshPort: z.int().min(1).max(65535).optional(),
-  sshLoginUser: text("ssh-user").optional(),
-  sshLoginKey: text("key-path").optional(),
-};
 
 /** The smallest `podNetworkMTU`, in bytes. IPv6 needs it. */
 export const minimumPodMtu = 1280;
 
-const packageManager = z.enum(["apt", "dnf"]).optional();
-
-const taintSchema = z.strictObject({
-  key: text("label-key"),
-  value: text("label-value").optional(),
-  effect: z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]),
-});
-
-/** A master or a worker. */
-const nodeSchema = z.strictObject({
-  nodeName: text("node-name"),
-  privateIP: text("node-address"),
-  publicIP: text("ip-address").optional(),
-  sshHost: text("ssh-host").optional(),
-  sshHostKey: text("ssh-host-key").optional(),
-  ...loginShape,
-  packageManager,
-  labels: z.record(text("label-key"), text("label-value")).optional(),
-  taints: z.array(taintSchema).optional(),
-  schedulable: z.boolean().optional(),
-});
-
-const sha256 = z.union([
-  text("sha256"),
-  z.strictObject({ amd64: text("sha256").optional(), arm64: text("sha256").optional() }),
-]);
-
-/** The CA of the server, and a file with `user:password`. */
-const access = { ca: text("key-path").optional(), credentialsFile: text("key-path").optional() };
-
-/** A package repository. Packages are signed, so the key is pinned. */
-const packagesMirror = z.union([
-  text("url"),
-  z.strictObject({
-    url: text("url"),
-    keyFingerprint: text("key-fingerprint").optional(),
-    ...access,
+const clusterKeys = {
+  $schema: optional(text("schema-reference"), {
+    meaning: "JSON Schema for your editor. hakube ignores it.",
+    example: "./hakube.schema.json",
   }),
-]);
-
-/** A server of archives. They are not signed, so the checksums are pinned. */
-const archivesMirror = z.union([
-  text("url"),
-  z.strictObject({ url: text("url"), sha256: sha256.optional(), ...access }),
-]);
-
-const manifestMirror = z.union([
-  text("url"),
-  z.strictObject({ url: text("url"), sha256: text("sha256").optional(), ...access }),
-]);
-
-const registryMirror = z.union([text("url"), z.strictObject({ url: text("url"), ...access })]);
-
-/** `mirrors`, as written. */
-const mirrorsSchema = z.strictObject({
-  kubernetesPackages: packagesMirror.optional(),
-  containerdPackages: packagesMirror.optional(),
-  etcdReleases: archivesMirror.optional(),
-  helmReleases: archivesMirror.optional(),
-  manifests: z.record(text("manifest-name"), manifestMirror).optional(),
-  images: z.record(text("registry"), registryMirror).optional(),
-});
-
-const document = z.record(z.string(), z.unknown()).optional();
-
-const hooksSchema = z.strictObject({
-  preinstall: text("hook-reference").nullable().optional(),
-  cloudProvider: text("cloud-provider").nullable().optional(),
-  cloudProviderConfig: text("key-path").nullable().optional(),
-  // checkHooks() rejects null and explains why.
-  networkProvider: text("hook-reference").nullable().optional(),
-  cloudControllerManager: text("hook-reference").nullable().optional(),
-  postinstall: text("hook-reference").nullable().optional(),
-});
-
-const kubeadmSchema = z.strictObject({
-  clusterConfiguration: document,
-  initConfiguration: document,
-  joinConfiguration: document,
-  kubeletConfiguration: document,
-  kubeProxyConfiguration: document,
-  ignorePreflightErrors: z.array(text("preflight-check")).optional(),
-});
-
-const loadBalancerSchema = z.strictObject({
-  type: z.enum(["external", "keepalived", "local"]).optional(),
-  interface: text("interface").optional(),
-  virtualRouterId: z.int().min(1).max(255).optional(),
-});
-
-const proxySchema = z.strictObject({
-  http: text("proxy-url").optional(),
-  https: text("proxy-url").optional(),
-  // All of them go into one environment variable.
-  noProxy: z.array(text("no-proxy")).max(200).optional(),
-});
-
-const snapshotsSchema = z.strictObject({
-  every: text("duration").optional(),
-  keep: z.int().min(1).max(500).optional(),
-  recipient: text("age-recipient"),
-  s3: z.strictObject({
-    url: text("url"),
-    region: text("s3-region").optional(),
-    ca: access.ca,
-    credentialsFile: text("key-path"),
+  definitionVersion: optional(z.literal(1), {
+    meaning: "Version of the definition format.",
+    default: 1,
   }),
+  clusterName: optional(text("cluster-name"), {
+    meaning: "Name of the cluster in kubeconfigs and assets.",
+    default: "kubernetes",
+    example: "production",
+    fixed: true,
+  }),
+  masters: required(z.array(nodeSchema), {
+    meaning: "The masters. Use an odd number: 3 tolerate the loss of 1, and 5 the loss of 2. Two " +
+      "masters need `--allow-two-masters`.",
+    example: [{ nodeName: "master0", privateIP: "10.20.0.10" }],
+  }),
+  workers: optional(z.array(nodeSchema), {
+    meaning: "The workers.",
+    example: [{ nodeName: "worker0", privateIP: "10.20.0.20" }],
+  }),
+  masterLoadBalancerAddress: required(text("endpoint"), {
+    meaning: "Address of the load balancer for the API servers. Nodes and users must be able to " +
+      "reach it. The default port is 6443. Leave it out if `loadBalancer.type` is `local`.",
+    otherwise: "the address of the master, if there is only one",
+    example: "kube.example.com:6443",
+  }),
+  masterFQDNs: optional(z.array(text("host")), {
+    meaning: "Additional names and addresses for the certificate of the API server.",
+    example: ["kube.internal.example.com", "203.0.113.9"],
+  }),
+  loadBalancer: optional(nested.loadBalancerSchema, {
+    meaning: "The load balancer at `masterLoadBalancerAddress`.",
+    otherwise: "see `loadBalancer.type`",
+    example: { type: "keepalived", interface: "eth0" },
+  }),
+};
+
+const versionKeys = {
+  kubernetesVersion: optional(text("version"), ({ minors, newest }) => ({
+    meaning: `Version of Kubernetes, from ${minors.at(0)} to ${minors.at(-1)}. Without it, a ` +
+      "running cluster [keeps its version](../updating.md#your-cluster-keeps-its-versions).",
+    default: newest,
+    example: "1.36.8",
+  })),
+  etcdVersion: optional(text("version"), {
+    meaning:
+      "Version of etcd. If hakube does not know its SHA-256, set `mirrors.etcdReleases.sha256`.",
+    otherwise: "depends on `kubernetesVersion`",
+    example: "3.6.14",
+  }),
+  containerdVersion: optional(text("version"), {
+    meaning: "Version of containerd, 2.0.0 or newer.",
+    otherwise: "depends on `kubernetesVersion`",
+    example: "2.3.6",
+  }),
+  dockerVersion: optional(text("docker-version"), {
+    meaning: "Ignored, with a warning. Kubernetes uses containerd.",
+    example: "20.10",
+  }),
+};
+
+const networkKeys = {
+  podNetworkCIDR: optional(text("cidr"), {
+    meaning: "Address range for pods, with a prefix from /8 to /24. Each node gets a /24. " +
+      "See [IPv6](../networks.md#ipv6-and-dual-stack).",
+    default: "10.32.0.0/12",
+    example: "10.244.0.0/16",
+    fixed: true,
+  }),
+  podNetworkMTU: optional(z.int().min(minimumPodMtu).max(65_000), {
+    meaning:
+      "Largest packet between pods, in bytes. Set it to 50 less (with IPv6 70) than the MTU of " +
+      "the network between the nodes, if that is smaller than the MTU of their interfaces.",
+    otherwise: "50 less than the MTU of the nodes' interfaces",
+    example: 1350,
+    fixed: true,
+  }),
+  serviceCIDR: optional(text("cidr"), {
+    meaning: "Address range for services, with a prefix from /12 to /28.",
+    default: "10.96.0.0/12",
+    example: "10.96.0.0/16",
+    fixed: true,
+  }),
+  dnsDomain: optional(text("dns-domain"), {
+    meaning: "DNS domain for services.",
+    default: "cluster.local",
+    fixed: true,
+  }),
+};
+
+const securityKeys = {
+  encryptionAtRest: optional(z.boolean(), {
+    meaning: "Encrypt Secrets in etcd (secretbox). The key is in the assets.",
+    default: true,
+    example: false,
+    fixed: "after it was `true`",
+  }),
+  audit: optional(z.boolean(), {
+    meaning: "Write an audit log on the masters, at the level Metadata. It is kept for 30 days.",
+    default: true,
+    example: false,
+  }),
+  etcdCACertExpiry: optional(text("duration"), {
+    meaning: "Lifetime of the etcd CA: at least one year. More than ten years cause a warning.",
+    // Ten years, like the CAs of kubeadm.
+    default: "87600h",
+    example: "43800h",
+  }),
+  etcdCACommonName: optional(text("common-name"), {
+    meaning: "Common name of the etcd CA.",
+    default: "etcd-ca",
+  }),
+  etcdClientCommonName: optional(text("common-name"), {
+    meaning: "Common name of the certificates that the API servers use for etcd.",
+    default: "etcd-client",
+  }),
+};
+
+const directoryKeys = {
+  etcdPKIDir: optional(text("directory"), {
+    meaning: "Directory for the certificates of etcd.",
+    default: "pki/etcd",
+  }),
+  sshKeysDir: optional(text("directory"), {
+    meaning: "Directory for the cluster's SSH keys.",
+    default: "pki/ssh",
+  }),
+  scriptsDir: optional(text("directory"), {
+    meaning: "Directory for the boot scripts.",
+    default: "scripts",
+  }),
+};
+
+const snapshots = optional(nested.snapshotsSchema, {
+  meaning:
+    "Back up etcd to S3. The masters take turns. See [backup.md](../backup.md#back-up-etcd-to-s3).",
+  example: nested.snapshotsExample,
 });
+
+const autoscaling = optional(nested.autoscalingSchema, {
+  meaning: "Let new workers join by themselves. See [clouds.md](../clouds.md).",
+  example: { namePrefix: "auto-" },
+});
+
+const hooks = optional(nested.hooksSchema, {
+  meaning: "Bash scripts that run on the nodes. Write the name of a bundled hook, or a path " +
+    'with a "/", relative to the definition. See [hooks.md](../reference/hooks.md).',
+  otherwise: "only `hooks.networkProvider`",
+  example: { networkProvider: "calico", postinstall: "./hooks/report.sh" },
+});
+
+const siteKeys = {
+  proxy: optional(nested.proxySchema, {
+    meaning: "The proxy that nodes use to download packages, files and images. " +
+      "See [air-gapped.md](../air-gapped.md).",
+    example: { http: "http://proxy.example:3128", https: "http://proxy.example:3128" },
+  }),
+  trustedCAs: optional(z.array(text("key-path")), {
+    meaning: "PEM files with CAs that the nodes trust in addition to those of their operating " +
+      "system. Paths are relative to the definition.",
+    example: ["./certificates/site-ca.pem"],
+  }),
+};
+
+const mirrors = optional(mirrorsSchema, {
+  meaning: "Your own servers for packages, archives, manifests and images, for example at an " +
+    "air-gapped site. Each mirror is a URL, or an object with `url` and more keys. " +
+    "See [air-gapped.md](../air-gapped.md).",
+  otherwise: "the servers of the projects",
+  example: {
+    kubernetesPackages: "https://mirror.example/kubernetes",
+    images: { "registry.k8s.io": "https://images.example:5000" },
+  },
+});
+
+const kubeadmKeys = {
+  kubeadm: optional(nested.kubeadmSchema, {
+    meaning: "Settings for kubeadm, merged into those of hakube: objects are merged, lists are " +
+      "replaced, arguments and volumes are merged by `name`. An empty key changes nothing. Nodes " +
+      "keep their own taints, and API servers the plugin `NodeRestriction`. You cannot change " +
+      "settings that hakube controls. hakube checks keys, types, flags, feature gates and " +
+      "admission plugins for your version of Kubernetes. See [customize.md](../customize.md).",
+    example: { kubeletConfiguration: { maxPods: 200 } },
+  }),
+  ignorePreflight: optional(z.array(text("preflight-id")), {
+    meaning: "Checks of `hakube preflight` whose problems are listed, but do not stop an " +
+      "installation. See [preflight.md](../reference/preflight.md).",
+    example: ["etcd-disk", "memory"],
+  }),
+};
+
+/** The top-level keys, by their section in the reference. */
+export const sections = {
+  "Cluster": clusterKeys,
+  "Versions": versionKeys,
+  "Pod and service networks": networkKeys,
+  "SSH": loginKeys,
+  "Operating system": systemKeys,
+  "Security": securityKeys,
+  "Backup": { snapshots },
+  "Autoscaling": { autoscaling },
+  "Directories in the assets": directoryKeys,
+  "Hooks and cloud provider": { hooks },
+  "Proxy and trusted CAs": siteKeys,
+  "Mirrors": { mirrors },
+  "kubeadm and preflight checks": kubeadmKeys,
+};
+
+/** Turns `A | B` into `A & B`. */
+type All<Parts> = (Parts extends unknown ? (part: Parts) => void : never) extends
+  (all: infer Whole) => void ? Whole
+  : never;
+
+const shape: All<typeof sections[keyof typeof sections]> = Object.assign(
+  {},
+  ...Object.values(sections),
+);
 
 /**
  * The schema of a cluster definition after `expandDefinition`: keys, types and formats. `checks/` has the rules that concern several values
  * or the world outside; `complete_definition.ts` applies the defaults afterwards.
  */
-export const definitionSchema = z.strictObject({
-  $schema: text("schema-reference").optional(),
-  definitionVersion: z.literal(1).optional(),
-  clusterName: text("cluster-name").optional(),
-  masterFQDNs: z.array(text("host")).optional(),
-  masterLoadBalancerAddress: text("endpoint"),
-  ...loginShape,
-  packageManager,
-  dockerVersion: text("docker-version").optional(),
-  kubernetesVersion: text("version").optional(),
-  etcdVersion: text("version").optional(),
-  containerdVersion: text("version").optional(),
-  etcdPKIDir: text("directory").optional(),
-  etcdCACommonName: text("common-name").optional(),
-  etcdClientCommonName: text("common-name").optional(),
-  etcdCACertExpiry: text("duration").optional(),
-  sshKeysDir: text("directory").optional(),
-  scriptsDir: text("directory").optional(),
-  podNetworkCIDR: text("cidr").optional(),
-  podNetworkMTU: z.int().min(minimumPodMtu).max(65_000).optional(),
-  serviceCIDR: text("cidr").optional(),
-  dnsDomain: text("dns-domain").optional(),
-  masters: z.array(nodeSchema),
-  workers: z.array(nodeSchema).optional(),
-  hooks: hooksSchema.optional(),
-  loadBalancer: loadBalancerSchema.optional(),
-  proxy: proxySchema.optional(),
-  trustedCAs: z.array(text("key-path")).optional(),
-  mirrors: mirrorsSchema.optional(),
-  encryptionAtRest: z.boolean().optional(),
-  audit: z.boolean().optional(),
-  snapshots: snapshotsSchema.optional(),
-  autoscaling: z.strictObject({ namePrefix: text("name-prefix") }).optional(),
-  kubeadm: kubeadmSchema.optional(),
-  ignorePreflight: z.array(text("preflight-id")).optional(),
-});
+export const definitionSchema = object(shape);
 
 const writtenNodes = z.array(
   z.union([text("node-address"), nodeSchema.partial({ nodeName: true })]),
@@ -168,7 +242,10 @@ const writtenNodes = z.array(
 
 /** The schema of a definition before `expandDefinition`, for editors. */
 export const writtenDefinitionSchema = definitionSchema.partial({ masterLoadBalancerAddress: true })
-  .extend({ masters: writtenNodes, workers: writtenNodes.optional() });
+  .extend({
+    masters: required(writtenNodes, clusterKeys.masters.notes),
+    workers: optional(writtenNodes, clusterKeys.workers.notes),
+  });
 
 /** A definition as written, after the schema has accepted it. */
 export type DefinitionInput = z.infer<typeof definitionSchema>;
@@ -179,6 +256,9 @@ export type NodeInput = z.infer<typeof nodeSchema>;
 /** `mirrors` as written, after the schema has accepted it. */
 export type MirrorsInput = z.infer<typeof mirrorsSchema>;
 
+/** One checksum for all architectures, or one for each. */
+export type Sha256Input = string | Readonly<Record<string, string | undefined>>;
+
 /** Any one mirror, as written. */
 export type MirrorInput = string | {
   readonly url: string;
@@ -187,6 +267,3 @@ export type MirrorInput = string | {
   readonly ca?: string | undefined;
   readonly credentialsFile?: string | undefined;
 };
-
-/** One checksum for all architectures, or one for each. */
-export type Sha256Input = z.infer<typeof sha256>;

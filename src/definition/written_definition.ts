@@ -1,6 +1,7 @@
+import { isObject } from "../json.ts";
 import type { ClusterDefinition, Hook, Hooks, NodeDefinition } from "./cluster_definition.ts";
 import { definitionDefaults } from "./definition_defaults.ts";
-import type { DefinitionInput, NodeInput } from "./definition_schema.ts";
+import { type DefinitionInput, definitionSchema, type NodeInput } from "./definition_schema.ts";
 import { formatEndpoint } from "./endpoint.ts";
 
 /**
@@ -8,44 +9,28 @@ import { formatEndpoint } from "./endpoint.ts";
  * SSH settings without a fixed default are left out, because they can come from `~/.ssh/config`.
  */
 export function writtenDefinition(definition: ClusterDefinition): DefinitionInput {
-  const { masterLoadBalancerAddress: endpoint, input } = definition;
-  return {
-    definitionVersion: 1,
-    clusterName: definition.clusterName,
+  const { input } = definition;
+  const plainValues = Object.entries(definition).filter(([, value]) =>
+    !isObject(value) && !Array.isArray(value)
+  );
+  const values: Record<string, unknown> = {
+    ...{ trustedCAs: [], mirrors: {}, kubeadm: {} },
+    ...input,
+    ...Object.fromEntries(plainValues),
+    ...{ $schema: undefined, dockerVersion: undefined },
+    definitionVersion: definitionDefaults.definitionVersion,
     masters: writtenNodes(definition.masters, input.masters),
     workers: writtenNodes(definition.workers, input.workers),
-    masterLoadBalancerAddress: formatEndpoint(endpoint),
-    masterFQDNs: [...definition.masterFQDNs],
-    loadBalancer: { ...definition.loadBalancer },
-    kubernetesVersion: definition.kubernetesVersion,
-    etcdVersion: definition.etcdVersion,
-    containerdVersion: definition.containerdVersion,
-    podNetworkCIDR: definition.podNetworkCIDR,
-    podNetworkMTU: definition.podNetworkMTU,
-    serviceCIDR: definition.serviceCIDR,
-    dnsDomain: definition.dnsDomain,
-    sshLoginUser: input.sshLoginUser,
-    sshLoginKey: input.sshLoginKey,
-    sshPort: input.sshPort,
-    sshJumpHost: input.sshJumpHost,
+    masterLoadBalancerAddress: formatEndpoint(definition.masterLoadBalancerAddress),
+    masterFQDNs: definition.masterFQDNs,
+    loadBalancer: definition.loadBalancer,
     packageManager: input.packageManager ?? definitionDefaults.packageManager,
-    encryptionAtRest: definition.encryptionAtRest,
-    audit: definition.audit,
-    snapshots: input.snapshots,
-    autoscaling: input.autoscaling,
     etcdCACertExpiry: `${definition.etcdCACertExpiryHours}h`,
-    etcdCACommonName: definition.etcdCACommonName,
-    etcdClientCommonName: definition.etcdClientCommonName,
-    etcdPKIDir: definition.etcdPKIDir,
-    sshKeysDir: definition.sshKeysDir,
-    scriptsDir: definition.scriptsDir,
     hooks: writtenHooks(definition.hooks),
-    proxy: input.proxy,
-    trustedCAs: input.trustedCAs ?? [],
-    mirrors: input.mirrors ?? {},
-    kubeadm: input.kubeadm ?? {},
-    ignorePreflight: [...definition.ignorePreflight],
+    ignorePreflight: definition.ignorePreflight,
   };
+  const names = Object.keys(definitionSchema.shape).filter((name) => values[name] !== undefined);
+  return Object.fromEntries(names.map((name) => [name, values[name]])) as DefinitionInput;
 }
 
 function writtenHooks(hooks: Hooks): NonNullable<DefinitionInput["hooks"]> {

@@ -1,20 +1,11 @@
 import { z } from "zod";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
+import { defaultText, type KeyNotes, notesOf } from "../../definition/keys/key.ts";
 import { textFormat } from "../../definition/text_formats.ts";
-import { definitionExamples } from "./definition_examples.ts";
-import { clusterMeanings, type KeyMeaning, nodeMeanings } from "./definition_meanings.ts";
+import { releaseCatalog } from "../../plan/release_catalog.ts";
 import { plainText, withoutLinks } from "./inline_markdown.ts";
 
-/** The parts of JSON Schema that the schema of definitions uses. */
-export interface JsonSchema {
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
-  readonly items?: JsonSchema;
-  readonly anyOf?: readonly JsonSchema[];
-  readonly propertyNames?: JsonSchema;
-  readonly additionalProperties?: JsonSchema | boolean;
-  readonly format?: string;
-  readonly [keyword: string]: unknown;
-}
+export type JsonSchema = z.core.JSONSchema.BaseSchema;
 
 /** The start of the schema. `hakube init` recognizes its own files by the comment. */
 const heading = {
@@ -29,19 +20,22 @@ const heading = {
   allowTrailingCommas: true,
 } as const;
 
-/**
- * Generates the JSON Schema for definitions from the zod schema and the descriptions of the reference. It uses
- * draft 7, which all editors support.
- * @throws Error if a key has no meaning or no example
- */
+/** Generates the JSON Schema for definitions. It uses draft 7, which all editors support. */
 export function definitionJsonSchema(): JsonSchema {
   const generated = z.toJSONSchema(writtenDefinitionSchema, {
     target: "draft-7",
     io: "input",
     reused: "inline",
+    override: ({ zodSchema, jsonSchema }) => {
+      // Editors do not know hakube's formats, but show this message if the pattern does not match.
+      const expected = textFormat(jsonSchema.format ?? "")?.expected;
+      if (expected !== undefined) jsonSchema["patternErrorMessage"] = `This is not ${expected}.`;
+      delete jsonSchema.format;
+      const notes = notesOf(zodSchema, releaseCatalog);
+      if (notes !== undefined) Object.assign(jsonSchema, annotations(notes, zodSchema));
+    },
   });
-  const { $schema: _, ...shape } = generated;
-  return { ...heading, ...describe(shape as JsonSchema, "") };
+  return { ...heading, ...generated };
 }
 
 /** Returns the schema as `hakube schema` prints it. */
@@ -49,60 +43,16 @@ export function definitionJsonSchemaText(): string {
   return `${JSON.stringify(definitionJsonSchema(), undefined, 2)}\n`;
 }
 
-/** @param path path of the key, as in `definitionExamples`; empty for the document */
-function describe(schema: JsonSchema, path: string): JsonSchema {
-  const { format, properties, items, anyOf, propertyNames, additionalProperties, ...rest } = schema;
-  const values = typeof additionalProperties === "object" ? additionalProperties : undefined;
-  const keyFormat = propertyNames?.format;
-  return {
-    ...rest,
-    ...errorMessage(format),
-    ...(properties && { properties: describeKeys(properties, path) }),
-    ...(items && { items: describe(items, `${path}[]`) }),
-    ...(anyOf && { anyOf: anyOf.map((form) => describe(form, path)) }),
-    ...(keyFormat !== undefined && { propertyNames: describe(propertyNames ?? {}, "") }),
-    ...(additionalProperties === false && { additionalProperties }),
-    ...(values && { additionalProperties: describe(values, `${path}.<${keyFormat}>`) }),
-  };
-}
-
-function describeKeys(
-  properties: Readonly<Record<string, JsonSchema>>,
-  path: string,
-): Record<string, JsonSchema> {
-  const keys = Object.entries(properties).map(([name, schema]) => {
-    const key = path === "" ? name : `${path}.${name}`;
-    return [name, { ...describeKey(key), ...describe(schema, key) }];
-  });
-  return Object.fromEntries(keys);
-}
-
-function describeKey(path: string): Partial<JsonSchema> {
-  const key = path.replace(/^(?:masters|workers)\[\]\./, "");
-  const meaning = (key === path ? clusterMeanings : nodeMeanings)[key];
-  const example = definitionExamples[key];
-  if (meaning === undefined || example === undefined) {
-    throw new Error(`the key ${path} has no ${meaning === undefined ? "meaning" : "example"}`);
-  }
-  const { defaultValue } = meaning;
-  const text = descriptionText(meaning);
+function annotations(notes: KeyNotes, schema: z.core.$ZodType): JsonSchema {
+  const { meaning, otherwise, fixed, default: value, example = value } = notes;
+  const isConstant = value !== undefined && otherwise === undefined;
+  const hasDefault = schema instanceof z.ZodOptional || otherwise !== undefined;
+  const text = meaning + (hasDefault && !isConstant ? ` Default: ${defaultText(notes)}.` : "") +
+    (fixed === undefined ? "" : ` Cannot change later${fixed === true ? "" : `, ${fixed}`}.`);
   return {
     description: plainText(text),
     markdownDescription: withoutLinks(text),
-    ...(defaultValue !== undefined && { default: defaultValue }),
+    ...(isConstant && { default: value }),
     examples: [example],
   };
-}
-
-/** Adds the default to the text if it is not a fixed value. */
-function descriptionText({ meaning, default: usual, defaultValue }: KeyMeaning): string {
-  return usual === undefined || defaultValue !== undefined
-    ? meaning
-    : `${meaning} Default: ${usual.replace(/\.$/, "")}.`;
-}
-
-/** Adds the error message that editors show for a string in the wrong format. */
-function errorMessage(format: string | undefined): Partial<JsonSchema> {
-  const expected = format === undefined ? undefined : textFormat(format)?.expected;
-  return expected === undefined ? {} : { patternErrorMessage: `This is not ${expected}.` };
 }

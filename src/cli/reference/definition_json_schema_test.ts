@@ -11,10 +11,10 @@ import {
 import { invalidDefinitions } from "../../../tests/fakes/invalid_definitions.ts";
 import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
+import { listKeys } from "../../definition/keys/list_keys.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
-import { definitionExamples } from "./definition_examples.ts";
+import { releaseCatalog } from "../../plan/release_catalog.ts";
 import { definitionJsonSchema, type JsonSchema } from "./definition_json_schema.ts";
-import { definitionKeys } from "./pages/definition_page.ts";
 
 /** Keywords that are not part of JSON Schema, but that editors support. */
 const editorKeywords = [
@@ -81,14 +81,15 @@ Deno.test("definitionJsonSchema() rejects the same strings as the zod schema", (
   }
 });
 
-/** Yields the schema of every key, with its path as in `definitionKeys`. */
+/** Yields the schema of every key, with its path as in `listKeys`. */
 function* keySchemas(of: JsonSchema, prefix = ""): Generator<[string, JsonSchema]> {
   for (const [name, key] of Object.entries(of.properties ?? {})) {
+    assert.ok(typeof key === "object");
     const path = prefix === "" ? name : `${prefix}.${name}`;
     yield [path, key];
     yield* keySchemas(key, path);
   }
-  if (of.items) yield* keySchemas(of.items, `${prefix}[]`);
+  if (of.items) yield* keySchemas(of.items as JsonSchema, `${prefix}[]`);
   for (const form of of.anyOf ?? []) yield* keySchemas(form, prefix);
   const values = of.additionalProperties;
   if (typeof values !== "object") return;
@@ -100,7 +101,10 @@ function* keySchemas(of: JsonSchema, prefix = ""): Generator<[string, JsonSchema
 
 Deno.test("definitionJsonSchema() describes every key, with valid examples and defaults", () => {
   const described = [...keySchemas(schema)];
-  assert.deepEqual(described.map(([path]) => path), definitionKeys().map(({ path }) => path));
+  assert.deepEqual(
+    described.map(([path]) => path),
+    listKeys(releaseCatalog).map(({ path }) => path),
+  );
   for (const [path, key] of described) {
     const description = String(key.description);
     assert.match(description, /^[A-Z].*\.$/i, path);
@@ -115,9 +119,4 @@ Deno.test("definitionJsonSchema() describes every key, with valid examples and d
       );
     }
   }
-});
-
-Deno.test("definitionExamples has no unknown keys", () => {
-  const keys = definitionKeys().map(({ path }) => path.replace(/^(?:masters|workers)\[\]\./, ""));
-  assert.deepEqual(Object.keys(definitionExamples).filter((path) => !keys.includes(path)), []);
 });
