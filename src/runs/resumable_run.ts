@@ -71,6 +71,8 @@ export interface NodeRun {
 export async function runOnNode(context: RunContext, run: NodeRun): Promise<NodeOutcome> {
   const log = new NodeLog(context.files, context.logDirectory, run.connected.node.nodeName);
   const outcome = await runWithLog(context, run, log);
+  const { node, state, message } = outcome;
+  context.onEvent({ kind: "script-ended", node, state, message });
   const failure = await log.close();
   return failure === undefined ? outcome : withLogFailure(outcome, failure);
 }

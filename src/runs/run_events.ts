@@ -91,7 +91,15 @@ export const progressEventSchemas = {
 type EventKind = keyof typeof progressEventSchemas;
 
 /** What happens while scripts run on nodes. The live, text and JSON views show these events. */
-export type ProgressEvent = {
+export type ProgressEvent = PublicEvent | ScriptEnded;
+
+/** Another script may start on the node later. `--json` leaves it out: programs know a fixed list of events. */
+type ScriptEnded =
+  & { readonly kind: "script-ended" }
+  & Pick<NodeOutcome, "node" | "state" | "message">;
+
+/** The events that `--json` prints. */
+export type PublicEvent = {
   [Kind in EventKind]:
     & { readonly kind: Kind }
     & DeepReadonly<z.infer<(typeof progressEventSchemas)[Kind]>>;

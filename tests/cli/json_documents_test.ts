@@ -7,7 +7,7 @@ import type { CommandContext } from "../../src/cli/cli_context.ts";
 import { buildProgram } from "../../src/cli/program.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
 import { changingCommands } from "../../src/cli/progress/run_documents.ts";
-import type { NodeOutcome, ProgressEvent } from "../../src/runs/run_events.ts";
+import type { NodeOutcome, PublicEvent } from "../../src/runs/run_events.ts";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
 import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
@@ -141,7 +141,7 @@ const step = { node: "m0", step: "host", number: 1, of: 11 };
 
 /** One event of each kind. The type makes sure that none is missing. */
 const events: Readonly<
-  { [Kind in ProgressEvent["kind"]]: ProgressEvent & { readonly kind: Kind } }
+  { [Kind in PublicEvent["kind"]]: PublicEvent & { readonly kind: Kind } }
 > = {
   "connected": { kind: "connected", node: "m0" },
   "decided": {
@@ -166,6 +166,7 @@ Deno.test("all events of an installation and its summary match their description
   const terminal = new FakeTerminal();
   const view = new JsonRunView(terminal, new FixedClock(), "run-1");
   for (const event of Object.values(events)) view.show(event);
+  view.show({ kind: "script-ended", node: "m0", state: "ok" });
   view.summarize([outcome, { ...outcome, state: "ok", step: undefined, message: undefined }]);
   const documents = documentsIn(terminal.stdout);
   deepEqual(documents.slice(0, -1).map(({ event }) => event), Object.keys(events));

@@ -14,6 +14,10 @@ import { makeNamespace, type NetworkNamespace } from "./node_network.ts";
 const nodeName = "ip-10-88-0-10.ec2.internal";
 const metadataServer = fileURLToPath(new URL("metadata_server.ts", import.meta.url));
 
+const metadata =
+  "the metadata of this machine (IMDSv2 at 169.254.169.254; the instance must allow it)";
+const waited = `waiting for ${metadata}\nfinished waiting for ${metadata}\n`;
+
 const plan = planCluster(resolvedDefinition({
   masters: [resolvedNode("master", nodeName, "10.88.0.10")],
   workers: [],
@@ -109,7 +113,7 @@ Deno.test("the aws hook sets the hostname that EC2 has for the machine, once", a
   await Deno.mkdir(`${machine.node.directory}/etc/cloud/cloud.cfg.d`, { recursive: true });
   await machine.serve(`${nodeName} second.example.com`);
   for (let time = 0; time < 2; time++) {
-    assert.deepEqual(await machine.hook(), { code: 0, stdout: nodeName, stderr: "" });
+    assert.deepEqual(await machine.hook(), { code: 0, stdout: nodeName, stderr: waited });
     assert.equal(await machine.file("/etc/hostname"), `${nodeName}\n`);
     assert.equal(
       await machine.file("/etc/hosts"),
@@ -123,7 +127,7 @@ Deno.test("the aws hook sets the hostname that EC2 has for the machine, once", a
 Deno.test("the aws hook waits until the metadata service works", async () => {
   await using machine = await Machine.make();
   await machine.serve(nodeName, 1);
-  assert.deepEqual(await machine.hook(), { code: 0, stdout: nodeName, stderr: "" });
+  assert.deepEqual(await machine.hook(), { code: 0, stdout: nodeName, stderr: waited });
 });
 
 Deno.test("the aws hook fails on a machine with another name, and shows the right `nodeName`", async () => {
@@ -141,7 +145,7 @@ Deno.test("a machine of an auto scaling group joins with its name in EC2", async
   const name = "i-0123456789abcdef0.ec2.internal";
   await machine.serve(name);
   await machine.writeOwnScript("10.88.0.30");
-  assert.deepEqual(await machine.hook(), { code: 0, stdout: name, stderr: "" });
+  assert.deepEqual(await machine.hook(), { code: 0, stdout: name, stderr: waited });
   assert.match(await machine.file("/etc/hosts"), /^10\.88\.0\.30 i-0123456789abcdef0\.ec2/m);
 });
 

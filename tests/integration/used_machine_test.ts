@@ -59,7 +59,7 @@ Deno.test("wait_for_clock continues on a site without time servers", async () =>
   await node.node.shell("sed --in-place 's/wait_for 60/wait_for 0/' /run/script.sh");
   const { code, stdout, stderr } = await node.call("wait_for_clock");
   assert.equal(code, 0, stderr);
-  assert.equal(stderr, "timed out waiting for the clock to be synchronized\n");
+  assert.match(stderr, /^(waiting for the clock to be synchronized\n)timed out \1$/);
   assert.match(stdout, /^warning: no time server answers/);
 });
 

@@ -1,5 +1,5 @@
 import type { Clock } from "../../ports.ts";
-import type { NodeOutcome, ProgressEvent } from "../../runs/run_events.ts";
+import type { NodeOutcome, ProgressEvent, PublicEvent } from "../../runs/run_events.ts";
 import { printDocument, type Terminal } from "../output/terminal.ts";
 import type { progressEventDocument, runSummaryDocument } from "./run_documents.ts";
 import type { RunView } from "./run_view.ts";
@@ -17,8 +17,9 @@ export class JsonRunView implements RunView {
   }
 
   show({ kind, ...fields }: ProgressEvent): void {
+    if (kind === "script-ended") return;
     // `kind` is the kind of the document, so the kind of the event becomes `event`.
-    const event = { event: kind, ...fields } as NamedEvent<ProgressEvent>;
+    const event = { event: kind, ...fields } as NamedEvent<PublicEvent>;
     printDocument<typeof progressEventDocument>(this.#terminal, {
       kind: "ProgressEvent",
       ...this.#header(),

@@ -121,7 +121,7 @@ function statusSpan(node: LiveNode, now: number): Span {
     case "running":
       return span(node.text, "dim");
     case "waiting":
-      return span(node.connected ? "waiting" : "not connected yet", style);
+      return span(node.text || (node.connected ? "waiting" : "not connected yet"), style);
     case "reconnecting": {
       const seconds = Math.ceil((node.retryAt ?? now) - now);
       const retry = seconds > 0 ? `retrying in ${seconds} s` : "retrying";

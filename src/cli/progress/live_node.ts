@@ -12,7 +12,7 @@ export interface LiveNode {
   readonly step:
     | { readonly name: string; readonly number: number; readonly of: number }
     | undefined;
-  /** When its first run started. */
+  /** When its first run started, moved forward by the time between its runs. */
   readonly startedAt: number | undefined;
   /** When the step started or the connection broke. */
   readonly since: number;
@@ -20,7 +20,7 @@ export interface LiveNode {
   readonly endedAt: number | undefined;
   /** When hakube tries to reconnect. */
   readonly retryAt: number | undefined;
-  /** The last line of output, or why the run failed. */
+  /** What the step does or waits for, or why the run failed. */
   readonly text: string;
   /** How many steps changed something. */
   readonly changed: number;
@@ -53,14 +53,13 @@ export function applyEvent(node: LiveNode, event: NodeEvent, now: number): LiveN
     case "connected":
       return { ...node, connected: true };
     case "run-started": {
-      const startedAt = node.startedAt ?? now;
+      const startedAt = (node.startedAt ?? now) + now - (node.endedAt ?? now);
       return { ...node, ...running, startedAt, since: now, step: undefined, endedAt: undefined };
     }
-    case "waiting":
-      return {
-        ...node,
-        text: `waiting for a run started by ${event.startedBy}`.slice(0, maxTextLength),
-      };
+    case "waiting": {
+      const state = node.state === "running" ? "running" : "waiting";
+      return { ...node, state, text: `waiting for a run started by ${event.startedBy}` };
+    }
     case "connection-lost": {
       const since = node.state === "reconnecting" ? node.since : now;
       const text = event.message.slice(0, maxTextLength);
@@ -77,18 +76,23 @@ export function applyEvent(node: LiveNode, event: NodeEvent, now: number): LiveN
     case "step-ended":
       return { ...node, changed: node.changed + (event.result === "changed" ? 1 : 0) };
     case "output":
-      return event.line.trim() === ""
-        ? node
-        : { ...node, text: event.line.slice(0, maxTextLength) };
+      return { ...node, text: textAfter(node.text, event.line.slice(0, maxTextLength)) };
+    case "script-ended":
+      return ended(node, event, now);
     case "run-ended":
-      return applyOutcome(node, event.outcome, now);
+      return { ...ended(node, event.outcome, now), changed: event.outcome.changed.length };
   }
 }
 
 const running = { state: "running", text: "", retryAt: undefined } as const;
 
-function applyOutcome(node: LiveNode, outcome: NodeOutcome, now: number): LiveNode {
-  const { state, changed } = outcome;
-  const text = (outcome.message ?? "").slice(0, maxTextLength);
-  return { ...node, state, text, endedAt: now, retryAt: undefined, changed: changed.length };
+/** `may_fail` and `wait_for` in templates/steps/run.sh.eta mark the lines that are not progress. */
+function textAfter(text: string, line: string): string {
+  if (line === `finished ${text}`) return "";
+  return /^(\s*$|found: |finished waiting for )/.test(line) ? text : line;
+}
+
+function ended(node: LiveNode, end: Pick<NodeOutcome, "state" | "message">, now: number): LiveNode {
+  const text = (end.message ?? "").slice(0, maxTextLength);
+  return { ...node, state: end.state, text, endedAt: node.endedAt ?? now, retryAt: undefined };
 }

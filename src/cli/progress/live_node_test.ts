@@ -59,5 +59,37 @@ Deno.test("applyEvent() takes the state from the outcome, until another run star
   assert.deepEqual([failed.state, failed.text, failed.changed], ["failed", "no", 1]);
   assert.deepEqual([failed.startedAt, failed.endedAt], [0, 4]);
   const again = after(runStarted, stepStarted, runEnded, runStarted);
-  assert.deepEqual([again.state, again.startedAt, again.endedAt], ["running", 0, undefined]);
+  assert.deepEqual([again.state, again.startedAt, again.endedAt], ["running", 2, undefined]);
+});
+
+Deno.test("applyEvent() shows what a step waits for, and not what its probe finds", () => {
+  const textAfter = (...lines: string[]) =>
+    after(
+      runStarted,
+      stepStarted,
+      ...lines.map((line) => ({ kind: "output", node, line } as const)),
+    )
+      .text;
+  assert.equal(textAfter("found: Unable to load certificate file"), "");
+  assert.equal(textAfter("Unpacking haproxy", "found: Unit not loaded"), "Unpacking haproxy");
+  assert.equal(textAfter("ok", "waiting for the masters"), "waiting for the masters");
+  assert.equal(textAfter("ok", "waiting for etcd", "finished waiting for etcd"), "");
+  const both = ["waiting for a", "waiting for b"];
+  assert.equal(textAfter(...both, "finished waiting for a"), "waiting for b");
+});
+
+Deno.test("applyEvent() stops the clock of a node between its scripts", () => {
+  const ended: NodeEvent = { kind: "script-ended", node, state: "ok" };
+  const idle: NodeEvent = { kind: "connected", node };
+  const clock = (
+    { state, startedAt = NaN, endedAt = NaN }: LiveNode,
+  ) => [state, endedAt - startedAt];
+  assert.deepEqual(clock(after(runStarted, stepStarted, ended, idle)), ["ok", 4]);
+  assert.equal(after(runStarted, ended, runStarted).state, "running");
+  assert.deepEqual(clock(after(runStarted, ended, idle, idle, runStarted, ended)), ["ok", 4]);
+  const outcome = { ...skippedOutcome(node, ""), state: "ok" } as const;
+  const last: NodeEvent = { kind: "run-ended", node, outcome };
+  assert.deepEqual(clock(after(runStarted, ended, idle, last)), ["ok", 2]);
+  const waiting: NodeEvent = { kind: "waiting", node, startedBy: "ann@laptop" };
+  assert.equal(after(runStarted, ended, waiting).state, "waiting");
 });
