@@ -30,21 +30,18 @@ export function liveLines(nodes: readonly LiveNode[], moment: LiveMoment): Scree
   const layout = nodeLayout(nodes, moment);
   const lines = nodes.length <= room
     ? nodes.map((node) => nodeLine(node, layout))
-    : summaryLines(nodes, { room, columns, layout });
+    : summaryLines(nodes, room, layout);
   const gap: ScreenLine[] = lines.length < room ? [[]] : [];
   const all = [...lines, ...gap, totalLine(nodes, moment)];
   return all.slice(0, rows - 1).map((line) => cutLine(line, Math.max(1, columns - 1)));
 }
 
 /** The widths of the columns in nodes' lines. */
-export interface NodeLayout {
+interface NodeLayout extends LiveMoment {
   readonly name: number;
   /** For the number of the step; 0 if there is no room for it. */
   readonly stepCount: number;
   readonly step: number;
-  readonly marks: Marks;
-  /** Monotonic seconds. */
-  readonly now: number;
 }
 
 /** Longer step names are shortened. */
@@ -54,14 +51,7 @@ const maxStepWidth = 14;
 const minColumnsForStepCount = 40;
 
 /** Calculates the widths of the columns for these nodes. */
-function nodeLayout(
-  nodes: readonly LiveNode[],
-  { columns, now, marks }: {
-    readonly columns: number;
-    readonly now: number;
-    readonly marks: Marks;
-  },
-): NodeLayout {
+function nodeLayout(nodes: readonly LiveNode[], moment: LiveMoment): NodeLayout {
   const max = (widths: readonly number[]) => Math.max(0, ...widths);
   const name = max(nodes.map(({ name }) => name.length));
   const step = max(nodes.map(({ step }) => step?.name.length ?? 0));
@@ -69,19 +59,15 @@ function nodeLayout(
     nodes.map(({ step }) => step === undefined ? 0 : formatStepCount(step).length + 1),
   );
   return {
-    name: Math.min(name, Math.max(8, Math.floor(columns / 3))),
-    stepCount: columns < minColumnsForStepCount ? 0 : stepCount,
+    ...moment,
+    name: Math.min(name, Math.max(8, Math.floor(moment.columns / 3))),
+    stepCount: moment.columns < minColumnsForStepCount ? 0 : stepCount,
     step: Math.min(step, maxStepWidth),
-    marks,
-    now,
   };
 }
 
 /** Formats a node: `• master0  [ 7/12] quorum   1:04  waiting for etcd` */
-function nodeLine(
-  node: LiveNode,
-  { name, stepCount, step, marks, now }: NodeLayout,
-): ScreenLine {
+function nodeLine(node: LiveNode, { name, stepCount, step, marks, now }: NodeLayout): ScreenLine {
   const { mark, style } = stateStyles[node.state];
   const countText = node.step === undefined || stepCount === 0 ? "" : formatStepCount(node.step);
   const stepText = shorten(node.step?.name ?? "", step);
@@ -150,20 +136,8 @@ function shorten(name: string, columns: number): string {
   return `${name.slice(0, columns - 1 - end)}…${name.slice(name.length - end)}`;
 }
 
-interface SummaryLayout {
-  /** Number of available lines. */
-  readonly room: number;
-  readonly columns: number;
-  readonly layout: NodeLayout;
-}
-
 /** The nodes in the same step. */
-interface StepGroup {
-  readonly name: string;
-  readonly number: number;
-  readonly of: number;
-  readonly count: number;
-}
+type StepGroup = NonNullable<LiveNode["step"]> & { readonly count: number };
 
 /** With fewer lines, all steps share one line, and there are no empty lines. */
 const minLinesForTable = 16;
@@ -172,8 +146,7 @@ const minLinesForTable = 16;
 const minRunningLines = 3;
 
 /** Summarizes many nodes: first the ones with problems, then a count per step, then the slowest running nodes. */
-function summaryLines(nodes: readonly LiveNode[], summary: SummaryLayout): ScreenLine[] {
-  const { room, layout } = summary;
+function summaryLines(nodes: readonly LiveNode[], room: number, layout: NodeLayout): ScreenLine[] {
   if (room <= 0) return [];
   const withProblems = nodes.filter(({ state }) => isProblem(state)).sort(comparePriority);
   const top = firstLines(withProblems, Math.max(1, Math.floor(room / 3)), layout);
@@ -184,7 +157,7 @@ function summaryLines(nodes: readonly LiveNode[], summary: SummaryLayout): Scree
   const left = room - above.length;
   const isTable = gap.length > 0 && steps.length + gap.length + minRunningLines <= left;
   const middle = isTable
-    ? [...stepTable(steps, summary, nodes.length), ...gap]
+    ? [...stepTable(steps, layout, nodes.length), ...gap]
     : stepLine(steps, left);
   // The second gap is above the total.
   const rest = left - middle.length - gap.length;
@@ -193,11 +166,7 @@ function summaryLines(nodes: readonly LiveNode[], summary: SummaryLayout): Scree
 }
 
 /** Formats the first nodes, and a line with the number of further nodes. */
-function firstLines(
-  nodes: readonly LiveNode[],
-  room: number,
-  layout: NodeLayout,
-): ScreenLine[] {
+function firstLines(nodes: readonly LiveNode[], room: number, layout: NodeLayout): ScreenLine[] {
   const shown = nodes.length <= room ? room : Math.max(1, room - 1);
   if (room <= 0) return [];
   const lines = nodes.slice(0, shown).map((node) => nodeLine(node, layout));
@@ -211,25 +180,20 @@ function firstLines(
 }
 
 function groupBySteps(running: readonly LiveNode[]): StepGroup[] {
-  const groups = new Map<string, StepGroup>();
-  for (const { step } of running) {
-    if (step === undefined) continue;
-    const { name, number, of } = step;
-    const key = `${number}/${of} ${name}`;
-    groups.set(key, { name, number, of, count: (groups.get(key)?.count ?? 0) + 1 });
-  }
-  return [...groups.values()].sort((a, b) =>
+  const steps = running.flatMap(({ step }) => step ?? []);
+  const groups = Map.groupBy(steps, ({ name, number, of }) => `${number}/${of} ${name}`).values()
+    .flatMap((same) => same.slice(0, 1).map((step) => ({ ...step, count: same.length })));
+  return [...groups].sort((a, b) =>
     a.number - b.number || a.of - b.of || compareText(a.name, b.name)
   );
 }
 
 /** Formats one line per step, aligned with the nodes below: `180 nodes  [2/7] packages  ━━━━━` */
-function stepTable(
-  steps: readonly StepGroup[],
-  { columns, layout }: SummaryLayout,
-  nodes: number,
-): ScreenLine[] {
-  const maxBarWidth = Math.min(60, columns - layout.name - layout.stepCount - layout.step - 8);
+function stepTable(steps: readonly StepGroup[], layout: NodeLayout, nodes: number): ScreenLine[] {
+  const maxBarWidth = Math.min(
+    60,
+    layout.columns - layout.name - layout.stepCount - layout.step - 8,
+  );
   const digits = Math.max(...steps.map(({ count }) => `${count}`.length));
   return steps.map((step) => {
     const count = `${`${step.count}`.padStart(digits)} ${step.count === 1 ? "node" : "nodes"}`;
@@ -273,10 +237,9 @@ function totalLine(
   nodes: readonly LiveNode[],
   { columns, now, startedAt, marks }: Omit<LiveMoment, "rows">,
 ): ScreenLine {
-  const counts = new Map<LiveNodeState, number>();
-  for (const { state } of nodes) counts.set(state, (counts.get(state) ?? 0) + 1);
+  const groups = Map.groupBy(nodes, ({ state }) => state);
   const parts = statesByPriority.flatMap((state) => {
-    const count = counts.get(state);
+    const count = groups.get(state)?.length;
     if (count === undefined) return [];
     const { mark, style } = stateStyles[state];
     const text = columns < minColumnsForStates
@@ -287,17 +250,10 @@ function totalLine(
   return [span(duration(now - startedAt), "bold"), ...parts];
 }
 
-/** The characters for each state. All are one column wide. */
-export interface Marks {
-  readonly ok: string;
-  readonly running: string;
-  readonly bad: string;
-  readonly waiting: string;
-  readonly reconnecting: string;
-  readonly unfinished: string;
-  /** Repeated to draw a bar. */
-  readonly bar: string;
-}
+/** The characters for each state, all one column wide. `bar` is repeated to draw a bar. */
+export type Marks = Readonly<
+  Record<"ok" | "running" | "bad" | "waiting" | "reconnecting" | "unfinished" | "bar", string>
+>;
 
 export const unicodeMarks: Marks = {
   ok: "✓",
@@ -320,7 +276,7 @@ export const asciiMarks: Marks = {
   bar: "=",
 };
 
-export interface StateStyle {
+interface StateStyle {
   readonly mark: keyof Marks;
   readonly style: SpanStyle;
 }

@@ -30,19 +30,12 @@ export class TextRunView implements RunView {
     if (note !== undefined) {
       this.#print(note.node, styled(this.#terminal, note.style, note.text));
     }
-    switch (event.kind) {
-      case "step-started":
-        if (this.#level === "verbose") this.#printStep(event, "...");
-        break;
-      case "step-ended":
-        this.#printStep(event, safe`… ${this.#formatResult(event)} ${event.seconds.toFixed(1)}s`);
-        break;
-      case "output":
-        if (this.#level === "verbose") {
-          this.#print(event.node, `  ${event.line}`);
-        }
-        break;
+    if (event.kind === "step-ended") {
+      this.#printStep(event, safe`… ${this.#formatResult(event)} ${event.seconds.toFixed(1)}s`);
     }
+    if (this.#level !== "verbose") return;
+    if (event.kind === "step-started") this.#printStep(event, "...");
+    if (event.kind === "output") this.#print(event.node, `  ${event.line}`);
   }
 
   pause(): void {
@@ -162,16 +155,13 @@ export class EventNotes {
         const { state, message = state } = event.outcome;
         // After a detach, every node would get the same line.
         if (state === "ok" || state === "detached") return undefined;
-        return note(event.node, message, isFailure(state) ? "alarm" : "yellow");
+        const isFailure = state === "failed" || state === "unreachable";
+        return note(event.node, message, isFailure ? "alarm" : "yellow");
       }
       default:
         return undefined;
     }
   }
-}
-
-function isFailure(state: string): boolean {
-  return state === "failed" || state === "unreachable";
 }
 
 function note(node: string, text: string, style: EventNote["style"]): EventNote {
