@@ -10,6 +10,7 @@
 #              read RUN-ID OFFSET                             a run's output from byte OFFSET as far as it exists
 #              script                                         the last boot script that ran
 #              quit
+#              stop                                           after start or attach: ends the run at a safe point
 #   launcher   {"hakube":"started"|"attached"|"reading"|"script"|"busy"|"refused",…}
 #   launcher   the output of the run. Between its lines are those of the journal, each as an RFC 7464 record:
 #              the byte 0x1e, JSON, a line feed. The last record is {"event":"end",…}.

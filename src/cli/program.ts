@@ -18,6 +18,7 @@ import { addAdoptCommand } from "./commands/adopt/adopt_command.ts";
 import { addApplyCommand } from "./commands/apply_command.ts";
 import { addAssetsCommand } from "./commands/assets/assets_command.ts";
 import { addRenderCommand } from "./commands/assets/render_command.ts";
+import { addCancelCommand } from "./commands/cancel/cancel_command.ts";
 import { addCertsCommand } from "./commands/certs/certs_command.ts";
 import { addMigrateCommand } from "./commands/definition/migrate_command.ts";
 import { addSchemaCommand } from "./commands/definition/schema_command.ts";
@@ -241,6 +242,7 @@ function addCommands(program: Program, context: CommandContext): void {
   addCertsCommand(program, context);
   addRotateCommand(program, context);
   addResetCommand(program, context);
+  addCancelCommand(program, context);
   program.commandsGroup("Backup and restore:");
   addEtcdCommand(program, context);
   addAssetsCommand(program, context);

@@ -30,9 +30,11 @@ export function findLastRun({ run, lastRun }: NodeFacts): LoggedRun | undefined 
  */
 export async function* readLog(
   session: LauncherSession,
-  { runId, follow, mask }: {
+  { runId, follow, stop, mask }: {
     readonly runId: string;
     readonly follow: boolean;
+    /** Asks the run to stop at its next safe point. */
+    readonly stop?: boolean;
     readonly mask: SecretMask;
   },
 ): AsyncGenerator<RunOutput> {
@@ -42,6 +44,8 @@ export async function* readLog(
       "look in logs/ on the machine that ran the command",
     ]);
   }
+  // The run may have ended, and the launcher with it. A lost connection is reported below.
+  if (stop) await session.stopRun().catch(() => {});
   const parser = new RunOutputParser(mask);
   for await (const bytes of session.output()) yield* parser.push(bytes);
   yield* parser.end();

@@ -301,6 +301,6 @@ export class ResumableRun {
 export function otherRunError(nodeName: string, run: CurrentRun): PreconditionError {
   return new PreconditionError(
     `another run is in progress on "${nodeName}", started by ${run.startedBy} at ${run.startedAt}`,
-    ["wait for it to finish"],
+    [`wait for it to finish, or stop it: hakube cancel DEFINITION --node ${nodeName}`],
   );
 }

@@ -190,7 +190,7 @@ start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
       cut --delimiter=' ' --fields=2- | xargs --no-run-if-empty rm -f
   fi
   : >"$log"
-  rm -f $full
+  rm -f $full $run/stop # a request to stop may have arrived after the last run had ended
   write_after_run "$1" "$log"
   TZ=UTC printf '{"runId":"%s","scriptSha256":"%s","startedAt":"%(%FT%TZ)T","startedBy":"%s"}\n' "$1" "$2" -1 "$5" >$current
   save_boot_script # before the run starts: a short run may have deleted the bundle by the next request
@@ -227,7 +227,7 @@ show() { # RUN-ID OFFSET
     rc=0
     read -r -t 0.2 line || rc=$?
     if [ $rc = 0 ]; then
-      if [ "$line" = stop ]; then : >$run/stop; fi # the run checks for this file between steps
+      if [ "$line" = stop ]; then : >$run/stop; fi # the run checks for this file at safe points
     elif [ $rc -le 128 ]; then # end of input: the installer has disconnected, but the run continues
       kill $tail
       return 0

@@ -51,6 +51,7 @@ Deno.test("the list of documents is sorted by kind, without duplicates", () => {
 const elsewhere: Readonly<Record<string, string>> = {
   AdoptionPlan: "tests/cli/adopt_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",
+  Cancellation: "tests/integration/cancel_test.ts",
   ProgressEvent: "below",
   RunSummary: "below",
   PreflightReport: "tests/integration/preflight_sshd_test.ts",

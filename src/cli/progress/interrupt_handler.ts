@@ -31,14 +31,18 @@ export class InterruptHandler {
   readonly #leave = new AbortController();
   readonly #context: CommandContext;
   readonly #view: Pick<RunView, "pause" | "resume">;
+  readonly #definition: string;
   #remove: (() => void) | undefined;
   /** The open question, and how to cancel it. */
   #question: { readonly answered: Promise<void>; readonly cancel: AbortController } | undefined;
 
+  /** @param definition the words that name the cluster in a command line */
   constructor(
     context: CommandContext,
     view: Pick<RunView, "pause" | "resume">,
+    definition: string,
   ) {
+    this.#definition = definition;
     this.#context = context;
     this.#view = view;
   }
@@ -114,7 +118,8 @@ export class InterruptHandler {
     this.#view.pause();
     this.#question?.cancel.abort();
     await this.#question?.answered;
-    this.#print("running scripts continue, nothing new is started");
+    const cancel = `to stop them: hakube cancel ${this.#definition}`;
+    this.#print(`running scripts continue, nothing new is started; ${cancel}`);
   }
 
   #print(text: string): void {

@@ -28,6 +28,7 @@ class Scene {
         setExitCode: () => {},
       },
       { pause: record("pause"), resume: record("resume") },
+      "prod.yaml",
     );
     this.handler.listen({ stopAfterStep: record("stop after step") });
   }
@@ -97,7 +98,10 @@ Deno.test("InterruptHandler detaches on request, and on Ctrl-C in the question",
     else scene.refuse(new InterruptedError("canceled"));
     await flush();
     assert.deepEqual(scene.state, detached);
-    assert.match(scene.terminal.stderr, /^interrupted: running scripts continue, .*\n$/);
+    assert.match(
+      scene.terminal.stderr,
+      /^interrupted: running scripts continue, .*: hakube cancel prod.yaml\n$/,
+    );
     assert.ok(!scene.happened.includes("resume"), "the view must not be drawn again");
   }
 });

@@ -64,7 +64,7 @@ export async function runChange(
   const names = namesOf([...new Set([...plan.definition.masters, ...nodes])]);
   // Disposed first, because closing connections can take a while.
   using view = new ChangeView(names, definition, options, context);
-  const interrupts = new InterruptHandler(context, view);
+  const interrupts = new InterruptHandler(context, view, definition);
   logins ??= await shareLogins(options, context);
   const login = { path, operation, options, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
