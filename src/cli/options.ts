@@ -6,7 +6,7 @@ import {
   type OptionValues,
 } from "@commander-js/extra-typings";
 import { dirname, join } from "node:path";
-import type { GlobalOptions } from "./cli_context.ts";
+import type { GlobalOptions, ParentCommand, Program } from "./cli_context.ts";
 import { commandLineError } from "./output/command_hints.ts";
 
 /**
@@ -23,12 +23,16 @@ export function defaultDirectory(definition: string, name: string): string {
   return join(definitionDirectory(definition), name);
 }
 
-/** The option `--assets-dir` of a command that has a definition. `cluster_directories.ts` sets its default. */
-export function assetsDirOption(
-  description = "assets directory",
-): Option<"--assets-dir <directory>", undefined, string> {
-  return new Option("--assets-dir <directory>", description)
-    .default("assets", "assets, next to the definition");
+/** Adds a command with a definition as its first argument. `cluster_directories.ts` sets the default of its assets. */
+export function clusterCommand(
+  parent: Program | ParentCommand,
+  name: string,
+  { group = "Options:", definition = "cluster definition, or - for standard input" } = {},
+): Command<[string], Omit<ClusterFlags, keyof GlobalOptions>, GlobalOptions> {
+  const assets = new Option("--assets-dir <directory>", "assets directory");
+  return (parent as Program).command(name).argument("<definition>", definition).optionsGroup(group)
+    .addOption(assets.default("assets", "assets, next to the definition"))
+    .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }
 
 /**
@@ -89,6 +93,12 @@ export function addFileOptions({ commands }: CommandUnknownOpts): void {
 /** Who connects to the nodes: hakube's built-in SSH client (`ssh2`), or the installed `ssh`. */
 export type SshTransport = "ssh2" | "openssh";
 
+/** The options of all commands that read a definition. */
+export type ClusterFlags = GlobalOptions & {
+  readonly assetsDir: string;
+  readonly allowTwoMasters?: true | undefined;
+};
+
 /** The options of commands that log in to nodes. */
 export type LoginFlags = {
   readonly acceptNewHostKeys?: true | undefined;
@@ -116,27 +126,27 @@ export function withLoginOptions<
 }
 
 /** The options of commands that run scripts on nodes. */
-export type OperationFlags = LoginFlags & {
-  readonly assetsDir: string;
+export type OperationFlags = LoginFlags & Omit<ClusterFlags, keyof GlobalOptions> & {
   readonly logDir: string;
   readonly yes?: true | undefined;
   readonly dryRun?: true | undefined;
   readonly concurrency: number;
   /** In minutes. */
   readonly reconnectTimeout: number;
-  readonly allowTwoMasters?: true | undefined;
 };
 
 export type OperationOptions = OperationFlags & GlobalOptions;
 
-/** Adds {@link OperationFlags} to a command. */
-export function withOperationOptions<
-  Args extends unknown[],
-  Options extends OptionValues,
-  Global extends OptionValues,
->(command: Command<Args, Options, Global>): Command<Args, Options & OperationFlags, Global> {
-  command.optionsGroup("Run options:")
-    .addOption(assetsDirOption())
+/** Adds a command with a definition and {@link OperationFlags}. @param definition describes the argument */
+export function operationCommand(
+  parent: Program | ParentCommand,
+  name: string,
+  definition?: string,
+): Command<[string], OperationFlags, GlobalOptions> {
+  const command = clusterCommand(parent, name, {
+    group: "Run options:",
+    ...(definition && { definition }),
+  })
     .addOption(
       new Option("--log-dir <directory>", "directory for the logs of the nodes")
         .default("logs", "logs, next to the definition"),
@@ -149,10 +159,8 @@ export function withOperationOptions<
       "how long to try to reconnect to a node",
       parseCount,
       30,
-    )
-    .option("--allow-two-masters", "allow two masters (less reliable than one)");
-  withLoginOptions(command);
-  return command as unknown as Command<Args, Options & OperationFlags, Global>;
+    );
+  return withLoginOptions(command);
 }
 
 /** Parses an option's value that is a whole number from 1 to 10,000. */

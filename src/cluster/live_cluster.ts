@@ -5,7 +5,7 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
 import type { UserSecrets } from "../runs/bundle.ts";
-import { type ConnectedNode, type ConnectedNodes, waitUntilIdle } from "../runs/connect_nodes.ts";
+import { type ConnectedNode, type ConnectedNodes, pauseSeconds } from "../runs/connect_nodes.ts";
 import type { NodeFacts } from "../runs/launcher.ts";
 import type { OnProgress } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
@@ -51,9 +51,18 @@ export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
 
 /** Waits for runs in progress, for example of an interrupted command, and reads the facts of all nodes again. */
 export async function refreshFacts({ runs, ports, stop, say }: LiveCluster): Promise<void> {
-  await waitUntilIdle(runs.nodes, ports.clock, stop, (node, startedBy) => {
-    say(`${node}: waiting for a run to finish that was started by ${startedBy}`);
-  });
+  await Promise.all([...runs.nodes].map(async ([name, node]): Promise<void> => {
+    for (let isReported = false;; isReported = true) {
+      const session = await node.session();
+      session.detach();
+      const { run } = session.facts;
+      if (run === null) return void (node.facts = session.facts);
+      if (!isReported) {
+        say(`${name}: waiting for a run to finish that was started by ${run.startedBy}`);
+      }
+      await ports.clock.sleep(pauseSeconds, stop);
+    }
+  }));
 }
 
 /** What the connected nodes have reported last, by name. */

@@ -1,5 +1,6 @@
 import { readStateScript } from "../assets/templates.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
+import { apiServerAddress } from "../definition/endpoint.ts";
 import { PreconditionError } from "../errors.ts";
 import type { ConnectedNode } from "../runs/connect_nodes.ts";
 import {
@@ -8,14 +9,9 @@ import {
   listNodeCertificates,
 } from "./certificates/list_certificates.ts";
 import { factsOf, type LiveCluster } from "./live_cluster.ts";
-import type { KubernetesNode } from "./state/cluster_state.ts";
+import { type KubernetesNode, parseReadyz } from "./state/cluster_state.ts";
 import type { EtcdMember } from "./state/etcd_members.ts";
-import {
-  fetchEtcdMembers,
-  queryConnected,
-  type QueryResults,
-  readyMasters,
-} from "./state/query_nodes.ts";
+import { fetchEtcdMembers, queryConnected, type QueryResults } from "./state/query_nodes.ts";
 import type { StateRequest } from "./state/state_protocol.ts";
 import { buildUpgradeState, listedNodes, type UpgradeState } from "./state/upgrade_state.ts";
 
@@ -53,8 +49,17 @@ export async function queryUpgradeState(cluster: LiveCluster): Promise<UpgradeSt
 
 /** Names of the masters whose own API server is ready. */
 export async function findReadyMasters({ masters, ports }: LiveCluster): Promise<string[]> {
-  const ready = await readyMasters(masters, await readStateScript(ports.files));
-  return ready.map(({ node }) => node.nodeName);
+  const program = await readStateScript(ports.files);
+  const { answers } = await queryConnected(
+    masters,
+    "ready",
+    program,
+    (node) => [apiServerAddress(node)],
+  );
+  return masters.flatMap(({ node }) => {
+    const answer = answers.get(node.nodeName);
+    return answer && parseReadyz(answer).get(apiServerAddress(node)) === 200 ? [node.nodeName] : [];
+  });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { quote } from "../definition/quote.ts";
 import { didYouMean } from "../definition/suggest.ts";
 import { UsageError } from "../errors.ts";
@@ -11,7 +11,7 @@ export function selectNodes(
 ): NodeDefinition[] {
   const nodes = allNodes(definition);
   if (names.length === 0) return nodes;
-  const known = nodes.map(({ nodeName }) => nodeName);
+  const known = namesOf(nodes);
   for (const name of names) {
     if (known.includes(name)) continue;
     throw new UsageError(`the definition has no node ${quote(name)}`, [didYouMean(name, known)]);

@@ -63,3 +63,10 @@ function escape(character: string): string {
   }
   return escaped;
 }
+
+/** Returns the lines whose condition is true. */
+export function linesIf(
+  ...lines: readonly (readonly [isNeeded: boolean, line: string])[]
+): string[] {
+  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
+}

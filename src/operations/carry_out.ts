@@ -34,7 +34,7 @@ export async function carryOut(
   const total = new OperationSequence(cluster.runs);
   const { stages } = change;
   for (const [index, stage] of stages.entries()) {
-    const sequence = new OperationSequence(await runsFor(stage, cluster));
+    const sequence = new OperationSequence(await runsFor(stage, cluster), cluster.show);
     let error: unknown;
     try {
       if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
@@ -50,7 +50,7 @@ export async function carryOut(
     } catch (thrown) {
       error = thrown;
     }
-    for (const outcome of sequence.outcomes) total.add(outcome);
+    total.add(...sequence.outcomes);
     if (error === undefined && sequence.failed === undefined) continue;
     if (total.outcomes.length > 0) {
       const reached = new Set(sequence.outcomes.map(({ node }) => node));

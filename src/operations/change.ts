@@ -86,10 +86,3 @@ export interface Stage {
 export function ask(question: string): Confirmation {
   return { kind: "question", question };
 }
-
-/** Returns the lines whose condition is true. */
-export function linesIf(
-  ...lines: readonly (readonly [isNeeded: boolean, line: string])[]
-): string[] {
-  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
-}

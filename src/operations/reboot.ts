@@ -12,9 +12,10 @@ import { findCoordinator, queryUpgradeState } from "../cluster/query_cluster.ts"
 import { selectNodes } from "../cluster/select_nodes.ts";
 import type { NodeState, UpgradeState } from "../cluster/state/upgrade_state.ts";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import { linesIf } from "../definition/quote.ts";
 import { PreconditionError } from "../errors.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
-import { ask, type Change, linesIf, type Operation } from "./change.ts";
+import { ask, type Change, type Operation } from "./change.ts";
 import { type DrainLimits, drainNote } from "./drain_limits.ts";
 import { type OperationSequence, splitIntoBatches } from "./sequence.ts";
 

@@ -1,6 +1,6 @@
 import type { OperationName } from "../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
-import type { NodeOutcome } from "../runs/run_events.ts";
+import type { NodeOutcome, OnFact, OnProgress } from "../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
 
 /** Several operations on the same nodes. Nothing new starts after the first that does not succeed. */
@@ -9,8 +9,11 @@ export class OperationSequence {
   readonly #outcomes = new Map<string, NodeOutcome>();
   #failed: string | undefined;
 
-  constructor(runs: Pick<ScriptRuns, "run">) {
+  readonly #onEvent: OnProgress;
+
+  constructor(runs: Pick<ScriptRuns, "run">, onEvent: OnProgress = () => {}) {
     this.runs = runs;
+    this.#onEvent = onEvent;
   }
 
   /** One outcome per node, which includes all its operations. */
@@ -23,16 +26,39 @@ export class OperationSequence {
     return this.#failed;
   }
 
-  /** Runs an operation on a node, or skips it after a failure. */
-  async run(node: string, operation: OperationName, inputs: ScriptInputs = {}): Promise<void> {
-    await this.runTask(node, () => this.runs.run(node, operation, inputs));
+  /** Runs an operation on a node, or skips it after a failure: the same problem would probably affect this node too. */
+  async run(
+    node: string,
+    operation: OperationName,
+    inputs: ScriptInputs = {},
+    onFact?: OnFact,
+  ): Promise<void> {
+    this.add(this.#skip(node) ?? await this.runs.run(node, operation, inputs, onFact));
   }
 
-  /** Does something for a node, or skips it after a failure: the same problem would probably affect this node too. */
-  async runTask(node: string, task: () => Promise<NodeOutcome>): Promise<NodeOutcome> {
-    const outcome = this.#failed === undefined ? await task() : skippedAfter(this.#failed, node);
+  /** Runs an operation on these nodes at the same time. @returns whether everything has succeeded so far */
+  async runAll(
+    nodes: readonly string[],
+    operation: OperationName,
+    inputs: ScriptInputs = {},
+    onFact?: OnFact,
+  ): Promise<boolean> {
+    const run = async (node: string) =>
+      this.#skip(node) ?? await this.runs.run(node, operation, inputs, onFact);
+    this.add(...await Promise.all(nodes.map(run)));
+    return this.#failed === undefined;
+  }
+
+  /** Does everything that is left for a node, and reports its end. */
+  async finish(node: string, task: () => Promise<NodeOutcome>): Promise<void> {
+    const outcome = this.#skip(node) ?? await task();
+    this.#onEvent({ kind: "run-ended", node, outcome });
     this.add(outcome);
-    return outcome;
+  }
+
+  #skip(node: string): NodeOutcome | undefined {
+    if (this.#failed === undefined) return undefined;
+    return skippedOutcome(node, `not started: "${this.#failed}" did not finish`);
   }
 
   /**
@@ -47,14 +73,13 @@ export class OperationSequence {
     run: (node: string) => Promise<void>,
   ): Promise<void> {
     const names = (list: readonly string[]): ScriptInputs => ({ nodes: list.join(" ") });
+    const limit = { drainSeconds: `${drainSeconds}` };
     if (this.#failed === undefined) {
-      await this.run(coordinator, "drain_nodes", {
-        drainSeconds: `${drainSeconds}`,
-        ...names(nodes),
-      });
+      await this.run(coordinator, "drain_nodes", { ...limit, ...names(nodes) });
     }
-    const failed = this.#failed;
-    if (failed !== undefined) return nodes.forEach((node) => this.add(skippedAfter(failed, node)));
+    if (this.#failed !== undefined) {
+      return this.add(...nodes.flatMap((node) => this.#skip(node) ?? []));
+    }
     await Promise.all(nodes.map(run));
     const done = nodes.filter((node) => this.#outcomes.get(node)?.state === "ok");
     // Uncordon these workers even if another one of the batch has failed.
@@ -63,10 +88,10 @@ export class OperationSequence {
     }
   }
 
-  /** Adds an outcome. Nothing new starts unless it is `ok`. */
-  add(outcome: NodeOutcome): void {
-    this.tolerate(outcome);
-    if (outcome.state !== "ok") this.#failed ??= outcome.node;
+  /** Nothing new starts unless all these outcomes are `ok`. */
+  add(...outcomes: readonly NodeOutcome[]): void {
+    for (const outcome of outcomes) this.tolerate(outcome);
+    this.#failed ??= outcomes.find(({ state }) => state !== "ok")?.node;
   }
 
   /** Merges the outcome with earlier ones of the same node, and continues in any case. The first failure stays. */
@@ -77,11 +102,6 @@ export class OperationSequence {
       this.#outcomes.set(outcome.node, mergedOutcome(earlier, outcome));
     }
   }
-}
-
-/** @param failed name of the node that did not succeed */
-function skippedAfter(failed: string, node: string): NodeOutcome {
-  return skippedOutcome(node, `not started: "${failed}" did not finish`);
 }
 
 /** Splits a list into parts of this size. */

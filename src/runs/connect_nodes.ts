@@ -2,11 +2,11 @@ import type { UnverifiedAssets } from "../assets/check_assets.ts";
 import { sha256 } from "../assets/digest.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { mapLimit, type Semaphore } from "../concurrency.ts";
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { quoteAll } from "../definition/quote.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";
-import type { Clock, Ports, SshConnection } from "../ports.ts";
+import type { Ports, SshConnection } from "../ports.ts";
 import { LauncherSession, type NodeFacts, type Runner } from "./launcher.ts";
 import type { OnProgress } from "./run_events.ts";
 
@@ -22,7 +22,7 @@ export interface ConnectOptions {
 /** A node that answered, and the connection to it. */
 export class ConnectedNode {
   readonly node: NodeDefinition;
-  /** What the node reported at the login, or in the last {@link waitUntilIdle}. */
+  /** What the node reported at the login, or when hakube has read its facts again. */
   facts: NodeFacts;
   readonly #options: ConnectOptions;
   #connection: SshConnection;
@@ -95,16 +95,14 @@ export interface ConnectedNodes extends AsyncDisposable {
   readonly failures: ReadonlyMap<string, ConnectionError>;
 }
 
-/** Connects to the given nodes and to all masters, because every decision needs the state of all masters. */
+/** Connects to each of these nodes once. */
 export async function connectNodes(
-  { masters }: Pick<ClusterDefinition, "masters">,
   selected: readonly NodeDefinition[],
   options: ConnectOptions,
 ): Promise<ConnectedNodes> {
   const nodes = new Map<string, ConnectedNode>();
   const failures = new Map<string, ConnectionError>();
-  const all = [...new Set([...masters, ...selected])];
-  await mapLimit(all, options.concurrency, async (node) => {
+  await mapLimit([...new Set(selected)], options.concurrency, async (node) => {
     try {
       nodes.set(node.nodeName, await ConnectedNode.connect(node, options));
       options.onEvent({ kind: "connected", node: node.nodeName });
@@ -198,30 +196,6 @@ function timeIsUp(node: string, seconds: number, last: ConnectionError): Connect
     ["its script keeps running; run the same command again to reattach", ...last.hints],
     { cause: last },
   );
-}
-
-/**
- * Waits until no run is in progress on the nodes. The run of an interrupted command continues until it finishes, and
- * only what it leaves behind counts.
- * @param onWait called once for each run that we wait for
- */
-export async function waitUntilIdle(
-  nodes: ReadonlyMap<string, ConnectedNode>,
-  clock: Pick<Clock, "sleep">,
-  stop: AbortSignal,
-  onWait: (nodeName: string, startedBy: string) => void,
-): Promise<void> {
-  const idle = [...nodes].map(async ([name, node]): Promise<void> => {
-    for (let isReported = false;; isReported = true) {
-      const session = await node.session();
-      session.detach();
-      const { run } = session.facts;
-      if (run === null) return void (node.facts = session.facts);
-      if (!isReported) onWait(name, run.startedBy);
-      await clock.sleep(pauseSeconds, stop);
-    }
-  });
-  await Promise.all(idle);
 }
 
 /** Seconds between two checks of a run in progress. */

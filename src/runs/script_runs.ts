@@ -96,7 +96,7 @@ export class ScriptRuns implements AsyncDisposable {
 
   /** Connects to more nodes. */
   async connect(nodes: readonly NodeDefinition[]): Promise<void> {
-    const added = await connectNodes({ masters: [] }, nodes, this.#options);
+    const added = await connectNodes(nodes, this.#options);
     for (const [name, node] of added.nodes) this.#shared.nodes.set(name, node);
     for (const [name, failure] of added.failures) this.#shared.failures.set(name, failure);
   }

@@ -2,7 +2,7 @@ import { Command } from "@commander-js/extra-typings";
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import type { CommandContext } from "../../src/cli/cli_context.ts";
-import { withOperationOptions } from "../../src/cli/options.ts";
+import { operationCommand } from "../../src/cli/options.ts";
 import { setDefaultDirectories } from "../../src/cli/session/cluster_directories.ts";
 import { snapshotPath } from "../../src/cluster/snapshot/take_snapshot.ts";
 import { ConnectionError } from "../../src/errors.ts";
@@ -38,8 +38,8 @@ async function renderedHere(overrides: object = {}): Promise<ProgramFiles> {
 
 /** Runs the search for directories as `etcd snapshot` does. @returns assets, logs and snapshots */
 async function directories(files: ProgramFiles, ...args: string[]): Promise<string[]> {
-  const command = withOperationOptions(new Command());
-  command.parse(args, { from: "user" });
+  const command = operationCommand(new Command() as never, "snapshot");
+  command.parse([path, ...args], { from: "user" });
   const ports = { files, clock: new FixedClock() };
   const context = { ports, terminal: new FakeTerminal() } as unknown as CommandContext;
   const { snapshots } = await setDefaultDirectories(command, path, context);

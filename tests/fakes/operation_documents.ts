@@ -58,12 +58,9 @@ export async function operationDocuments(): Promise<string[]> {
     printed(resetFields(clusterName, leaving())),
     printed(rebooting(undefined)),
     printed(rebooting("apt-get update")),
-    printed(sshKeysPlan({
-      clusterName,
-      action: "start",
-      names: ["m0", "m2"],
-      failures: new Map([["m2", unreached]]),
-    })),
+    printed(
+      sshKeysPlan({ clusterName, action: "start" }, ["m0", "m2"], new Map([["m2", unreached]])),
+    ),
     printed(destructionFields(definition, new Map([["m2", unreached]]), new Set(["w0"]))),
     printed(upgrade("snapshots/lab.db")),
     printed(upgrade(undefined)),

@@ -4,7 +4,7 @@ import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { parseEncryptionKeys } from "../../src/assets/encryption_keys.ts";
-import { snapshotReportDocument } from "../../src/cli/commands/etcd/etcd_documents.ts";
+import { snapshotReportDocument } from "../../src/cli/commands/etcd/verify_view.ts";
 import { olderEtcd } from "../e2e/lab_versions.ts";
 import { markInstalled } from "../fakes/installed_assets.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";

@@ -1,11 +1,11 @@
 import type { CommandContext, Program } from "../cli_context.ts";
-import { ignorePreflightOption, parseCount, withOperationOptions } from "../options.ts";
+import { ignorePreflightOption, operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube apply DEFINITION` */
 export function addApplyCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("apply"))
+  operationCommand(program, "apply")
     .summary("change the cluster to match the definition")
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
@@ -15,7 +15,6 @@ export function addApplyCommand(program: Program, context: CommandContext): void
         "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +
         "The cluster stays in use. If the command is interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .option("--render", "if the definition has changed, render it first, even without a terminal")
     .option(
       "--allow-outside-files",
@@ -26,10 +25,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .option("--allow-edited", "allow boot scripts that were edited by hand")
-    .addHelpText(
-      "after",
-      example("hakube apply", "hakube apply --render --dry-run"),
-    )
+    .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))
     .action((path, options, command) =>
       runOperation(path, command, context, async () => {
         const { apply } = await import("../../operations/apply/apply.ts");

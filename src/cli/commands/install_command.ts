@@ -1,11 +1,11 @@
 import type { CommandContext, Program } from "../cli_context.ts";
-import { ignorePreflightOption, withOperationOptions } from "../options.ts";
+import { ignorePreflightOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube install DEFINITION [NODE...]` */
 export function addInstallCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("install"))
+  operationCommand(program, "install")
     .summary("install the cluster (run again to resume or repair)")
     .description(
       "Install the cluster: run the boot scripts on all nodes in parallel. Run the same command " +
@@ -14,16 +14,12 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
         "a terminal, use an SSH agent or password files. If a host key is not known yet, add " +
         "--accept-new-host-keys.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes (default: all)")
     .addOption(ignorePreflightOption())
     .option("--open-firewall", "add missing rules to ufw or firewalld on the nodes")
     .option("--allow-edited", "run boot scripts that were edited by hand")
     .option("--allow-partial", "install only some masters of a new cluster")
-    .addHelpText(
-      "after",
-      example("hakube install cluster.json", "hakube install cluster.json worker1"),
-    )
+    .addHelpText("after", example("hakube install", "hakube install worker1"))
     .action((path, names, options, command) =>
       runOperation(path, command, context, async () => {
         const { install } = await import("../../operations/install/install.ts");

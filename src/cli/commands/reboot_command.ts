@@ -1,11 +1,11 @@
 import type { CommandContext, Program } from "../cli_context.ts";
-import { parseCount, withOperationOptions } from "../options.ts";
+import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reboot DEFINITION [NODE...]` */
 export function addRebootCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("reboot"))
+  operationCommand(program, "reboot")
     .summary("reboot nodes one after another, for example to install updates")
     .description(
       "Reboot nodes one after another, while the cluster stays in use. hakube drains each node, " +
@@ -14,7 +14,6 @@ export function addRebootCommand(program: Program, context: CommandContext): voi
         "other node reboots. To continue after a failure or an interruption, run the same command " +
         "again.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes (default: all)")
     .option("--run <command>", "shell command to run on each node before it reboots")
     .option("--max-unavailable <number>", "workers to reboot in parallel", parseCount, 1)
@@ -22,8 +21,8 @@ export function addRebootCommand(program: Program, context: CommandContext): voi
     .addHelpText(
       "after",
       example(
-        "hakube reboot cluster.json worker1",
-        "hakube reboot cluster.json --run 'apt-get update && apt-get --yes upgrade'",
+        "hakube reboot worker1",
+        "hakube reboot --run 'apt-get update && apt-get --yes upgrade'",
       ),
     )
     .action((path, names, { run, maxUnavailable, drainTimeout }, command) =>

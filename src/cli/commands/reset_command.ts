@@ -1,13 +1,13 @@
 import { UsageError } from "../../errors.ts";
 import type { Operation } from "../../operations/change.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
-import { parseCount, withOperationOptions } from "../options.ts";
+import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reset DEFINITION [NODE...]` */
 export function addResetCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("reset"))
+  operationCommand(program, "reset")
     .summary("remove nodes from the cluster, or destroy the cluster")
     .description(
       "Remove nodes from the cluster and clean their machines. With --all, destroy the cluster.\n\n" +
@@ -15,7 +15,6 @@ export function addResetCommand(program: Program, context: CommandContext): void
         "to log in. If a node is unreachable or no longer in the definition, hakube removes it from " +
         "the cluster but cannot clean its machine.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes")
     .option("--all", "reset all nodes and delete all data of the cluster")
     .option("--confirm <name>", "with --all: name of the cluster, to confirm")
@@ -31,13 +30,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
     )
     .option("--other-cluster", "also clean nodes that belong to another cluster")
     .option("--purge-packages", "also uninstall Kubernetes, containerd and etcd")
-    .addHelpText(
-      "after",
-      example(
-        "hakube reset cluster.json worker1",
-        "hakube reset --all --confirm mycluster cluster.json",
-      ),
-    )
+    .addHelpText("after", example("hakube reset worker1", "hakube reset --all --confirm mycluster"))
     .action((path, names, options, command) =>
       runOperation(path, command, context, () => chooseReset([...new Set(names)], options))
     );

@@ -1,6 +1,6 @@
 import { UsageError } from "../../errors.ts";
 import type { CommandContext, ParentCommand, Program } from "../cli_context.ts";
-import { type LoginFlags, withOperationOptions } from "../options.ts";
+import { type LoginFlags, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
@@ -12,7 +12,7 @@ export function addRotateCommand(program: Program, context: CommandContext): voi
     .description(
       "Replace keys and CAs of a running cluster, for example after an attacker could have copied them.",
     )
-    .addHelpText("after", example("hakube rotate ssh-keys cluster.json"));
+    .addHelpText("after", example("hakube rotate ssh-keys"));
   addSshKeysCommand(rotate, context);
   addEncryptionKeyCommand(rotate, context);
   addServiceAccountKeyCommand(rotate, context);
@@ -20,15 +20,14 @@ export function addRotateCommand(program: Program, context: CommandContext): voi
 }
 
 function addSshKeysCommand(rotate: ParentCommand, context: CommandContext): void {
-  withOperationOptions(rotate.command("ssh-keys"))
+  operationCommand(rotate, "ssh-keys")
     .summary("replace the cluster's SSH keys on all nodes")
     .description(
       "Replace the cluster's SSH keys, which are in the assets, on all nodes.\n\n" +
         "Removes the old key of a node after a login with the new one has worked. Nodes that are " +
         "unreachable keep their old key. Run the same command again to continue with them.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addHelpText("after", example("hakube rotate ssh-keys cluster.json"))
+    .addHelpText("after", example("hakube rotate ssh-keys"))
     .action((path, options, command) =>
       runOperation(path, command, context, async () => {
         assertProvable(options);
@@ -38,7 +37,7 @@ function addSshKeysCommand(rotate: ParentCommand, context: CommandContext): void
 }
 
 function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext): void {
-  withOperationOptions(rotate.command("encryption-key"))
+  operationCommand(rotate, "encryption-key")
     .summary("replace the key that encrypts Secrets in etcd")
     .description(
       "Replace the key that encrypts Secrets in etcd, and encrypt all Secrets with the new key.\n\n" +
@@ -46,8 +45,7 @@ function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext)
         "is no downtime. It ends with a snapshot of etcd, and keeps the old key in encryption.key.old for " +
         "older snapshots. If the command is interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addHelpText("after", example("hakube rotate encryption-key cluster.json"))
+    .addHelpText("after", example("hakube rotate encryption-key"))
     .action((path, _options, command) =>
       runOperation(path, command, context, async () => {
         const { rotateEncryptionKey } = await import(
@@ -59,21 +57,17 @@ function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext)
 }
 
 function addServiceAccountKeyCommand(rotate: ParentCommand, context: CommandContext): void {
-  withOperationOptions(rotate.command("service-account-key"))
+  operationCommand(rotate, "service-account-key")
     .summary("replace the key that signs the tokens of pods")
     .description(
       "Replace the key that signs the tokens of service accounts.\n\n" +
         "The first run creates a new key. Old tokens stay valid, and within a day every pod gets a new " +
         "one. Run the same command again after that to remove the old key.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .option("--finish", "remove the old key now, even if pods still use its tokens")
     .addHelpText(
       "after",
-      example(
-        "hakube rotate service-account-key cluster.json",
-        "hakube rotate service-account-key cluster.json --finish",
-      ),
+      example("hakube rotate service-account-key", "hakube rotate service-account-key --finish"),
     )
     .action((path, { finish = false }, command) =>
       runOperation(path, command, context, async () => {
@@ -86,7 +80,7 @@ function addServiceAccountKeyCommand(rotate: ParentCommand, context: CommandCont
 }
 
 function addCACommand(rotate: ParentCommand, context: CommandContext): void {
-  withOperationOptions(rotate.command("ca"))
+  operationCommand(rotate, "ca")
     .summary("replace the CAs of Kubernetes, etcd and the front proxy")
     .description(
       "Replace the CAs of Kubernetes, etcd and the front proxy, and all certificates from them.\n\n" +
@@ -94,12 +88,8 @@ function addCACommand(rotate: ParentCommand, context: CommandContext): void {
         "so you can create new kubeconfigs. Then run the same command with --finish to remove the old " +
         "CAs. If the command is interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .option("--finish", "remove the old CAs, so that their certificates stop working")
-    .addHelpText(
-      "after",
-      example("hakube rotate ca cluster.json", "hakube rotate ca cluster.json --finish"),
-    )
+    .addHelpText("after", example("hakube rotate ca", "hakube rotate ca --finish"))
     .action((path, { finish = false }, command) =>
       runOperation(path, command, context, async () => {
         const { rotateCA } = await import("../../operations/rotate/rotate_ca.ts");

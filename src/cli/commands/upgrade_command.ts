@@ -1,11 +1,11 @@
 import type { CommandContext, Program } from "../cli_context.ts";
-import { parseCount, withOperationOptions } from "../options.ts";
+import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube upgrade DEFINITION` */
 export function addUpgradeCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("upgrade"))
+  operationCommand(program, "upgrade")
     .summary("upgrade the cluster node by node, while it stays in use")
     .description(
       "Upgrade the cluster node by node, while it stays in use.\n\n" +
@@ -13,16 +13,9 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
         "Kubernetes can be upgraded by one minor version at a time. If the command is " +
         "interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .option("--max-unavailable <number>", "workers to upgrade in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
-    .addHelpText(
-      "after",
-      example(
-        "hakube render cluster.json && hakube upgrade cluster.json --dry-run",
-        "hakube upgrade cluster.json",
-      ),
-    )
+    .addHelpText("after", example("hakube render && hakube upgrade --dry-run", "hakube upgrade"))
     .action((path, { maxUnavailable, drainTimeout }, command) =>
       runOperation(path, command, context, async () => {
         const { upgrade } = await import("../../operations/upgrade/upgrade.ts");

@@ -1,4 +1,9 @@
-import { type CommandUnknownOpts, Help, Option } from "@commander-js/extra-typings";
+import {
+  type CommandUnknownOpts,
+  Help,
+  Option,
+  type OutputConfiguration,
+} from "@commander-js/extra-typings";
 import picocolors from "picocolors";
 
 const { bold, cyan } = picocolors.createColors(true);
@@ -156,4 +161,19 @@ function globalOptions(command: CommandUnknownOpts): Option[] {
 /** Formats the examples at the end of a help text. */
 export function example(...lines: string[]): string {
   return [`\n${styledTitle("Example:")}`, ...lines.map((line) => `  ${line}`)].join("\n");
+}
+
+/** For text that is not shown in this terminal. */
+export const plainOutput: OutputConfiguration = {
+  getOutHelpWidth: () => 80,
+  getOutHasColors: () => false,
+};
+
+/** Returns the complete output of `--help`. */
+export function captureHelp(command: CommandUnknownOpts, overrides: OutputConfiguration): string {
+  let text = "";
+  const output = command.configureOutput();
+  command.configureOutput({ ...overrides, writeOut: (part) => text += part }).outputHelp();
+  command.configureOutput(output);
+  return text;
 }

@@ -1,6 +1,6 @@
 import { AssetsError, type HakubeError } from "../../errors.ts";
-import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
 import type { DocumentFields, JsonDocument } from "../../json_document.ts";
+import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
 import { withOlderNames } from "./json_names.ts";
 import type { JsonNames } from "./older_names.ts";
 
@@ -49,6 +49,11 @@ export function styled(
 ): SafeText {
   const [start, end] = styles[style];
   return color ? safe`${start}${text}${end}` : safe`${text}`;
+}
+
+/** Prints a warning for people. */
+export function warn(terminal: Terminal, text: TextPart): void {
+  terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${text}\n`);
 }
 
 /** The part of `Deno.stdout` and `Deno.stderr` that is used here. */

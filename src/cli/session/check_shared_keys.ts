@@ -2,19 +2,16 @@ import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
 import { compareWithAssets, keyMismatchError } from "../../cluster/compare_keys.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import type { AssetsError } from "../../errors.ts";
+import type { Operation } from "../../operations/change.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
-import { safe, safeLines } from "../../safe_text.ts";
+import { safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
+import type { ClusterFlags } from "../options.ts";
 import { clusterArguments, withDefinition } from "../output/error_report.ts";
-import { styled } from "../output/terminal.ts";
+import { warn } from "../output/terminal.ts";
 
-export interface SharedKeyCheck {
-  /** Of the definition. */
-  readonly path: string;
-  readonly assetsDir: string;
-  readonly json?: boolean | undefined;
-  readonly installsKeys?: boolean | undefined;
-}
+/** `path` is that of the definition. */
+type SharedKeyCheck = ClusterFlags & Pick<Operation, "installsKeys"> & { readonly path: string };
 
 /**
  * Compares the assets with the keys on all masters. An empty machine cannot tell that the assets are old, but the other
@@ -38,7 +35,7 @@ export async function checkSharedKeys(
   if (json) return error;
   // Also with --quiet: a nightly backup is useless if its assets cannot decrypt it.
   const hints = withDefinition(error.hints, clusterArguments(path, assetsDir));
-  terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${error.message}\n`);
+  warn(terminal, error.message);
   terminal.err(safeLines(hints.map((hint) => `  hint: ${hint}`)));
   return error;
 }

@@ -1,14 +1,11 @@
-import { readTemplates } from "../../assets/templates.ts";
 import type { LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
 import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
 import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
-import { runnerFromEnvironment } from "../../runs/launcher.ts";
 import { safe } from "../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
-import type { LoginFlags } from "../options.ts";
 import { checkSharedKeys } from "./check_shared_keys.ts";
-import { prepareLogin } from "./prepare_login.ts";
+import { reachNodes, type ReadOptions } from "./reach_nodes.ts";
 
 export interface MasterConnections extends Pick<ConnectedNodes, "failures">, AsyncDisposable {
   /** In the definition's order. */
@@ -24,24 +21,13 @@ export interface MasterConnections extends Pick<ConnectedNodes, "failures">, Asy
 export async function connectMasters(
   path: string,
   cluster: LoadedCluster,
-  options: GlobalOptions & LoginFlags & { readonly assetsDir: string },
+  options: ReadOptions,
   context: CommandContext,
 ): Promise<MasterConnections> {
-  const { definition } = cluster.plan;
-  const { masters } = definition;
+  const { masters } = cluster.plan.definition;
   await using resources = new AsyncDisposableStack();
-  const login = resources.use(
-    await prepareLogin(cluster, masters, { ...options, concurrency: 10 }, context),
-  );
-  const { nodes, failures } = resources.use(
-    await connectNodes(definition, [], {
-      connect: (node) => login.connect(node),
-      launcher: (await readTemplates(context.ports.files)).launcher,
-      runner: runnerFromEnvironment(context.environment),
-      concurrency: 10,
-      onEvent: () => {},
-    }),
-  );
+  const access = resources.use(await reachNodes(cluster.plan, masters, options, context));
+  const { nodes, failures } = resources.use(await connectNodes(masters, access));
   await findNodesOfOtherClusters(nodes, cluster);
   const keyMismatch = await checkSharedKeys(nodes, cluster, { ...options, path }, context);
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);

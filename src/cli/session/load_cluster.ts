@@ -14,14 +14,15 @@ import { parseDefinition } from "../../definition/parse_definition.ts";
 import { AssetsError, UsageError } from "../../errors.ts";
 import { checkMergedSettings } from "../../plan/check_merged_settings.ts";
 import { knownNetworks } from "../../plan/network/network_providers.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
 import type { Files, Ports } from "../../ports.ts";
 import { checkIds } from "../../preflight/preflight_checks.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-import type { CliContext, ReadInput } from "../cli_context.ts";
-import { definitionDirectory } from "../options.ts";
-import { definitionName } from "../output/error_report.ts";
+import type { CliContext, CommandContext, ReadInput } from "../cli_context.ts";
+import { type ClusterFlags, definitionDirectory } from "../options.ts";
+import { definitionName, reportProblems } from "../output/error_report.ts";
 import { decodeText } from "./decode_text.ts";
 
 export interface LoadOptions {
@@ -202,4 +203,23 @@ async function readTexts(
     if (bytes !== undefined) texts.set(reference, decodeText(bytes));
   }
   return texts;
+}
+
+/**
+ * Loads a definition for a command that works without complete assets, and prints its warnings.
+ * @param versions whose default versions count: those of the assets as they are, or those of the next render. Commands
+ *   that only log in need none, and print no warnings
+ */
+export async function loadPlan(
+  path: string,
+  { assetsDir, allowTwoMasters, json, quiet }: ClusterFlags,
+  { ports, readInput, terminal }: CommandContext,
+  versions?: "rendered" | "next",
+): Promise<ClusterPlan> {
+  const { definition, warnings } = await loadDefinition(path, ports, readInput, {
+    allowTwoMasters: allowTwoMasters ?? false,
+    assets: versions && { directory: assetsDir, rendersAgain: versions === "next" },
+  });
+  if (versions !== undefined && !json && !quiet) reportProblems(path, warnings, terminal);
+  return planCluster(definition);
 }

@@ -42,14 +42,14 @@ export async function openCluster(
   const { path, operation, options, view, interrupts } = login;
   const { definition } = loaded.plan;
   const userSecrets = await readUserSecrets(definition, path, context);
-  const connectors = new Connectors(loaded, login);
-  await connectors.add([...definition.masters, ...nodes]);
-  const runs = await openRuns({ ...loaded, nodes, userSecrets }, connectors, login, context);
+  const { add, connectorOf } = nodeConnectors(loaded, login);
+  await add([...definition.masters, ...nodes]);
+  const runs = await openRuns({ ...loaded, nodes, userSecrets }, connectorOf, login, context);
   const allowed = operation.allowsOtherCluster ? namesOf(nodes) : [];
   const others = await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
   view.pause();
   const own = new Map([...runs.nodes].filter(([name]) => !others.has(name)));
-  const { installsKeys } = operation;
+  const { installsKeys = false } = operation;
   if (installsKeys) assertNoNewerMaster(definition, own);
   await checkSharedKeys(own, loaded, { ...options, installsKeys, path }, context);
   return {
@@ -66,46 +66,41 @@ export async function openCluster(
     show: (event) => view.show(event),
     say: (line) => view.say(line),
     async connect(more) {
-      await runs.connect(await connectors.add(more));
+      await runs.connect(await add(more));
       view.pause();
       await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
     },
     async tryLogin(node, key) {
-      await using _connection = await connectors.of(node).connectWithKey(node, key);
+      await using _connection = await connectorOf(node).connectWithKey(node, key);
     },
   };
 }
 
-/** Prepares the login to each node once. */
-class Connectors {
-  readonly #byName = new Map<string, NodeConnector>();
-  readonly #prepare: (nodes: readonly NodeDefinition[]) => Promise<NodeConnector>;
-
-  constructor(cluster: Pick<LiveCluster, "plan" | "assets">, { logins, resources }: ClusterLogin) {
-    // Connections to jump hosts close last.
-    const shared = resources.use(new AsyncDisposableStack());
-    this.#prepare = async (nodes) => shared.use(await logins(cluster, nodes));
-  }
-
-  /** @returns the nodes that are new */
-  async add(nodes: readonly NodeDefinition[]): Promise<NodeDefinition[]> {
-    const added = [...new Set(nodes)].filter(({ nodeName }) => !this.#byName.has(nodeName));
-    if (added.length === 0) return [];
-    const connector = await this.#prepare(added);
-    for (const { nodeName } of added) this.#byName.set(nodeName, connector);
+/** Prepares the login to each node once. `add` returns the nodes that are new. */
+function nodeConnectors(
+  cluster: Pick<LiveCluster, "plan" | "assets">,
+  { logins, resources }: ClusterLogin,
+) {
+  const byName = new Map<string, NodeConnector>();
+  // Connections to jump hosts close last.
+  const shared = resources.use(new AsyncDisposableStack());
+  const add = async (nodes: readonly NodeDefinition[]): Promise<NodeDefinition[]> => {
+    const added = [...new Set(nodes)].filter(({ nodeName }) => !byName.has(nodeName));
+    const connector = shared.use(await logins(cluster, added));
+    for (const { nodeName } of added) byName.set(nodeName, connector);
     return added;
-  }
-
-  of({ nodeName }: NodeDefinition): NodeConnector {
-    const connector = this.#byName.get(nodeName);
+  };
+  const connectorOf = ({ nodeName }: NodeDefinition): NodeConnector => {
+    const connector = byName.get(nodeName);
     if (connector === undefined) throw new Error(`the login to "${nodeName}" was not prepared`);
     return connector;
-  }
+  };
+  return { add, connectorOf };
 }
 
 async function openRuns(
   cluster: Pick<ScriptRunsOptions, "plan" | "assets" | "nodes" | "userSecrets">,
-  connectors: Connectors,
+  connectorOf: (node: NodeDefinition) => NodeConnector,
   { options, view, interrupts, resources }: ClusterLogin,
   { ports, startedBy, environment }: CommandContext,
 ): Promise<ScriptRuns> {
@@ -115,7 +110,7 @@ async function openRuns(
       ...cluster,
       ports,
       render: operationRenderer(cluster.plan, templates),
-      connect: (node) => connectors.of(node).connect(node),
+      connect: (node) => connectorOf(node).connect(node),
       concurrency: options.concurrency,
       logDirectory: options.logDir,
       startedBy: startedBy(),

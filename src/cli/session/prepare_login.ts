@@ -39,16 +39,6 @@ export type PrepareLogin = (
   nodes: readonly NodeDefinition[],
 ) => Promise<NodeConnector>;
 
-/** {@link PrepareLogin} for a command that knows all its nodes from the start. */
-export async function prepareLogin(
-  cluster: KnownCluster,
-  nodes: readonly NodeDefinition[],
-  options: LoginOptions,
-  context: CommandContext,
-): Promise<NodeConnector> {
-  return await (await shareLogins(options, context))(cluster, nodes);
-}
-
 /**
  * All logins from the returned function share keys and passwords, so the user types each only once.
  * @throws UsageError for a password file

@@ -2,8 +2,9 @@ import { changeableAssets } from "../../assets/change_assets.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import type { LiveCluster, LoadedCluster } from "../../cluster/live_cluster.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { carryOut } from "../../operations/carry_out.ts";
-import { ask, type Change, linesIf, type Operation } from "../../operations/change.ts";
+import { ask, type Change, type Operation } from "../../operations/change.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
@@ -13,19 +14,21 @@ import {
   reportProblems,
   withDefinition,
 } from "../output/error_report.ts";
-import { styled } from "../output/terminal.ts";
+import { warn } from "../output/terminal.ts";
 import { ChangeView } from "../progress/change_view.ts";
 import { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { confirmChange, type ConfirmFlags } from "./confirm.ts";
 import { loadCluster } from "./load_cluster.ts";
 import { type ClusterLogin, openCluster } from "./open_cluster.ts";
 import { findOutsideFiles } from "./outside_files.ts";
-import { loadOrRender, type RenderChoices } from "./pending_render.ts";
+import { loadOrRender } from "./pending_render.ts";
 import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
+import type { RenderFlags } from "./prepare_render.ts";
 import { printPlan } from "./print_plan.ts";
 
 /** The options of commands that change machines. Each command has only some of them. */
-export type ChangeOptions = OperationOptions & ConfirmFlags & RenderChoices & {
+export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & {
+  readonly render?: true | undefined;
   readonly allowEdited?: true | undefined;
 };
 
@@ -136,8 +139,7 @@ async function warnAboutExpiry(
 ): Promise<void> {
   const expiring = await expiringCertificates(plan, assets, clock.now());
   for (const { path, daysLeft } of expiring) {
-    const when = daysLeft < 0 ? "has expired" : `expires in ${daysLeft} days`;
-    terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${path} ${when}\n`);
+    warn(terminal, `${path} ${daysLeft < 0 ? "has expired" : `expires in ${daysLeft} days`}`);
   }
   if (expiring.length === 0) return;
   const command = assets.clusterRecord === undefined ? "render" : "certs renew";

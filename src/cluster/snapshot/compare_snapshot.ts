@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { pemEntries } from "../../assets/accepted_keys.ts";
 import { type ClusterSettings, clusterSettings } from "../../assets/cluster_settings.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { isObject } from "../../json.ts";
 import { apiServerSettings } from "../../plan/merged_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -141,7 +142,7 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
 export function describeDifferences(
   { oldKeys, outdatedSecrets, outdatedTokens, otherCA, joinTokens, settings }: SnapshotDifferences,
 ): string[] {
-  const lines: readonly (readonly [isNeeded: boolean, line: string])[] = [
+  return linesIf(
     [oldKeys.length > 0, `read its Secrets with ${oldKeys.join(", ")} from encryption.key.old`],
     [
       outdatedSecrets > 0,
@@ -157,6 +158,5 @@ export function describeDifferences(
       settings.length > 0,
       `replace its settings with those of the definition: ${settings.join(", ")}`,
     ],
-  ];
-  return lines.filter(([isNeeded]) => isNeeded).map(([, line]) => line);
+  );
 }

@@ -1,10 +1,8 @@
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { apiServerAddress } from "../../definition/endpoint.ts";
 import { ConnectionError } from "../../errors.ts";
 import type { SshConnection } from "../../ports.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
-import { parseReadyz } from "./cluster_state.ts";
 import { type EtcdMember, mostCurrentMemberList, parseEtcdMembers } from "./etcd_members.ts";
 import { openStateSession, type StateAnswer, type StateRequest } from "./state_protocol.ts";
 
@@ -90,24 +88,4 @@ export async function fetchEtcdMembers(
     const answer = answers.get(node.nodeName);
     return { node, members: answer && parseEtcdMembers(answer) };
   }));
-}
-
-/**
- * Finds the masters whose own API server is ready, in the given order. Any of them can act for the cluster.
- * @param program text of `templates/state.sh`
- */
-export async function readyMasters<Master extends Connected>(
-  masters: readonly Master[],
-  program: string,
-): Promise<Master[]> {
-  const { answers } = await queryConnected(
-    masters,
-    "ready",
-    program,
-    (node) => [apiServerAddress(node)],
-  );
-  return masters.filter(({ node }) => {
-    const answer = answers.get(node.nodeName);
-    return answer !== undefined && parseReadyz(answer).get(apiServerAddress(node)) === 200;
-  });
 }

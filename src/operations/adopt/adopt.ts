@@ -7,9 +7,10 @@ import { assertAllReachable, assertAllReady } from "../../cluster/preconditions.
 import { findReadyMasters, queryCertificates, queryCluster } from "../../cluster/query_cluster.ts";
 import { assertNoManualSettings } from "../../cluster/settings/manual_settings.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { compareVersions } from "../../definition/version.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { ask, type Change, linesIf, type Operation, type Stage } from "../change.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { type PreflightChoices, quickPreflight } from "../install/check_machines.ts";
 import { bootScriptStage } from "../install/install.ts";
 import { firstSteps } from "../install/install_plan.ts";
@@ -68,7 +69,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
   return {
     document,
     stages: [
-      etcdStage(cluster, document.masters),
+      etcdStage(document.masters),
       bootScriptStage(cluster, title, nodes),
       ...(hasOtherSettings(settings, plan) ? [settingsStage(cluster, settings, nodes, 1)] : []),
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
@@ -85,15 +86,14 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
   };
 }
 
-function etcdStage({ show }: LiveCluster, masters: readonly string[]): Stage {
+function etcdStage(masters: readonly string[]): Stage {
   return {
     title: "etcd becomes a service of the machine, with its data, one after another",
     details: masters,
     nodes: masters,
     async run(sequence) {
       for (const node of masters) {
-        const outcome = await sequence.runTask(node, () => sequence.runs.run(node, "adopt"));
-        show({ kind: "run-ended", node, outcome });
+        await sequence.finish(node, () => sequence.runs.run(node, "adopt"));
       }
     },
   };

@@ -1,3 +1,9 @@
+import { quorumViolation } from "../../cluster/quorum.ts";
+import {
+  type MasterObservation,
+  observeConnectedMaster,
+  observeEach,
+} from "../../cluster/state/observe_masters.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
@@ -6,12 +12,7 @@ import type { Clock } from "../../ports.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
-import { quorumViolation } from "../../cluster/quorum.ts";
-import {
-  type MasterObservation,
-  observeConnectedMaster,
-  observeEach,
-} from "../../cluster/state/observe_masters.ts";
+import type { OperationSequence } from "../sequence.ts";
 import { AvailabilityProbe } from "./availability_probe.ts";
 import { createMasterReport, type MasterDrillReport } from "./drill_report.ts";
 
@@ -42,8 +43,6 @@ export interface DrillOptions {
 export class Drill {
   /** The measurements so far. */
   readonly reports: MasterDrillReport[] = [];
-  /** The outcomes of the runs so far. */
-  readonly outcomes: NodeOutcome[] = [];
   readonly #options: DrillOptions;
 
   constructor(options: DrillOptions) {
@@ -76,16 +75,14 @@ export class Drill {
   }
 
   /**
-   * Stops all masters, one after another, until one does not come back. {@link outcomes} and {@link reports} are valid
-   * even if this throws.
+   * Stops all masters, one after another, until one does not come back. {@link reports} is valid even if this throws.
    * @throws PreconditionError when a master may not be stopped; ConnectionError
    */
-  async run(): Promise<void> {
+  async run(sequence: OperationSequence): Promise<void> {
     for (const node of this.#options.definition.masters) {
+      if (sequence.failed !== undefined) return;
       await this.#assertMayStop(node);
-      const outcome = await this.#stopMaster(node);
-      this.outcomes.push(outcome);
-      if (outcome.state !== "ok") break;
+      sequence.add(await this.#stopMaster(node));
     }
   }
 

@@ -80,9 +80,8 @@ async function runDrill(
 ): Promise<void> {
   const startedAt = ports.clock.now().toISOString();
   try {
-    await drill.run();
+    await drill.run(sequence);
   } finally {
-    for (const outcome of drill.outcomes) sequence.add(outcome);
     const { reports } = drill;
     const skipped = namesOf(masters).filter((name) =>
       !reports.some(({ master }) => master === name)

@@ -10,11 +10,12 @@ import { SnapshotSession } from "../../cluster/snapshot/snapshot_session.ts";
 import { newSnapshotPath } from "../../cluster/snapshot/take_snapshot.ts";
 import type { EtcdMember } from "../../cluster/state/etcd_members.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { PreconditionError, UsageError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { assertCertificatesValid, type ConnectedNode } from "../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
-import { type Change, linesIf, type Operation } from "../change.ts";
+import type { Change, Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import { backupDirectory, planRestore, recoverEtcd, type RestoreInputs } from "./restore_etcd.ts";
@@ -136,7 +137,7 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
   const [heading, ...notes] = describeRecovery(document);
   let isComplete = false;
   const run = async (sequence: OperationSequence): Promise<void> => {
-    const restore = () => recoverEtcd(cluster.runs, nodes, inputs, save);
+    const restore = () => recoverEtcd(sequence, nodes, inputs, save);
     isComplete = await runClaimed(sequence, cluster, claims, { restore });
   };
   return {

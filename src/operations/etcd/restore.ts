@@ -17,8 +17,9 @@ import { SnapshotSession } from "../../cluster/snapshot/snapshot_session.ts";
 import { transferProgress } from "../../cluster/snapshot/transfer_progress.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { AssetsError, ConnectionError, unreachableMastersError } from "../../errors.ts";
-import { type Change, linesIf, type Operation } from "../change.ts";
+import type { Change, Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
@@ -109,7 +110,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
   let isComplete = false;
   const run = async (sequence: OperationSequence): Promise<void> => {
     isComplete = await runClaimed(sequence, cluster, claims, {
-      restore: () => replaceData(cluster, planned),
+      restore: () => replaceData(sequence, cluster, planned),
       // Without any control plane, `hakube install` does it.
       repair: inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare),
     });
@@ -128,6 +129,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
 }
 
 async function replaceData(
+  sequence: OperationSequence,
   cluster: LiveCluster,
   { snapshot, claims, inputs }: PlannedRestore,
 ): Promise<RestoreResult> {
@@ -135,7 +137,7 @@ async function replaceData(
   await uploadSnapshot(cluster, snapshot, inputs);
   if (snapshot.fit !== undefined) await prepareRepairs(snapshot.fit, cluster);
   const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
-  return await restoreEtcd(cluster.runs, nodes, inputs, claims.resumed !== undefined);
+  return await restoreEtcd(sequence, nodes, inputs, claims.resumed !== undefined);
 }
 
 /**

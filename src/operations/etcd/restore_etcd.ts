@@ -1,10 +1,7 @@
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
-import type { OperationName } from "../../plan/operations.ts";
 import type { Claim } from "../../runs/launcher.ts";
-import { mergedOutcome } from "../../runs/node_outcome.ts";
-import type { NodeOutcome, OnFact } from "../../runs/run_events.ts";
-import type { ScriptRuns } from "../../runs/script_runs.ts";
+import { OperationSequence } from "../sequence.ts";
 
 /** Inputs for the scripts on the masters. */
 export type RestoreInputs = {
@@ -49,17 +46,13 @@ export interface RestoredEtcd {
 }
 
 export interface RestoreResult {
-  /** One per node. */
-  readonly outcomes: NodeOutcome[];
-  /** undefined: the restore is not complete. */
-  readonly restored: RestoredEtcd | undefined;
+  /** Absent if the restore is not complete. */
+  readonly restored?: RestoredEtcd;
   /** The first revision of the new etcd cluster, if a master has reported it. The restore may still be incomplete. */
-  readonly revision: string | undefined;
+  readonly revision?: string | undefined;
   /** Whether all masters have their old data, so that other operations may use them. */
-  readonly isUnchanged: boolean;
+  readonly isUnchanged?: boolean;
 }
-
-type Runs = Pick<ScriptRuns, "run">;
 
 /** The nodes of a restore, by name. */
 export interface RestoreNodes {
@@ -75,24 +68,19 @@ export interface RestoreNodes {
  * @param resumes whether an interrupted run may have started the restored etcd already
  */
 export async function restoreEtcd(
-  runs: Runs,
+  sequence: OperationSequence,
   nodes: RestoreNodes,
   inputs: RestoreInputs,
   resumes: boolean,
 ): Promise<RestoreResult> {
   const { masters } = nodes;
-  const prepared = await runOnAll(runs, masters, "restore_prepare", inputs);
-  if (!areOk(prepared)) return unfinished(prepared, !resumes);
-  const replaced = mergeOutcomes(
-    prepared,
-    await runOnAll(runs, masters, "restore_data", inputs),
-  );
-  if (!areOk(replaced)) {
-    // Only before the first restored etcd starts: later there could be two clusters.
-    const isUndone = !resumes && areOk(await runOnAll(runs, masters, "restore_undo", inputs));
-    return unfinished(replaced, isUndone);
+  if (!await sequence.runAll(masters, "restore_prepare", inputs)) return { isUnchanged: !resumes };
+  if (await sequence.runAll(masters, "restore_data", inputs)) {
+    return await startRestored(sequence, nodes, inputs);
   }
-  return await startRestored(runs, nodes, inputs, replaced);
+  // Only before the first restored etcd starts: later there could be two clusters.
+  const undo = new OperationSequence(sequence.runs);
+  return { isUnchanged: !resumes && await undo.runAll(masters, "restore_undo", inputs) };
 }
 
 /** The nodes of a recovery, by name. */
@@ -110,84 +98,51 @@ export interface RecoveryNodes {
  * @param save saves the survivor's data as a snapshot; undefined: an interrupted run has already replaced it
  */
 export async function recoverEtcd(
-  runs: Runs,
+  sequence: OperationSequence,
   { survivor, others, workers }: RecoveryNodes,
   inputs: RestoreInputs,
   save: (() => Promise<void>) | undefined,
 ): Promise<RestoreResult> {
   const masters = [survivor, ...others];
-  if (save !== undefined) {
-    const checked = await runOnAll(runs, masters, "recover_check", inputs);
-    if (!areOk(checked)) return unfinished(checked, true);
+  if (save !== undefined && !await sequence.runAll(masters, "recover_check", inputs)) {
+    return { isUnchanged: true };
   }
-  const stopped = await runOnAll(runs, masters, "recover_stop", inputs);
-  if (!areOk(stopped)) return unfinished(stopped, false);
+  if (!await sequence.runAll(masters, "recover_stop", inputs)) return {};
   await save?.();
-  const replaced = await runOnAll(runs, [survivor], "restore_data", inputs);
-  if (!areOk(replaced)) return unfinished(replaced, false);
-  const result = await startRestored(runs, { masters: [survivor], workers }, inputs, replaced);
+  if (!await sequence.runAll([survivor], "restore_data", inputs)) return {};
+  const result = await startRestored(sequence, { masters: [survivor], workers }, inputs);
   if (result.restored === undefined) return result;
-  const moved = await runOnAll(runs, others, "recover_aside", inputs);
-  return {
-    ...result,
-    outcomes: [...result.outcomes, ...moved],
-    restored: areOk(moved) ? result.restored : undefined,
-  };
+  return await sequence.runAll(others, "recover_aside", inputs)
+    ? result
+    : { revision: result.revision };
 }
 
 /** Starts etcd with its new data, and then everything that has to forget the old data. */
 async function startRestored(
-  runs: Runs,
+  sequence: OperationSequence,
   { masters, workers }: RestoreNodes,
   inputs: RestoreInputs,
-  earlier: readonly NodeOutcome[],
 ): Promise<RestoreResult> {
   const reported = new Map<string, string>();
-  const started = mergeOutcomes(
-    earlier,
-    await runOnAll(runs, masters, "restore_start", inputs, (fact, value) => {
-      reported.set(fact, value);
-    }),
+  const hasStarted = await sequence.runAll(
+    masters,
+    "restore_start",
+    inputs,
+    (fact, value) => void reported.set(fact, value),
   );
   const etcdClusterId = reported.get("etcdClusterId");
-  const etcdRevision = reported.get("etcdRevision");
-  if (!areOk(started)) return { ...unfinished(started, false), revision: etcdRevision };
-  const restarted = await Promise.all(workers.map((name) => runs.run(name, "restart_kubelet")));
-  const isKnown = etcdClusterId !== undefined && etcdRevision !== undefined;
-  // The kubelet of an unreachable node probably restarts anyway, with the node. The same command retries failed nodes.
-  const isDone = restarted.every(({ state }) => state === "ok" || state === "unreachable");
-  return {
-    outcomes: [...started, ...restarted],
-    restored: isKnown && isDone ? { etcdClusterId, etcdRevision } : undefined,
-    revision: etcdRevision,
-    isUnchanged: false,
-  };
-}
-
-async function runOnAll(
-  runs: Runs,
-  names: readonly string[],
-  operation: OperationName,
-  inputs: RestoreInputs,
-  onFact?: OnFact,
-): Promise<NodeOutcome[]> {
-  return await Promise.all(names.map((name) => runs.run(name, operation, inputs, onFact)));
-}
-
-function areOk(outcomes: readonly NodeOutcome[]): boolean {
-  return outcomes.every(({ state }) => state === "ok");
-}
-
-function unfinished(outcomes: NodeOutcome[], isUnchanged: boolean): RestoreResult {
-  return { outcomes, restored: undefined, revision: undefined, isUnchanged };
-}
-
-function mergeOutcomes(
-  earlier: readonly NodeOutcome[],
-  outcomes: readonly NodeOutcome[],
-): NodeOutcome[] {
-  return outcomes.map((outcome, index) => {
-    const before = earlier[index];
-    return before === undefined ? outcome : mergedOutcome(before, outcome);
-  });
+  const revision = reported.get("etcdRevision");
+  if (!hasStarted) return { revision };
+  for (
+    const outcome of await Promise.all(
+      workers.map((name) => sequence.runs.run(name, "restart_kubelet")),
+    )
+  ) {
+    // The kubelet of an unreachable node probably restarts anyway, with the node. The same command retries failed nodes.
+    if (outcome.state === "unreachable") sequence.tolerate(outcome);
+    else sequence.add(outcome);
+  }
+  const isDone = sequence.failed === undefined && etcdClusterId !== undefined &&
+    revision !== undefined;
+  return isDone ? { restored: { etcdClusterId, etcdRevision: revision }, revision } : { revision };
 }

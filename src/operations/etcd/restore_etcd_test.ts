@@ -4,6 +4,7 @@ import { snapshotViolation } from "../../cluster/snapshot/open_snapshot.ts";
 import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
+import { OperationSequence } from "../sequence.ts";
 import { backupDirectory, planRestore, recoverEtcd, restoreEtcd } from "./restore_etcd.ts";
 
 const { masters } = resolvedDefinition();
@@ -62,8 +63,7 @@ const nodes = { masters: ["m0", "m1"], workers: ["w0"] };
 /** Records all runs. The run `NODE OPERATION` in `failing` does not succeed. */
 function recordRuns(failing: string, state: NodeOutcome["state"] = "failed") {
   const started: string[] = [];
-  return {
-    started,
+  const sequence = new OperationSequence({
     run: async (
       node: string,
       operation: string,
@@ -79,7 +79,8 @@ function recordRuns(failing: string, state: NodeOutcome["state"] = "failed") {
       const isOk = `${node} ${operation}` !== failing;
       return { ...skippedOutcome(node, ""), changed: [operation], state: isOk ? "ok" : state };
     },
-  };
+  });
+  return Object.assign(sequence, { started });
 }
 
 const prepared = ["m0 restore_prepare", "m1 restore_prepare"];
@@ -96,7 +97,12 @@ Deno.test("restoreEtcd() finishes each operation on all masters before the next 
   ];
   for (const [failing, expectedRuns, expectedUnchanged] of table) {
     const runs = recordRuns(failing);
-    const { restored, revision, isUnchanged } = await restoreEtcd(runs, nodes, inputs, false);
+    const { restored, revision, isUnchanged = false } = await restoreEtcd(
+      runs,
+      nodes,
+      inputs,
+      false,
+    );
     // Clients may have seen the new revision as soon as etcd was running.
     assert.equal(revision, expectedRuns.includes("m0 restore_start") ? "1000000100" : undefined);
     assert.deepEqual(runs.started, expectedRuns);
@@ -108,13 +114,15 @@ Deno.test("restoreEtcd() finishes each operation on all masters before the next 
 
 Deno.test("restoreEtcd() never puts old data back if a restored etcd may have started before", async () => {
   const runs = recordRuns("m0 restore_data");
-  const { isUnchanged } = await restoreEtcd(runs, nodes, inputs, true);
+  const { isUnchanged = false } = await restoreEtcd(runs, nodes, inputs, true);
   assert.deepEqual(runs.started, replaced);
   assert.equal(isUnchanged, false);
 });
 
 Deno.test("restoreEtcd() returns one outcome per node, with all changes", async () => {
-  const { outcomes } = await restoreEtcd(recordRuns(""), nodes, inputs, false);
+  const sequence = recordRuns("");
+  await restoreEtcd(sequence, nodes, inputs, false);
+  const { outcomes } = sequence;
   assert.deepEqual(outcomes.map(({ node }) => node), ["m0", "m1", "w0"]);
   assert.deepEqual(outcomes[0]?.changed, ["restore_prepare", "restore_data", "restore_start"]);
 });
@@ -144,7 +152,7 @@ Deno.test("recoverEtcd() stops etcd on all masters before the new cluster starts
   for (const [failing, expectedRuns, expectedUnchanged] of table) {
     const runs = recordRuns(failing);
     const save = () => Promise.resolve(void runs.started.push("save"));
-    const { restored, isUnchanged } = await recoverEtcd(runs, recovery, inputs, save);
+    const { restored, isUnchanged = false } = await recoverEtcd(runs, recovery, inputs, save);
     assert.deepEqual(runs.started, expectedRuns);
     assert.equal(isUnchanged, expectedUnchanged, failing);
     assert.equal(restored !== undefined, failing === "");

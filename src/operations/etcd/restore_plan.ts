@@ -7,9 +7,9 @@ import {
 } from "../../cluster/snapshot/snapshot_fields.ts";
 import type { SnapshotRecord } from "../../cluster/snapshot/snapshot_record.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { Claim } from "../../runs/launcher.ts";
-import { linesIf } from "../change.ts";
 import type { RepairPlan } from "./plan_repairs.ts";
 import { repairsMeaning } from "./repair_restored.ts";
 import { backupDirectoryField } from "./run_claimed.ts";

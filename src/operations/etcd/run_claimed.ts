@@ -56,16 +56,11 @@ export async function runClaimed(
   const { ports, assets: { directory } } = cluster;
   const before = assertClusterInstalled(cluster);
   await claims.take();
-  const { outcomes, restored, revision, isUnchanged } = await restore();
-  if (restored === undefined) {
-    for (const outcome of outcomes) sequence.add(outcome);
-    if (revision !== undefined) await recordEtcdRevision(ports, directory, before, revision);
-  } else {
-    // A worker that is off does not stop the repairs.
-    for (const outcome of outcomes) sequence.tolerate(outcome);
+  const { restored, revision, isUnchanged } = await restore();
+  if (restored !== undefined) {
     await replaceEtcdCluster(ports, directory, before, restored);
     await repair?.();
-  }
+  } else if (revision !== undefined) await recordEtcdRevision(ports, directory, before, revision);
   const isComplete = restored !== undefined && sequence.failed === undefined;
   if (isComplete || isUnchanged) await claims.release();
   return isComplete;

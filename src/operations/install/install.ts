@@ -14,7 +14,6 @@ import {
   comparisonHint,
   describeScripts,
   firstSteps,
-  type InstallationSummary,
   installHeading,
   installPlanFields,
   loadBalancerNote,
@@ -53,10 +52,10 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const { plan, assets } = cluster;
   const nodes = selectNodes(plan, request.names);
   const planned = await planInstallation(cluster, nodes, request.allowPartial);
-  const { bootstrap, changed, joiningMasters } = planned.summary;
+  const { bootstrap, changed, joiningMasters } = planned;
   const isFirst = assets.clusterRecord === undefined;
   return {
-    document: installPlanFields(plan, nodes, planned.summary, assets.directory),
+    document: installPlanFields(plan, nodes, planned, assets.directory),
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
@@ -85,11 +84,6 @@ export async function joiningStages(
   return await loadBalancerStages(cluster, plan, joiningMasters);
 }
 
-interface PlannedScripts {
-  readonly installation: Installation;
-  readonly summary: InstallationSummary;
-}
-
 /**
  * Runs the boot scripts of these nodes in parallel.
  * @param planned without it, the stage decides at its start how the nodes form the cluster
@@ -98,10 +92,10 @@ export function bootScriptStage(
   cluster: LiveCluster,
   title: string,
   nodes: readonly NodeDefinition[],
-  planned?: PlannedScripts,
+  planned?: Installation,
 ): Stage {
   const { plan, assets: { directory } } = cluster;
-  const known = planned?.summary ?? { inProgress: [], changed: [] };
+  const known = planned ?? { inProgress: [], changed: [] };
   const current = async () => planned ??= await planInstallation(cluster, nodes, false);
   return {
     title,
@@ -109,10 +103,10 @@ export function bootScriptStage(
     nodes: namesOf(nodes),
     // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
     ...(planned === undefined && { check: async () => void await current() }),
-    document: async () => installPlanFields(plan, nodes, (await current()).summary, directory),
+    document: async () => installPlanFields(plan, nodes, await current(), directory),
     async run(sequence) {
-      const { installation } = await current();
-      for (const outcome of await installation.run()) sequence.add(outcome);
+      const installation = await current();
+      sequence.add(...await installation.run());
       if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
       throw new InterruptedError("stopped before the final steps, which configure the cluster", [
         "run the same command again to finish",
@@ -125,30 +119,21 @@ async function planInstallation(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
   allowPartial: boolean,
-): Promise<PlannedScripts> {
+): Promise<Installation> {
   const installation = await Installation.plan({
     ...cluster,
     nodes,
     allowPartial,
     onEvent: cluster.show,
   });
-  const { bootstrap, inProgress, joiningMasters } = installation;
-  const changed = await installation.changedScripts();
-  await assertEtcdIsUpdated(cluster, changed);
-  return { installation, summary: { bootstrap, inProgress, changed, joiningMasters } };
-}
-
-/** After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd. */
-async function assertEtcdIsUpdated(
-  cluster: LiveCluster,
-  changed: readonly string[],
-): Promise<void> {
   const { plan, assets: { clusterRecord } } = cluster;
-  if (clusterRecord === undefined || clusterRecord.createdWith !== undefined) return;
+  if (clusterRecord === undefined || clusterRecord.createdWith !== undefined) return installation;
+  // After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd.
   const masters = cluster.masters.filter(({ node, facts }) =>
-    changed.includes(node.nodeName) && facts.etcdData
+    installation.changed.includes(node.nodeName) && facts.etcdData
   );
   const { answers } = await queryCluster(cluster, "versions", masters);
   const outdated = [...answers].filter(([name, answer]) => !hasEtcdSettings(plan, name, answer));
   assertNoUpdate(plan.definition.clusterName, outdated.map(([name]) => name), []);
+  return installation;
 }

@@ -2,9 +2,10 @@ import { z } from "zod";
 import { assetsOption } from "../../assets/asset_inventory.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
-import { linesIf } from "../change.ts";
+import type { Installation } from "./installation.ts";
 import type { BootstrapPlan } from "./plan_bootstrap.ts";
 
 export const installPlanDocument = jsonDocument("InstallPlan", {
@@ -26,15 +27,10 @@ export const installPlanDocument = jsonDocument("InstallPlan", {
     .describe("Masters that join a running cluster. Add them to an external load balancer."),
 });
 
-/** What is known before the first script runs. */
-export interface InstallationSummary {
-  readonly bootstrap: BootstrapPlan;
-  /** Names of the nodes where a run is in progress. */
-  readonly inProgress: readonly string[];
-  /** Names of the nodes whose script differs from the one that ran there last. */
-  readonly changed: readonly string[];
-  readonly joiningMasters: readonly string[];
-}
+type InstallationSummary = Pick<
+  Installation,
+  "bootstrap" | "inProgress" | "changed" | "joiningMasters"
+>;
 
 /** The installation plan as JSON. */
 export function installPlanFields(

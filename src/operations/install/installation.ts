@@ -1,45 +1,37 @@
-import type { CheckedAssets } from "../../assets/check_assets.ts";
 import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.ts";
-import { sha256 } from "../../assets/digest.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
+import { sha256 } from "../../assets/digest.ts";
 import { versionsOf } from "../../assets/versions.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
-import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
-import type { Ports } from "../../ports.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import { getNodePlan } from "../../plan/plan.ts";
 import type { BootInputs } from "../../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
-import type { ScriptRuns } from "../../runs/script_runs.ts";
 import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
-import { type BootstrapPlan, planForNodes } from "./plan_bootstrap.ts";
+import { type BootstrapPlan, type BootstrapRequest, planForNodes } from "./plan_bootstrap.ts";
 
-export interface InstallationOptions {
-  readonly runs: ScriptRuns;
-  readonly plan: ClusterPlan;
-  readonly assets: CheckedAssets;
-  readonly ports: Pick<Ports, "files" | "clock" | "random">;
-  /** The nodes to install, in the definition's order. */
-  readonly nodes: readonly NodeDefinition[];
-  readonly allowPartial: boolean;
-  /** `user@host`, for the record in `cluster.json`. */
-  readonly startedBy: string;
-  /** Parallel reads of boot scripts. */
-  readonly concurrency: number;
-  /** Aborted: start nothing new. */
-  readonly stop: AbortSignal;
+export interface InstallationOptions
+  extends
+    BootstrapRequest,
+    Pick<LiveCluster, "runs" | "ports" | "startedBy" | "concurrency" | "stop"> {
   readonly onEvent: OnProgress;
 }
 
 /** An installation whose bootstrap is planned. Nothing changes on the nodes until {@link run}. */
 export class Installation {
   readonly bootstrap: BootstrapPlan;
+  /** Names of the nodes whose boot script differs from the one that ran there last. */
+  readonly changed: readonly string[];
   readonly #options: InstallationOptions;
   /** Writing `cluster.json`; defined once etcd has reached quorum. */
   #recorded: Promise<void> | undefined;
-  #clusterPhaseSkipped = false;
+  /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
+  clusterPhaseSkipped = false;
 
-  private constructor(options: InstallationOptions, bootstrap: BootstrapPlan) {
+  private constructor(options: InstallationOptions, bootstrap: BootstrapPlan, changed: string[]) {
+    this.changed = changed;
     this.#options = options;
     this.bootstrap = bootstrap;
   }
@@ -55,8 +47,14 @@ export class Installation {
       options.plan.definition.masters[0];
     const initMaster = initialized ? "" : first?.nodeName ?? "";
     options.onEvent({ kind: "decided", etcd, hadQuorum, initialized, initMaster });
-    const installation = new Installation(options, bootstrap);
-    if (installation.#hasUnknownSettings) await installation.#assertOnlyNewNodes();
+    const changed = await mapLimit(options.nodes, options.concurrency, async ({ nodeName }) => {
+      const last = options.runs.nodes.get(nodeName)?.facts.scriptSha256 ?? "";
+      return last !== "" && last !== sha256(await options.assets.script(nodeName))
+        ? [nodeName]
+        : [];
+    });
+    const installation = new Installation(options, bootstrap, changed.flat());
+    if (installation.#hasUnknownSettings) installation.#assertOnlyNewNodes();
     return installation;
   }
 
@@ -65,13 +63,13 @@ export class Installation {
     return this.bootstrap.initialized && hasUnknownSettings(this.#options.assets.clusterRecord);
   }
 
-  async #assertOnlyNewNodes(): Promise<void> {
+  #assertOnlyNewNodes(): void {
     const { plan, nodes, runs } = this.#options;
     const hasJoined = (name: string): boolean => runs.nodes.get(name)?.facts.joined ?? false;
     assertNoUpdate(
       plan.definition.clusterName,
-      (await this.changedScripts()).filter(hasJoined),
-      nodes.map(({ nodeName }) => nodeName).filter((name) => !hasJoined(name)),
+      this.changed.filter(hasJoined),
+      namesOf(nodes).filter((name) => !hasJoined(name)),
     );
   }
 
@@ -82,29 +80,12 @@ export class Installation {
       .map(([name]) => name);
   }
 
-  /** Names of the nodes whose boot script differs from the one that ran there last. */
-  async changedScripts(): Promise<string[]> {
-    const { nodes, assets, runs, concurrency } = this.#options;
-    const changed = await mapLimit(nodes, concurrency, async ({ nodeName }) => {
-      const last = runs.nodes.get(nodeName)?.facts.scriptSha256 ?? "";
-      return last !== "" && last !== sha256(await assets.script(nodeName)) ? [nodeName] : [];
-    });
-    return changed.flat();
-  }
-
   /** Names of the masters that join a running cluster, new or replaced. */
   get joiningMasters(): string[] {
     if (!this.bootstrap.initialized) return [];
-    return this.#options.nodes
-      .filter(({ nodeName, role }) =>
-        role === "master" && this.#options.runs.nodes.get(nodeName)?.facts.controlPlane === false
-      )
-      .map(({ nodeName }) => nodeName);
-  }
-
-  /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
-  get clusterPhaseSkipped(): boolean {
-    return this.#clusterPhaseSkipped;
+    const { nodes, runs } = this.#options;
+    return namesOf(nodes.filter(({ role }) => role === "master"))
+      .filter((name) => runs.nodes.get(name)?.facts.controlPlane === false);
   }
 
   /** Runs the boot scripts on all nodes in parallel. @returns one outcome per node, in the definition's order */
@@ -155,8 +136,8 @@ export class Installation {
     );
     const master = this.#finishingMaster(outcomes);
     if (stillRunning || master === undefined) return outcomes;
-    this.#clusterPhaseSkipped = this.#options.stop.aborted;
-    if (this.#clusterPhaseSkipped) return outcomes;
+    this.clusterPhaseSkipped = this.#options.stop.aborted;
+    if (this.clusterPhaseSkipped) return outcomes;
     const finished = await this.#runPhase(master, "cluster");
     if (!outcomes.some(({ node }) => node === master)) {
       return finished.state === "ok" ? outcomes : [...outcomes, finished];
@@ -168,7 +149,7 @@ export class Installation {
 
   /** The first master that was installed successfully. If none was selected, any master of the running cluster. */
   #finishingMaster(outcomes: readonly NodeOutcome[]): string | undefined {
-    const masters = this.#options.plan.definition.masters.map(({ nodeName }) => nodeName);
+    const masters = namesOf(this.#options.plan.definition.masters);
     const states = new Map(outcomes.map(({ node, state }) => [node, state]));
     return masters.find((name) => states.get(name) === "ok") ??
       masters.find((name) =>

@@ -3,6 +3,7 @@ import { sha256 } from "../../assets/digest.ts";
 import {
   allNodes,
   type ClusterDefinition,
+  namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import { quote, quoteAll } from "../../definition/quote.ts";
@@ -60,7 +61,7 @@ export function planBootstrap(cluster: ClusterFacts): BootstrapPlan {
   const { definition, facts, selected, caSha256 } = cluster;
   assertSameCluster(facts, { clusterName: definition.clusterName, caSha256 });
   assertInstalledVersions(cluster);
-  const names = definition.masters.map(({ nodeName }) => nodeName);
+  const names = namesOf(definition.masters);
   const masters = names.flatMap((name): NamedFacts[] => {
     const known = facts.get(name);
     return known === undefined ? [] : [[name, known]];
@@ -152,7 +153,7 @@ function assertEtcdNotMoved(
   });
   const [first] = moved;
   if (first === undefined) return;
-  const names = moved.map(({ nodeName }) => nodeName).join(" ");
+  const names = namesOf(moved).join(" ");
   throw new PreconditionError(
     `${quote(first.nodeName)} has the data of the etcd member at ${
       facts.get(first.nodeName)?.etcdPeerUrl
@@ -220,7 +221,7 @@ function assertReleaseOfRunningCluster(
     ...etcd.map((version) => `etcd: the masters run ${version}, the definition has ${etcdVersion}`),
   ];
   if (differences.length === 0) return;
-  const names = quoteAll(nodes.map(({ nodeName }) => nodeName));
+  const names = quoteAll(namesOf(nodes));
   throw new PreconditionError(`${names} cannot join, because the masters run another release`, [
     ...differences,
     "to upgrade the cluster first, and add them afterwards: hakube apply DEFINITION",
@@ -252,7 +253,7 @@ export async function planForNodes(
   const cluster: ClusterFacts = {
     definition,
     facts: new Map([...connected.nodes].map(([name, { facts }]) => [name, facts])),
-    selected: new Set(nodes.map(({ nodeName }) => nodeName)),
+    selected: new Set(namesOf(nodes)),
     hasClusterRecord: assets.clusterRecord !== undefined,
     caSha256: await readCADigests(assets),
     allowPartial,

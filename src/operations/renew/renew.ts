@@ -175,7 +175,7 @@ export function renewalPlan({ clusterName, nodes, certificates, order, force, da
   /** Without `force`, certificates with fewer days left are renewed. */
   readonly days: number;
 }): RenewalPlan {
-  const places = [undefined, ...nodes.map(({ nodeName }) => nodeName)].map((node) => {
+  const places = [undefined, ...namesOf(nodes)].map((node) => {
     const renewable = certificates.filter((certificate) =>
       certificate.node === node && ["render", "renew"].includes(certificate.renewal)
     );

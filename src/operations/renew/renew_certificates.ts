@@ -104,7 +104,7 @@ function assertRestoresQuorum(state: RenewalState): void {
     !selected.includes(master) || !connected.has(master.nodeName)
   );
   if (missing.length < members.length / 2 || forceQuorumLoss) return;
-  const names = quoteAll(missing.map(({ nodeName }) => nodeName));
+  const names = quoteAll(namesOf(missing));
   throw new PreconditionError(
     `etcd's certificates have expired, so most masters must be renewed together; missing: ${names}`,
     [
@@ -122,7 +122,7 @@ function assertRestoresQuorum(state: RenewalState): void {
  * @throws PreconditionError when their data belongs to several
  */
 function assertOneEtcdCluster({ selected, etcdClusters }: RenewalState): string | undefined {
-  const names = selected.map(({ nodeName }) => nodeName)
+  const names = namesOf(selected)
     .filter((name) => (etcdClusters.get(name) ?? "") !== "");
   const byCluster = Map.groupBy(names, (name) => etcdClusters.get(name));
   const [first, second] = byCluster.values();

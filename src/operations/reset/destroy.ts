@@ -45,8 +45,7 @@ function planDestruction(cluster: LiveCluster, request: DestroyRequest): Change 
       details: describeDestruction(definition, failures, cluster.nodesOfOtherClusters),
       nodes: names,
       async run(sequence) {
-        const outcomes = await cleanNodes(sequence.runs, names, request, cluster.show);
-        for (const outcome of outcomes) sequence.add(outcome);
+        await cleanNodes(sequence, names, request);
         if (sequence.failed === undefined) retired = await retireClusterRecord(ports, directory);
       },
     }],

@@ -1,8 +1,3 @@
-import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { quoteAll } from "../../definition/quote.ts";
-import { PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
 import {
   computeQuorum,
   type Member,
@@ -10,6 +5,15 @@ import {
   quorumProblem,
   removalViolation,
 } from "../../cluster/quorum.ts";
+import {
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../../definition/cluster_definition.ts";
+import { quoteAll } from "../../definition/quote.ts";
+import { PreconditionError } from "../../errors.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import type { NodeFacts } from "../../runs/launcher.ts";
 
 /** A node to remove from the cluster. */
 export interface LeavingNode {
@@ -110,7 +114,7 @@ function leavingNodes(
 function assertMasterRemains({ definition, names }: ResetFacts): void {
   const { clusterName, masters } = definition;
   if (masters.some(({ nodeName }) => !names.includes(nodeName))) return;
-  const removed = quoteAll(masters.map(({ nodeName }) => nodeName));
+  const removed = quoteAll(namesOf(masters));
   throw new PreconditionError(
     `without ${removed} the cluster "${clusterName}" would have no master`,
     [`to destroy the whole cluster: hakube reset --all --confirm ${clusterName} DEFINITION`],

@@ -13,13 +13,13 @@ import {
 } from "../../cluster/query_cluster.ts";
 import type { EtcdMember } from "../../cluster/state/etcd_members.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import { quote } from "../../definition/quote.ts";
+import { linesIf, quote } from "../../definition/quote.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { UsageError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
-import { ask, type Change, linesIf, type Operation, type Stage } from "../change.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
 import { resetNodes, type ResetSettings } from "./reset_nodes.ts";
@@ -157,7 +157,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
     nodes: [coordinator, removal.names].flat(),
     document: () => resetFields(cluster.plan.definition.clusterName, plan),
     check: async () => void await planRemoval(cluster, removal),
-    run: (sequence) => resetNodes(sequence, plan, removal.settings, cluster.show),
+    run: (sequence) => resetNodes(sequence, plan, removal.settings),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { OperationName } from "../../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
-import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
+import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { LeavingNode, ResetPlan } from "./plan_reset.ts";
@@ -24,30 +24,20 @@ export async function resetNodes(
   sequence: OperationSequence,
   { coordinator, nodes }: ResetPlan,
   settings: ResetSettings,
-  onEvent: OnProgress,
 ): Promise<void> {
   for (const node of nodes) {
-    const task = () => resetNode(sequence.runs, coordinator, node, settings);
-    onEvent({
-      kind: "run-ended",
-      node: node.name,
-      outcome: await sequence.runTask(node.name, task),
-    });
+    await sequence.finish(node.name, () => resetNode(sequence.runs, coordinator, node, settings));
   }
 }
 
 /** Cleans all these nodes at the same time, without removing them from the cluster. It is destroyed anyway. */
 export async function cleanNodes(
-  runs: Runs,
+  sequence: OperationSequence,
   names: readonly string[],
   settings: Pick<ResetSettings, "purgePackages">,
-  onEvent: OnProgress,
-): Promise<NodeOutcome[]> {
-  return await Promise.all(names.map(async (name) => {
-    const outcome = await runs.run(name, "clean", cleanInputs("lost", settings));
-    onEvent({ kind: "run-ended", node: name, outcome });
-    return outcome;
-  }));
+): Promise<void> {
+  const clean = (name: string) => sequence.runs.run(name, "clean", cleanInputs("lost", settings));
+  await Promise.all(names.map((name) => sequence.finish(name, () => clean(name))));
 }
 
 /** Drains a node, removes its etcd member, cleans the machine, and deletes the node from the cluster. */

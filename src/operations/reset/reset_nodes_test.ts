@@ -51,8 +51,8 @@ async function remove(
   how: ResetSettings,
   onEvent: OnProgress,
 ) {
-  const sequence = new OperationSequence(runs);
-  await resetNodes(sequence, plan, how, onEvent);
+  const sequence = new OperationSequence(runs, onEvent);
+  await resetNodes(sequence, plan, how);
   return sequence.outcomes;
 }
 
@@ -160,7 +160,8 @@ Deno.test("resetNodes() does not expect another cluster to have removed its memb
 
 Deno.test("cleanNodes() cleans all nodes, even if one fails", async () => {
   const runs = new RecordedRuns("m0 clean");
-  const outcomes = await cleanNodes(runs, ["m0", "w0"], { purgePackages: true }, ignoreEvent);
-  assert.deepEqual(outcomes.map(({ state }) => state), ["failed", "ok"]);
+  const sequence = new OperationSequence(runs);
+  await cleanNodes(sequence, ["m0", "w0"], { purgePackages: true });
+  assert.deepEqual(sequence.outcomes.map(({ state }) => state), ["failed", "ok"]);
   assert.deepEqual(runs.inputs[1], { etcdMember: "lost", purgePackages: "yes" });
 });

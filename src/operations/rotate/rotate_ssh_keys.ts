@@ -34,7 +34,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
   const action = started.length === 0 ? "start" : "continue";
   const names = namesOf(selectNodes(plan, namesOf(started)));
   await refreshFacts(cluster);
-  const document = sshKeysPlan({ clusterName, action, names, failures });
+  const document = sshKeysPlan({ clusterName, action }, names, failures);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const outcomes = await rotateSshKeys(action === "start" ? await keys.start() : started, {
       runs: sequence.runs,
@@ -46,7 +46,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
         cluster.tryLogin(getNodePlan(plan, nodeName).node, privateKey),
       onEvent: cluster.show,
     });
-    for (const outcome of outcomes) sequence.add(outcome);
+    sequence.add(...outcomes);
   };
   return {
     document,
@@ -63,17 +63,15 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
 }
 
 /** Lists the nodes that get a new key, and the unreachable ones. */
-export function sshKeysPlan({ clusterName, action, names, failures }: {
-  readonly clusterName: string;
-  readonly action: "start" | "continue";
-  readonly names: readonly string[];
-  readonly failures: ReadonlyMap<string, { readonly message: string }>;
-}): RotationPlan {
+export function sshKeysPlan(
+  plan: Pick<RotationPlan, "clusterName" | "action">,
+  names: readonly string[],
+  failures: ReadonlyMap<string, Error>,
+): RotationPlan {
   return {
     kind: "RotationPlan",
-    clusterName,
     key: "ssh-keys",
-    action,
+    ...plan,
     nodes: names.filter((name) => !failures.has(name)),
     unreachable: names.flatMap((node) => {
       const failure = failures.get(node);

@@ -32,8 +32,7 @@ export async function applySettings(
 ): Promise<void> {
   const { masters, workers, oldAddresses, changesKubeProxy, encryption } = rollout;
   if (rollout.needsNodeCertificates) {
-    const nodes = [...masters, ...workers.flat()];
-    await Promise.all(nodes.map((name) => sequence.run(name, "renew_kubelet")));
+    await sequence.runAll([...masters, ...workers.flat()], "renew_kubelet");
   }
   if (encryption !== undefined && encryption.stage === undefined) {
     await encryption.advance("accepted");
@@ -41,7 +40,7 @@ export async function applySettings(
   if (oldAddresses.length > 0) {
     // The new address must work everywhere before anything uses it.
     for (const name of masters) await sequence.run(name, "api_address");
-    await Promise.all(workers.flat().map((name) => sequence.run(name, "api_address")));
+    await sequence.runAll(workers.flat(), "api_address");
   }
   const addresses = { oldAddresses: oldAddresses.join(" ") };
   for (const [index, name] of masters.entries()) {
@@ -54,9 +53,7 @@ export async function applySettings(
   if (encryption !== undefined && sequence.failed === undefined) {
     await encryptSecrets(sequence, masters, encryption);
   }
-  for (const batch of workers) {
-    await Promise.all(batch.map((name) => sequence.run(name, "apply_settings", addresses)));
-  }
+  for (const batch of workers) await sequence.runAll(batch, "apply_settings", addresses);
 }
 
 /** Now all masters can read encrypted Secrets, so they may write them. */

@@ -1,3 +1,4 @@
+import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
 import {
   appliedSettings,
   assertFixedSettings,
@@ -12,6 +13,7 @@ import type { QueryResults } from "../../cluster/state/query_nodes.ts";
 import { targetVersions, type UpgradeState } from "../../cluster/state/upgrade_state.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
 import { assertUpgradable } from "../upgrade/plan_upgrade.ts";
 
 /** What each master answers about its settings, by name. */
@@ -47,10 +49,7 @@ export async function assertSettingsCanChange(
     state.nodes.map(({ node }) => node).filter(({ role }) => role === "master"),
   );
   assertAllReady(masters, await findReadyMasters(cluster), "new settings");
-  const { encryption, settings } = clusterRecord ?? {};
-  const startsEncryption = definition.encryptionAtRest &&
-    (encryption !== undefined || settings?.["encryptionAtRest"] === false);
-  if (startsEncryption && (state.etcdMembers ?? []).length > masters.length) {
+  if (startsEncryption(plan, clusterRecord) && (state.etcdMembers ?? []).length > masters.length) {
     throw new PreconditionError(
       `"${definition.clusterName}" has a master that is not in the definition, and that could not read encrypted Secrets`,
       ["to find it: hakube status DEFINITION", "to remove it: hakube reset DEFINITION NODE"],
@@ -61,4 +60,13 @@ export async function assertSettingsCanChange(
     plan,
     applied: appliedSettings(clusterRecord ?? {}),
   });
+}
+
+/** Whether the encryption of Secrets has to be turned on, or is not complete. */
+export function startsEncryption(
+  { definition }: ClusterPlan,
+  record: ClusterRecord | undefined,
+): boolean {
+  return definition.encryptionAtRest &&
+    (record?.encryption !== undefined || !encryptsSecrets(record));
 }

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import type { ChangeableAssets } from "../../assets/change_assets.ts";
 import { type ClusterRecord, replaceSettings } from "../../assets/cluster_record.ts";
 import {
   appliedSettings,
@@ -19,18 +18,14 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { queryCluster, queryUpgradeState } from "../../cluster/query_cluster.ts";
 import { configuredFlags } from "../../cluster/settings/settings_in_effect.ts";
 import { controlPlanePrograms } from "../../cluster/state/control_plane_flags.ts";
-import {
-  type ClusterDefinition,
-  namesOf,
-  type NodeDefinition,
-} from "../../definition/cluster_definition.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { parseEndpoint } from "../../definition/endpoint.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Stage } from "../change.ts";
 import { type OperationSequence, splitIntoBatches } from "../sequence.ts";
-import { applySettings, type EncryptionStart } from "./apply_settings.ts";
-import { assertSettingsCanChange } from "./check_settings.ts";
+import { applySettings } from "./apply_settings.ts";
+import { assertSettingsCanChange, startsEncryption } from "./check_settings.ts";
 
 /** A setting that changes. */
 export const settingFields = {
@@ -114,11 +109,6 @@ function withOldNames(plan: ClusterPlan, addresses: readonly string[]): ClusterP
   return planCluster({ ...definition, masterFQDNs: [...definition.masterFQDNs, ...names] });
 }
 
-interface SettingsChange {
-  readonly settings: ClusterSettings;
-  readonly encryption: ClusterRecord["encryption"];
-}
-
 async function changeSettings(
   sequence: OperationSequence,
   { plan, assets, ports }: LiveCluster,
@@ -133,9 +123,20 @@ async function changeSettings(
     ...applied.slice(1).filter((one) => !isDeepStrictEqual(one, settings)),
     settings,
   ];
-  const record = (change: SettingsChange) =>
-    assets.change(() => replaceSettings(ports, assets.directory, { unfinished, ...change }));
-  await record({ settings: applied[0] ?? {}, encryption: assets.clusterRecord?.encryption });
+  const [current = {}] = applied;
+  const stage = assets.clusterRecord?.encryption;
+  const record = (settings: ClusterSettings, encryption: ClusterRecord["encryption"]) =>
+    assets.change(() =>
+      replaceSettings(ports, assets.directory, { unfinished, settings, encryption })
+    );
+  await record(current, stage);
+  const encryption = !startsEncryption(plan, assets.clusterRecord) ? undefined : {
+    keyName: parseEncryptionKeys(await assets.readLine(assetPaths.encryptionKey))[0]?.name ?? "",
+    stage,
+    // From now on, encryption cannot be turned off.
+    advance: (next: ClusterRecord["encryption"]) =>
+      record({ ...current, encryptionAtRest: true }, next),
+  };
   const names = (wanted: string) => namesOf(nodes.filter(({ role }) => role === wanted));
   await applySettings(sequence, {
     masters: names("master"),
@@ -145,29 +146,7 @@ async function changeSettings(
     changesKubeProxy: applied.some(({ kubeProxy }) =>
       !isDeepStrictEqual(kubeProxy, settings["kubeProxy"])
     ),
-    encryption: await encryptionStart(plan.definition, assets, record),
+    encryption,
   });
   if (sequence.failed === undefined) await replaceSettings(ports, assets.directory, { settings });
-}
-
-/**
- * @param record replaces the settings in the assets
- * @returns undefined if Secrets are encrypted already, or stay unencrypted
- */
-async function encryptionStart(
-  definition: ClusterDefinition,
-  assets: ChangeableAssets,
-  record: (change: SettingsChange) => Promise<void>,
-): Promise<EncryptionStart | undefined> {
-  const { settings = {}, encryption } = assets.clusterRecord ?? {};
-  if (!definition.encryptionAtRest) return undefined;
-  if (encryption === undefined && settings["encryptionAtRest"] !== false) return undefined;
-  const [key] = parseEncryptionKeys(await assets.readLine(assetPaths.encryptionKey));
-  return {
-    keyName: key?.name ?? "",
-    stage: encryption,
-    // From now on, encryption cannot be turned off.
-    advance: (stage) =>
-      record({ settings: { ...settings, encryptionAtRest: true }, encryption: stage }),
-  };
 }

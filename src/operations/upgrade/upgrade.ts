@@ -11,16 +11,10 @@ import {
 import { newSnapshotPath, saveSnapshot } from "../../cluster/snapshot/take_snapshot.ts";
 import { targetVersions } from "../../cluster/state/upgrade_state.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import {
-  ask,
-  type Change,
-  linesIf,
-  type Operation,
-  type PlanDocument,
-  type Stage,
-} from "../change.ts";
+import { ask, type Change, type Operation, type PlanDocument, type Stage } from "../change.ts";
 import { type DrainLimits, drainNote } from "../drain_limits.ts";
 import { renewalStage } from "../renew/renew.ts";
 import type { OperationSequence } from "../sequence.ts";

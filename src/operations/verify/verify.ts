@@ -39,13 +39,11 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
       const node = await blameUnreachable(cluster, masters, () => findCoordinator(cluster));
       const run = async (sequence: OperationSequence): Promise<void> => {
         const findings = new VerifyFindings();
-        sequence.add(
-          await sequence.runs.run(node, "verify", {}, (name, value) => {
-            // Another verify is in progress, possibly on another master.
-            if (name === "waiting") cluster.show({ kind: "waiting", node, startedBy: value });
-            else findings.add(name, value);
-          }),
-        );
+        await sequence.run(node, "verify", {}, (name, value) => {
+          // Another verify is in progress, possibly on another master.
+          if (name === "waiting") cluster.show({ kind: "waiting", node, startedBy: value });
+          else findings.add(name, value);
+        });
         if (sequence.failed !== undefined) return;
         onReport(findings.report({ clusterName, masters: masters.length, node }));
       };

@@ -455,7 +455,7 @@ readonly probe_seconds=240
 step() {
   start_step "$1"
   # What the first probe misses is not an error, because the action changes it.
-  if prefix='found: ' with_timeout $probe_seconds "$3"; then
+  if may_fail with_timeout $probe_seconds "$3"; then
     finish_step "$1" ok 0
   elif with_timeout "$2" "$4" && with_timeout $probe_seconds "$3"; then
     finish_step "$1" changed 0
@@ -474,25 +474,31 @@ hook() {
   fi
 }
 
-# wait_step NAME SECONDS FUNCTION: a step that only waits or checks
-wait_step() { hook "$@"; }
+# wait_step NAME SECONDS FUNCTION: a step that only waits or checks, so a user may stop the run in its waits
+wait_step() { may_stop=yes hook "$@"; }
 
 # with_timeout SECONDS FUNCTION: runs a function of this script in a new bash, and kills it after SECONDS.
 # The new bash keeps `set -e` working: bash ignores it in any command whose exit code is tested, for
 # example by `if`.
 with_timeout() { timeout --kill-after=10 "$1" /bin/bash "$script" "$2" </dev/null; }
 
+# A user can ask the run to stop, with Ctrl-C or `hakube cancel`. The launcher then creates this file.
+is_asked_to_stop() { [ -e /run/hakube/stop ]; }
+
+stop_before() { # STEP
+  record "\"event\":\"stopped\",\"before\":\"$1\""
+  exit 75
+}
+
 start_step() { # NAME
   number=$((number + 1)) began=${EPOCHREALTIME/./}
-  if [ -e /run/hakube/stop ]; then
-    record "\"event\":\"stopped\",\"before\":\"$1\""
-    exit 75
-  fi
+  if is_asked_to_stop; then stop_before "$1"; fi
   record "\"event\":\"start\",\"step\":\"$1\",\"number\":$number,\"of\":$steps"
 }
 
 finish_step() { # NAME RESULT EXIT-CODE [TIME-LIMIT]
   local milliseconds=$(((${EPOCHREALTIME/./} - began) / 1000)) fields
+  if [ "$3" = 75 ] && is_asked_to_stop; then stop_before "$1"; fi # see wait_for
   if [ "$3" = 124 ] || [ "$3" = 137 ]; then echo "step $1 was stopped: it took longer than $4 s" >&2; fi
   printf -v fields '"event":"done","step":"%s","number":%d,"of":%d,"result":"%s","exit":%d,"seconds":%d.%03d' \
     "$1" "$number" "$steps" "$2" "$3" $((milliseconds / 1000)) $((milliseconds % 1000))
@@ -525,8 +531,15 @@ decision() {
 
 # die MESSAGE: fails the step, or a probe
 die() {
-  printf '%s\n' "${prefix:-}$*" >&2
+  printf '%s\n' "$*" >&2
   exit 1
+}
+
+# may_fail COMMAND...: runs a command whose failure is not an error. Its output is marked, so that hakube does not show
+# it as progress. The lines of wait_for stay as they are.
+may_fail() {
+  "$@" 2>&1 | sed --unbuffered --regexp-extended '/^(finished )?waiting for /!s/^/found: /' >&2
+  return "${PIPESTATUS[0]}"
 }
 
 # in_seconds NUMBER: prints when that will be, in seconds since the boot. SECONDS would follow the clock, which
@@ -540,17 +553,21 @@ in_seconds() {
 has_passed() { [ "$(in_seconds 0)" -ge "$1" ]; } # TIME
 
 # wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. On timeout, it prints the last output.
+# With may_stop=yes, it leaves the step if a user asks the run to stop. Set that only where nothing is half done.
 wait_for() {
   local end what=$2 output
   end=$(in_seconds "$1")
   shift 2
+  echo "waiting for $what" >&2
   until output=$("$@" 2>&1); do
+    if [ "${may_stop-}" = yes ] && is_asked_to_stop; then exit 75; fi
     if has_passed "$end"; then
       echo "timed out waiting for $what${output:+; last output: $output}" >&2
       return 1
     fi
     sleep 1
   done
+  echo "finished waiting for $what" >&2
 }
 
 # retry_for SECONDS COMMAND...: repeats a command that a short network failure can break

@@ -212,7 +212,9 @@ turn_off_swap() {
 # cloud-init may still be changing the same files. If it is installed but never runs, it would wait forever.
 wait_for_cloud_init() {
   if [[ $(cloud-init status 2>/dev/null) != *running* ]]; then return 0; fi
+  echo 'waiting for cloud-init'
   timeout 300 cloud-init status --wait >/dev/null || echo 'warning: cloud-init has failed, or has not finished after 300 s' >&2
+  echo 'finished waiting for cloud-init'
 }
 
 # After a boot, the clock may still jump. An air-gapped site may have no time server, so this is not an error:
@@ -335,7 +337,7 @@ repair_dpkg() {
 
 # The daily update of a fresh machine can hold these locks for minutes. apt does not wait for the lock on its
 # package lists.
-wait_for_apt() { wait_for 600 'another apt or dpkg to finish' /bin/bash "$script" apt_is_idle; }
+wait_for_apt() { may_stop=yes wait_for 600 'another apt or dpkg to finish' /bin/bash "$script" apt_is_idle; }
 
 apt_is_idle() {
   if lslocks --noheadings --output=PATH | grep --extended-regexp '^/var/lib/(apt/lists|dpkg)/lock'; then
@@ -799,7 +801,7 @@ start_load_balancer() {
     install_from_distribution haproxy
     # The package starts a service that has nothing to do.
     systemctl disable --quiet --now haproxy
-    systemctl reset-failed haproxy || true
+    may_fail systemctl reset-failed haproxy || true
   fi
   load_balancer_files write
   systemctl daemon-reload
@@ -875,7 +877,8 @@ END_OF_FILE
 node_has_joined() {
   join_files file_matches
   [ -e /etc/kubernetes/kubelet.conf ] || die "$node_name has not joined"
-  wait_for 30 'the kubelet' systemctl is-active kubelet # it may still be starting after a boot
+  # The kubelet may still be starting after a boot.
+  systemctl is-active --quiet kubelet || wait_for 30 'the kubelet' systemctl is-active kubelet
   kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=20s get node $node_name --output=name
 }
 
@@ -893,7 +896,7 @@ join_cluster() {
     if wait_for 60 "the node $node_name to appear in the cluster" /bin/bash "$script" node_has_joined; then return 0; fi
     echo 'an earlier join did not finish: starting over'
   fi
-  wait_for 1800 "the cluster at $control_plane_endpoint to accept new nodes" /bin/bash "$script" cluster_accepts_nodes
+  may_stop=yes wait_for 1800 "the masters to accept new nodes at $control_plane_endpoint" /bin/bash "$script" cluster_accepts_nodes
   # kubeadm gives up after ten seconds if the API server that answers it fails.
   retry_for 60 /bin/bash "$script" run_kubeadm_join
   # Until it had its certificate, the kubelet was refused as an anonymous user and backed off. A restart
@@ -1046,7 +1049,7 @@ readonly probe_seconds=240
 step() {
   start_step "$1"
   # What the first probe misses is not an error, because the action changes it.
-  if prefix='found: ' with_timeout $probe_seconds "$3"; then
+  if may_fail with_timeout $probe_seconds "$3"; then
     finish_step "$1" ok 0
   elif with_timeout "$2" "$4" && with_timeout $probe_seconds "$3"; then
     finish_step "$1" changed 0
@@ -1065,25 +1068,31 @@ hook() {
   fi
 }
 
-# wait_step NAME SECONDS FUNCTION: a step that only waits or checks
-wait_step() { hook "$@"; }
+# wait_step NAME SECONDS FUNCTION: a step that only waits or checks, so a user may stop the run in its waits
+wait_step() { may_stop=yes hook "$@"; }
 
 # with_timeout SECONDS FUNCTION: runs a function of this script in a new bash, and kills it after SECONDS.
 # The new bash keeps `set -e` working: bash ignores it in any command whose exit code is tested, for
 # example by `if`.
 with_timeout() { timeout --kill-after=10 "$1" /bin/bash "$script" "$2" </dev/null; }
 
+# A user can ask the run to stop, with Ctrl-C or `hakube cancel`. The launcher then creates this file.
+is_asked_to_stop() { [ -e /run/hakube/stop ]; }
+
+stop_before() { # STEP
+  record "\"event\":\"stopped\",\"before\":\"$1\""
+  exit 75
+}
+
 start_step() { # NAME
   number=$((number + 1)) began=${EPOCHREALTIME/./}
-  if [ -e /run/hakube/stop ]; then
-    record "\"event\":\"stopped\",\"before\":\"$1\""
-    exit 75
-  fi
+  if is_asked_to_stop; then stop_before "$1"; fi
   record "\"event\":\"start\",\"step\":\"$1\",\"number\":$number,\"of\":$steps"
 }
 
 finish_step() { # NAME RESULT EXIT-CODE [TIME-LIMIT]
   local milliseconds=$(((${EPOCHREALTIME/./} - began) / 1000)) fields
+  if [ "$3" = 75 ] && is_asked_to_stop; then stop_before "$1"; fi # see wait_for
   if [ "$3" = 124 ] || [ "$3" = 137 ]; then echo "step $1 was stopped: it took longer than $4 s" >&2; fi
   printf -v fields '"event":"done","step":"%s","number":%d,"of":%d,"result":"%s","exit":%d,"seconds":%d.%03d' \
     "$1" "$number" "$steps" "$2" "$3" $((milliseconds / 1000)) $((milliseconds % 1000))
@@ -1116,8 +1125,15 @@ decision() {
 
 # die MESSAGE: fails the step, or a probe
 die() {
-  printf '%s\n' "${prefix:-}$*" >&2
+  printf '%s\n' "$*" >&2
   exit 1
+}
+
+# may_fail COMMAND...: runs a command whose failure is not an error. Its output is marked, so that hakube does not show
+# it as progress. The lines of wait_for stay as they are.
+may_fail() {
+  "$@" 2>&1 | sed --unbuffered --regexp-extended '/^(finished )?waiting for /!s/^/found: /' >&2
+  return "${PIPESTATUS[0]}"
 }
 
 # in_seconds NUMBER: prints when that will be, in seconds since the boot. SECONDS would follow the clock, which
@@ -1131,17 +1147,21 @@ in_seconds() {
 has_passed() { [ "$(in_seconds 0)" -ge "$1" ]; } # TIME
 
 # wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. On timeout, it prints the last output.
+# With may_stop=yes, it leaves the step if a user asks the run to stop. Set that only where nothing is half done.
 wait_for() {
   local end what=$2 output
   end=$(in_seconds "$1")
   shift 2
+  echo "waiting for $what" >&2
   until output=$("$@" 2>&1); do
+    if [ "${may_stop-}" = yes ] && is_asked_to_stop; then exit 75; fi
     if has_passed "$end"; then
       echo "timed out waiting for $what${output:+; last output: $output}" >&2
       return 1
     fi
     sleep 1
   done
+  echo "finished waiting for $what" >&2
 }
 
 # retry_for SECONDS COMMAND...: repeats a command that a short network failure can break

@@ -51,7 +51,9 @@ async function namesDefinition(
   const [first] = positionals;
   if (first === undefined) return false;
   if (isOnlyArgument || first === "-" || hasDefinitionName(first)) return true;
-  if (positionals.length < minimum) return false;
+  if (positionals.length < minimum || positionals.length === 1 && first.endsWith(".db")) {
+    return false;
+  }
   return first.includes("/") || await files.stat(first) !== undefined;
 }
 

@@ -8,7 +8,7 @@ import { UsageError } from "../../../errors.ts";
 import { safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { otherCommandHint } from "../../output/command_hints.ts";
-import { example, styledTitle } from "../../output/help_configuration.ts";
+import { captureHelp, example, plainOutput, styledTitle } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { helpTopics } from "../../reference/help_topics.ts";
 import type { helpDocument } from "./about_documents.ts";
@@ -35,12 +35,6 @@ export function addHelpCommand(program: Program, { terminal }: CommandContext): 
     });
 }
 
-/** For text that is not shown in this terminal. */
-export const plainOutput: OutputConfiguration = {
-  getOutHelpWidth: () => 80,
-  getOutHasColors: () => false,
-};
-
 /** @throws UsageError when there is neither such a command nor such a topic */
 async function helpText(
   program: Program,
@@ -66,15 +60,6 @@ function unknownNameError(parent: CommandUnknownOpts, name: string, program: Pro
   return new UsageError(`there is no command or topic "${name}"`, [
     otherCommandHint(name) ?? didYouMean(name, [...new Set(known)]),
   ]);
-}
-
-/** Returns the complete output of `--help`. */
-export function captureHelp(command: CommandUnknownOpts, overrides: OutputConfiguration): string {
-  let text = "";
-  const output = command.configureOutput();
-  command.configureOutput({ ...overrides, writeOut: (part) => text += part }).outputHelp();
-  command.configureOutput(output);
-  return text;
 }
 
 async function topicText(

@@ -1,9 +1,8 @@
 import { safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { example } from "../../output/help_configuration.ts";
+import { captureHelp, example, plainOutput } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import type { manualPageDocument } from "./about_documents.ts";
-import { captureHelp, plainOutput } from "./help_command.ts";
 
 /** `hakube man` */
 export function addManCommand(program: Program, { terminal }: CommandContext): void {

@@ -14,8 +14,8 @@ export function addVersionCommand(program: Program, context: CommandContext): vo
     .description("Show the version of hakube and the Kubernetes versions that it supports.")
     .option("--licenses", "show the licenses of all software in hakube")
     .addHelpText("after", example("hakube version --json", "hakube version --licenses"))
-    .action(async (options, command) => {
-      await showVersion({ ...options, ...command.optsWithGlobals() }, context);
+    .action(async (_options, command) => {
+      await showVersion(command.optsWithGlobals(), context);
     });
 }
 

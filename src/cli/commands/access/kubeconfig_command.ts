@@ -1,34 +1,31 @@
+import type { Kubeconfig } from "../../../assets/kubeconfig.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { apiServerPort, formatEndpoint } from "../../../definition/endpoint.ts";
 import { UsageError } from "../../../errors.ts";
-import type { Kubeconfig } from "../../../assets/kubeconfig.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe, safeDocument, safeJson } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
+import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { parseOutputPath, writeOutput } from "../../output/write_output.ts";
 import type { kubeconfigWrittenDocument } from "./access_documents.ts";
+import { parseDuration } from "./parse_duration.ts";
 
 /** `hakube kubeconfig DEFINITION` */
 export function addKubeconfigCommand(program: Program, context: CommandContext): void {
-  program
-    .command("kubeconfig")
+  clusterCommand(program, "kubeconfig")
     .summary("create a kubeconfig with a new client certificate")
     .description(
       "Create a kubeconfig with a new client certificate. It uses the address of the load balancer, or " +
         "of a master if each node has its own load balancer.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addOption(assetsDirOption())
     .option("--merge", "add it to ~/.kube/config (or KUBECONFIG), and make it the current context")
     .option("-o, --output <file>", "write to this file, with mode 0600; with --merge: add it there")
     .option("--force", "replace an existing file; with --merge: a cluster of the same name")
     .option("--server <url>", "URL of the Kubernetes API; default: the load balancer or a master")
     .option("--ttl <duration>", "validity of the certificate, for example 90m or 30d", "24h")
     .option("--group <name>", "Kubernetes group of the user", "kubeadm:cluster-admins")
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText(
       "after",
       example(
@@ -131,18 +128,6 @@ function defaultServer(definition: ClusterDefinition): string {
     ? { host: masterFQDNs[0] ?? masters[0]?.publicIP ?? "", port: apiServerPort }
     : masterLoadBalancerAddress;
   return `https://${formatEndpoint(endpoint)}`;
-}
-
-/** Parses `--ttl`. @returns hours @throws UsageError */
-export function parseDuration(text: string): number {
-  const match = /^([1-9]\d{0,5})([mhd])$/.exec(text);
-  if (match === null) {
-    throw new UsageError(`--ttl "${text}" is not a valid duration`, [
-      "use for example 90m, 24h or 30d",
-    ]);
-  }
-  const hours = { m: 1 / 60, h: 1, d: 24 }[match[2] as "m" | "h" | "d"];
-  return Number(match[1]) * hours;
 }
 
 function parseServer(url: string): string {

@@ -1,19 +1,18 @@
 import { UsageError } from "../../../errors.ts";
-import { safe, safeDocument } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
+import { safeDocument } from "../../../safe_text.ts";
+import type { CommandContext, Program } from "../../cli_context.ts";
+import { clusterCommand, type ClusterFlags } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-import { printDocument, styled } from "../../output/terminal.ts";
+import { printDocument, warn } from "../../output/terminal.ts";
 import type { userDataDocument } from "./access_documents.ts";
-import { parseDuration } from "./kubeconfig_command.ts";
+import { parseDuration } from "./parse_duration.ts";
 
 /** Enough for a job that prints new user data every night, even if it fails once. */
 const maxHours = 50;
 
 /** `hakube user-data DEFINITION` */
 export function addUserDataCommand(program: Program, context: CommandContext): void {
-  program
-    .command("user-data")
+  clusterCommand(program, "user-data")
     .summary("print cloud-init user data for workers that join by themselves")
     .description(
       "Print cloud-init user data for the machines of an auto scaling group. A machine that boots with it " +
@@ -21,31 +20,22 @@ export function addUserDataCommand(program: Program, context: CommandContext): v
         "The user data contains a credential. Until it expires, everybody who can read the user data can add " +
         "workers to the cluster.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addOption(assetsDirOption())
     .option("--ttl <duration>", `how long machines can use it to join, at most ${maxHours}h`, "1h")
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText(
       "after",
       example(
-        "hakube user-data cluster.json >user-data",
-        "hakube user-data cluster.json --ttl 26h >user-data && gzip -9f user-data",
+        "hakube user-data >user-data",
+        "hakube user-data --ttl 26h >user-data && gzip -9f user-data",
       ),
     )
-    .action(async (path, options, command) => {
-      await runUserData(path, { ...options, ...command.optsWithGlobals() }, context);
+    .action(async (path, _options, command) => {
+      await runUserData(path, command.optsWithGlobals(), context);
     });
-}
-
-interface UserDataOptions extends GlobalOptions {
-  readonly assetsDir: string;
-  readonly ttl: string;
-  readonly allowTwoMasters?: true | undefined;
 }
 
 async function runUserData(
   path: string,
-  options: UserDataOptions,
+  options: ClusterFlags & { readonly ttl: string },
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
@@ -66,7 +56,7 @@ async function runUserData(
       `the definition of "${plan.definition.clusterName}" has no autoscaling`,
       [
         'add "autoscaling": { "namePrefix": "auto-" } to the definition',
-        "then run: hakube render DEFINITION && hakube apply DEFINITION",
+        "then run: hakube apply DEFINITION",
       ],
     );
   }
@@ -77,11 +67,8 @@ async function runUserData(
     { ...secrets, assets, ports },
   );
   if (!options.quiet && compressedSize > ec2Limit) {
-    const label = styled(terminal, "yellow", "warning");
     const size = (compressedSize / 1024).toFixed(1);
-    terminal.err(
-      safe`${label}: this user data has ${size} KiB after gzip, but EC2 accepts only 16 KiB\n`,
-    );
+    warn(terminal, `this user data has ${size} KiB after gzip, but EC2 accepts only 16 KiB`);
   }
   if (!options.json) return terminal.out(safeDocument(text));
   const document = { kind: "UserData", expires, compressedSize, userData: text } as const;

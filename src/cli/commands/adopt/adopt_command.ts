@@ -1,10 +1,10 @@
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { ignorePreflightOption, withOperationOptions } from "../../options.ts";
+import { ignorePreflightOption, operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube adopt DEFINITION` */
 export function addAdoptCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("adopt"))
+  operationCommand(program, "adopt", "cluster definition")
     .summary("take over a running cluster that kubeadm created")
     .description(
       "Take over a running cluster that kubeadm created, with etcd on its masters. This is new, and " +
@@ -15,15 +15,10 @@ export function addAdoptCommand(program: Program, context: CommandContext): void
         "Masters change one after another, and the cluster stays in use. If the command is " +
         "interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition")
     .addOption(ignorePreflightOption())
-    .addHelpText(
-      "after",
-      example("hakube adopt cluster.json --dry-run", "hakube adopt cluster.json"),
-    )
-    .action(async (path, options, command) => {
+    .addHelpText("after", example("hakube adopt --dry-run", "hakube adopt"))
+    .action(async (path, _options, command) => {
       const { runAdopt } = await import("./run_adopt.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(await runAdopt(path, all, context));
+      context.setExitCode(await runAdopt(path, command.optsWithGlobals(), context));
     });
 }

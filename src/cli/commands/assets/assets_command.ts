@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { AssetsError, UsageError } from "../../../errors.ts";
+import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -13,7 +14,6 @@ import {
   readEncryption,
 } from "../../session/age_secrets.ts";
 import type { assetsExportDocument, assetsImportDocument } from "./assets_documents.ts";
-import { quoteForShell } from "../../../quote_for_shell.ts";
 
 const exportExample = [
   "hakube assets export cluster.age",
@@ -45,8 +45,8 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .option("--passphrase-file <file>", "read the passphrase from this file, mode 0600")
     .option("--force", "replace the file if it exists")
     .addHelpText("after", example(...exportExample))
-    .action(async (file, options, command) => {
-      await runExport(file, { ...options, ...command.optsWithGlobals() }, context);
+    .action(async (file, _options, command) => {
+      await runExport(file, command.optsWithGlobals(), context);
     });
   assets
     .command("import")
@@ -59,8 +59,8 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .option("--identity-file <file>", "file with an age identity, mode 0600")
     .option("--passphrase-file <file>", "read the passphrase from this file, mode 0600")
     .addHelpText("after", example(importExample))
-    .action(async (file, options, command) => {
-      await runImport(file, { ...options, ...command.optsWithGlobals() }, context);
+    .action(async (file, _options, command) => {
+      await runImport(file, command.optsWithGlobals(), context);
     });
 }
 

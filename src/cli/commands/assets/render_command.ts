@@ -2,11 +2,12 @@ import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
-import { clusterArguments, reportProblems } from "../../output/error_report.ts";
+import type { CommandContext, Program } from "../../cli_context.ts";
+import { clusterCommand } from "../../options.ts";
+import { clusterArguments } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
-import { printDocument, type Terminal } from "../../output/terminal.ts";
+import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
+import type { RenderFlags } from "../../session/prepare_render.ts";
 import type { renderReportDocument } from "./assets_documents.ts";
 
 /** Longer lists of files are cut. */
@@ -14,8 +15,7 @@ const maxListedFiles = 40;
 
 /** `hakube render DEFINITION` */
 export function addRenderCommand(program: Program, context: CommandContext): void {
-  program
-    .command("render")
+  clusterCommand(program, "render")
     .summary("generate the secrets and a boot script for each node")
     .description(
       "Generate the assets of a cluster: certificates, SSH keys, and a boot script for " +
@@ -23,8 +23,6 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
         "Run this command again whenever you change the definition. It updates the scripts and keeps " +
         "existing secrets.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addOption(assetsDirOption())
     .option(
       "--overwrite-secrets",
       "replace all secrets; if a cluster uses them, add --destroy-cluster",
@@ -35,28 +33,20 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
     )
     .option("--no-overwrite-scripts", "do not update existing boot scripts")
     .option("--prune", "delete files that the definition no longer needs")
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .option(
       "--allow-outside-files",
       "allow hooks and secrets that are not in the definition's directory",
     )
-    .addHelpText(
-      "after",
-      example("hakube render cluster.json", "less assets/scripts/master0.sh"),
-    )
-    .action(async (path, options, command) => {
-      await runRender(path, { ...options, ...command.optsWithGlobals() }, context);
+    .addHelpText("after", example("hakube render", "less assets/scripts/master0.sh"))
+    .action(async (path, _options, command) => {
+      await runRender(path, command.optsWithGlobals(), context);
     });
 }
 
-interface RenderCommandOptions extends GlobalOptions {
-  readonly assetsDir: string;
-  readonly overwriteSecrets?: true | undefined;
+interface RenderCommandOptions extends RenderFlags {
   readonly destroyCluster?: string | undefined;
   readonly overwriteScripts: boolean;
   readonly prune?: true | undefined;
-  readonly allowTwoMasters?: true | undefined;
-  readonly allowOutsideFiles?: true | undefined;
 }
 
 async function runRender(
@@ -65,42 +55,18 @@ async function runRender(
   context: CommandContext,
 ): Promise<void> {
   const { ports, readInput, terminal } = context;
-  const [{ loadDefinition }, outside, { planCluster }, assets, scripts, templates] = await Promise
-    .all([
-      import("../../session/load_cluster.ts"),
-      import("../../session/outside_files.ts"),
-      import("../../../plan/plan_cluster.ts"),
-      import("../../../assets/render_assets.ts"),
-      import("../../../assets/render_script.ts"),
-      import("../../../assets/templates.ts"),
-    ]);
-  const { definition, warnings } = await loadDefinition(path, ports, readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-    changesSettings: true,
-    // New secrets are for a new cluster.
-    assets: options.overwriteSecrets
-      ? undefined
-      : { directory: options.assetsDir, rendersAgain: true },
-  });
-  if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
-  const target = { definition, path, assetsDir: options.assetsDir };
-  const outsideFiles = await outside.confirmOutsideFiles(
-    target,
-    !!options.allowOutsideFiles,
-    context,
-  );
-
-  const plan = planCluster(definition);
-  const renderScript = scripts.scriptRenderer(plan, await templates.readTemplates(ports.files));
-  const report = await assets.renderAssets(plan, renderScript, options.assetsDir, ports, {
+  const { readDefinitionText } = await import("../../session/load_cluster.ts");
+  const { prepareRender } = await import("../../session/prepare_render.ts");
+  const text = await readDefinitionText(path, ports.files, readInput);
+  const report = await (await prepareRender(path, text, options, context)).write({
     overwriteSecrets: options.overwriteSecrets ?? false,
     destroyCluster: options.destroyCluster,
     overwriteScripts: options.overwriteScripts,
     prune: options.prune ?? false,
-    outsideFiles,
   });
 
-  if (options.json) return printJson(report, terminal);
+  const document = { kind: "RenderReport", ...report } as const;
+  if (options.json) return printDocument<typeof renderReportDocument>(terminal, document);
   if (options.quiet) return;
   const where = clusterArguments(path, options.assetsDir);
   printText(report, where, terminal);
@@ -124,11 +90,9 @@ function printText(report: RenderReport, definition: string, terminal: Terminal)
   const { directory, written, unchanged, pruned, orphans, removedNodes, restricted, warnings } =
     report;
   for (const { path, mode } of restricted) {
-    terminal.err(
-      safe`warning: other users could read ${path}; changed its mode from ${mode} to 700\n`,
-    );
+    warn(terminal, `other users could read ${path}; changed its mode from ${mode} to 700`);
   }
-  for (const warning of warnings) terminal.err(safe`warning: ${warning}\n`);
+  for (const warning of warnings) warn(terminal, warning);
   const isFirst = unchanged === 0 && written.every(({ change }) => change === "new");
   const byPath = isFirst ? [] : written.toSorted((a, b) => a.path < b.path ? -1 : 1);
   for (const { path, reason } of byPath.slice(0, maxListedFiles)) {
@@ -148,8 +112,4 @@ function printText(report: RenderReport, definition: string, terminal: Terminal)
     );
   }
   terminal.err(safe`wrote ${written.length} files to ${directory}, ${unchanged} unchanged\n`);
-}
-
-function printJson(report: RenderReport, terminal: Terminal): void {
-  printDocument<typeof renderReportDocument>(terminal, { kind: "RenderReport", ...report });
 }

@@ -1,26 +1,23 @@
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { assetsDirOption, withLoginOptions } from "../../options.ts";
+import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube cancel DEFINITION` */
 export function addCancelCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(program.command("cancel"))
+  withLoginOptions(clusterCommand(program, "cancel"))
     .summary("stop the scripts that are running on nodes")
     .description(
       "Stop the scripts that are running on nodes, whoever started them. Each one stops before its " +
         "next step, or in a wait that is safe to leave.\n\n" +
         "Nothing is undone. To continue, run the command that started them again.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .option("--node <node>", "only this node; can be repeated", collect)
     .option("-y, --yes", "do not ask for confirmation")
     .option("--dry-run", "show the running scripts, and exit")
-    .addOption(assetsDirOption())
-    .addHelpText("after", example("hakube cancel cluster.json --node worker0"))
-    .action(async (path, options, command) => {
+    .addHelpText("after", example("hakube cancel --node worker0"))
+    .action(async (path, _options, command) => {
       const { runCancel } = await import("./run_cancel.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(await runCancel(path, all, context));
+      context.setExitCode(await runCancel(path, command.optsWithGlobals(), context));
     });
 }
 

@@ -1,21 +1,35 @@
-import { readAssetsUnverified } from "../../../assets/check_assets.ts";
-import { readTemplates } from "../../../assets/templates.ts";
+import { z } from "zod";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { formatCount } from "../../../definition/quote.ts";
-import { exitCodes, InterruptedError } from "../../../errors.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import { findRuns, type NodeRunState, cancelRun } from "../../../runs/cancel_runs.ts";
-import { connectNodes, readCADigests, assertSameCluster, type ConnectedNodes } from "../../../runs/connect_nodes.ts";
-import { runnerFromEnvironment } from "../../../runs/launcher.ts";
+import { exitCodes } from "../../../errors.ts";
+import { jsonDocument } from "../../../json_document.ts";
+import { ask } from "../../../operations/change.ts";
+import {
+  cancelRun,
+  findRuns,
+  nodeRunSchema,
+  type NodeRunState,
+} from "../../../runs/cancel_runs.ts";
+import {
+  assertSameCluster,
+  type ConnectedNodes,
+  connectNodes,
+  readCADigests,
+} from "../../../runs/connect_nodes.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
-import type { cancellationDocument } from "./cancel_documents.ts";
+import { confirmChange } from "../../session/confirm.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
-type CancelOptions = Omit<OperationOptions, "logDir" | "concurrency" | "reconnectTimeout"> & {
+export const cancellationDocument = jsonDocument("Cancellation", {
+  commands: ["cancel"],
+  meaning: "How the runs have ended. With `--dry-run`: the runs in progress.",
+}, { nodes: z.array(nodeRunSchema).describe("All nodes except the idle ones.") });
+
+type CancelOptions = ReadOptions & Pick<OperationOptions, "yes" | "dryRun"> & {
   readonly node?: readonly string[] | undefined;
 };
 
@@ -25,29 +39,16 @@ export async function runCancel(
   options: CancelOptions,
   context: CommandContext,
 ): Promise<number> {
-  const { ports, readInput, terminal } = context;
-  const { definition } = await loadDefinition(path, ports, readInput, { allowTwoMasters: true });
-  const plan = planCluster(definition);
+  const { terminal } = context;
+  const plan = await loadPlan(path, { ...options, allowTwoMasters: true }, context);
   const nodes = selectNodes(plan, options.node ?? []);
-  const assets = await readAssetsUnverified(plan, options.assetsDir, ports.files);
-  const concurrency = 50;
-  await using login = await prepareLogin(
-    { plan, assets },
-    nodes,
-    { ...options, concurrency },
-    context,
-  );
-  await using connected = await connectNodes({ masters: [] }, nodes, {
-    connect: (node) => login.connect(node),
-    launcher: (await readTemplates(ports.files)).launcher,
-    runner: runnerFromEnvironment(context.environment),
-    concurrency,
-    onEvent: () => {},
-  });
+  await using access = await reachNodes(plan, nodes, options, context);
+  await using connected = await connectNodes(nodes, access);
+  const { assets } = access;
   const caSha256 = assets === undefined ? [] : await readCADigests(assets);
   const busy = [...connected.nodes].filter(([, { facts }]) => facts.run !== null);
   const facts = busy.map(([name, { facts }]) => [name, facts] as const);
-  if (caSha256.length > 0) assertSameCluster(facts, { ...definition, caSha256 });
+  if (caSha256.length > 0) assertSameCluster(facts, { ...plan.definition, caSha256 });
 
   const runs = await stopRuns(await findRuns(nodes, connected), connected, options, context);
   if (options.json) {
@@ -72,10 +73,7 @@ async function stopRuns(
   const count = runs.map(report).filter(({ state }) => state === "running").length;
   if (runs.length === 0) say("no script is running");
   if (count === 0 || dryRun) return runs;
-  const question = `Stop ${formatCount(count, "script")}?`;
-  if (!yes && prompter.interactive && !await prompter.confirm(question)) {
-    throw new InterruptedError("nothing was changed");
-  }
+  await confirmChange(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, prompter);
   say("waiting until each script reaches a safe point; then you can continue with its command");
   return await Promise.all(runs.map(async (run) => {
     const node = run.state === "running" ? nodes.get(run.node) : undefined;

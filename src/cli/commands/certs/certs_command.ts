@@ -1,10 +1,5 @@
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
-import {
-  assetsDirOption,
-  parseCount,
-  withLoginOptions,
-  withOperationOptions,
-} from "../../options.ts";
+import { clusterCommand, operationCommand, parseCount, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
 
@@ -14,53 +9,43 @@ export function addCertsCommand(program: Program, context: CommandContext): void
     .command("certs")
     .summary("list and renew certificates")
     .description("List certificates with their expiry dates, and renew them.")
-    .addHelpText("after", example("hakube certs list cluster.json"));
+    .addHelpText("after", example("hakube certs list"));
   addListCommand(certs, context);
   addRenewCommand(certs, context);
 }
 
 function addListCommand(certs: ParentCommand, context: CommandContext): void {
-  withLoginOptions(certs.command("list"))
+  withLoginOptions(clusterCommand(certs, "list"))
     .summary("list certificates and when they expire")
     .description(
       "List all certificates in the assets and on the nodes, and when they expire.\n\n" +
         "The exit code is 7 if a certificate has fewer days left than --warn-days.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes (default: all)")
-    .addOption(assetsDirOption())
     .option("--warn-days <number>", "warn about certificates with fewer days left", parseCount, 90)
     .option("--concurrency <number>", "number of parallel connections", parseCount, 50)
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText(
-      "after",
-      example("hakube certs list cluster.json", "hakube certs list cluster.json master0 --json"),
-    )
-    .action(async (path, nodes, options, command) => {
+    .addHelpText("after", example("hakube certs list", "hakube certs list master0 --json"))
+    .action(async (path, nodes, _options, command) => {
       const { runCertsList } = await import("./run_certs_list.ts");
-      await runCertsList(path, nodes, { ...options, ...command.optsWithGlobals() }, context);
+      await runCertsList(path, nodes, command.optsWithGlobals(), context);
     });
 }
 
 function addRenewCommand(certs: ParentCommand, context: CommandContext): void {
-  withOperationOptions(certs.command("renew"))
+  operationCommand(certs, "renew")
     .summary("renew the certificates in the assets and on the nodes")
     .description(
       "Renew all certificates that expire soon, except the CAs.\n\n" +
         "Restarts etcd and the control plane on one master after another, then the kubelets. With three " +
         "or more masters there is no downtime. If the command is interrupted, run it again to continue.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes (default: all)")
     .option("--force", "renew certificates that do not expire soon, too")
     .option(
       "--force-quorum-loss <name>",
       "name of the cluster, to confirm that etcd may lose quorum for a moment",
     )
-    .addHelpText(
-      "after",
-      example("hakube certs renew cluster.json", "hakube certs renew cluster.json --force --yes"),
-    )
+    .addHelpText("after", example("hakube certs renew", "hakube certs renew --force --yes"))
     .action((path, names, { force = false, forceQuorumLoss }, command) =>
       runOperation(path, command, context, async () => {
         const { renew } = await import("../../../operations/renew/renew.ts");

@@ -1,5 +1,7 @@
+import { z } from "zod";
 import { readStateScript } from "../../../assets/templates.ts";
 import {
+  certificateSchema,
   expiringSoon,
   listAssetCertificates,
   type ListedCertificate,
@@ -8,24 +10,34 @@ import {
 import type { LoadedCluster } from "../../../cluster/live_cluster.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { queryNodes, type QueryResults } from "../../../cluster/state/query_nodes.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
+import { namesOf, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes } from "../../../errors.ts";
-import type { DocumentFields } from "../../../json_document.ts";
+import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
 import { safe, type TextPart } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
+import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
-import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
+import { printDocument, styled, type Terminal, warn } from "../../output/terminal.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
-import type { certificateListDocument } from "./certs_documents.ts";
+import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
-export interface CertsListOptions extends GlobalOptions, LoginFlags {
-  readonly assetsDir: string;
-  readonly concurrency: number;
-  readonly warnDays: number;
-  readonly allowTwoMasters?: true | undefined;
-}
+export const certificateListDocument = jsonDocument("CertificateList", {
+  commands: ["certs list"],
+  meaning: "The certificates in the assets and on the nodes, and when they expire.",
+}, {
+  warnDays: z.int().describe("The value of `--warn-days`."),
+  passed: z.boolean()
+    .describe(
+      "Whether no certificate expires within `warnDays` days. Otherwise the exit code is 7.",
+    ),
+  certificates: z.array(certificateSchema)
+    .describe("The certificates in the assets, then those on the nodes."),
+  unreachable: z.array(z.object({
+    node: z.string().describe("Name of the node."),
+    message: z.string().describe("Why the node is unreachable."),
+  })).describe("Nodes whose certificates are missing from the list."),
+});
+
+export type CertsListOptions = ReadOptions & { readonly warnDays: number };
 
 /** Runs `hakube certs list`. */
 export async function runCertsList(
@@ -40,11 +52,10 @@ export async function runCertsList(
   const nodes = selectNodes(cluster.plan, names);
   const results = await queryCertificates(cluster, nodes, options, context);
   const now = ports.clock.now();
-  const nodeNames = nodes.map(({ nodeName }) => nodeName);
   const list = certificateList(
     [
       ...await listAssetCertificates(cluster.plan, cluster.assets, now),
-      ...listNodeCertificates(nodeNames, results, now),
+      ...listNodeCertificates(namesOf(nodes), results, now),
     ],
     results.failures,
     options.warnDays,
@@ -72,12 +83,9 @@ async function queryCertificates(
     }
     return { answers: new Map(), failures: new Map() };
   }
-  const login = await prepareLogin(cluster, nodes, options, context);
-  return await queryNodes(nodes, "certificates", {
-    connect: (node) => login.connect(node),
-    program: await readStateScript(context.ports.files),
-    concurrency: options.concurrency,
-  });
+  await using access = await reachNodes(cluster.plan, nodes, options, context);
+  const program = await readStateScript(context.ports.files);
+  return await queryNodes(nodes, "certificates", { ...access, program });
 }
 
 export type CertificateList = DocumentFields<typeof certificateListDocument>;
@@ -113,10 +121,7 @@ export function printCertificates(
       terminal.out(safe`  ${name}  ${purpose.padEnd(purposeWidth)}  ${days}${date}\n`);
     }
   }
-  for (const { node, message } of unreachable) {
-    const label = styled(terminal, "yellow", "warning");
-    terminal.err(safe`${label}: ${node} is missing: ${message}\n`);
-  }
+  for (const { node, message } of unreachable) warn(terminal, `${node} is missing: ${message}`);
 }
 
 /** Prints how to renew the certificates that expire soon, if there are any. */
@@ -128,8 +133,7 @@ export function printRenewalHints(
   const expiring = expiringSoon(certificates, warnDays);
   if (expiring.length === 0) return;
   const count = `${expiring.length} of ${certificates.length} certificates`;
-  const label = styled(terminal, "yellow", "warning");
-  terminal.err(safe`${label}: ${count} have fewer than ${warnDays} days left\n`);
+  warn(terminal, `${count} have fewer than ${warnDays} days left`);
   const renewals = new Set(expiring.map(({ renewal }) => renewal));
   if (renewals.has("render") || renewals.has("renew")) {
     terminal.err(safe`  hint: to renew them: hakube certs renew ${definition}\n`);

@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 import { hasYamlName } from "../../../definition/file_format.ts";
 import type { Change } from "../../../definition/migrate/migrate_definition.ts";
 import { DefinitionError, type Problem } from "../../../errors.ts";
+import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
@@ -9,7 +10,6 @@ import { example } from "../../output/help_configuration.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { parseOutputPath, writeOutput } from "../../output/write_output.ts";
 import type { migrationDocument } from "./definition_documents.ts";
-import { quoteForShell } from "../../../quote_for_shell.ts";
 
 /** `hakube migrate OLD` */
 export function addMigrateCommand(program: Program, context: CommandContext): void {
@@ -31,8 +31,8 @@ export function addMigrateCommand(program: Program, context: CommandContext): vo
         "hakube validate cluster.json",
       ),
     )
-    .action(async (path, options, command) => {
-      await runMigrate(path, { ...options, ...command.optsWithGlobals() }, context);
+    .action(async (path, _options, command) => {
+      await runMigrate(path, command.optsWithGlobals(), context);
     });
 }
 

@@ -1,22 +1,18 @@
 import { safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
+import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube show DEFINITION` */
 export function addShowCommand(program: Program, context: CommandContext): void {
   const { ports, readInput, terminal } = context;
-  program
-    .command("show")
+  clusterCommand(program, "show")
     .summary("print the complete definition with all defaults")
     .description(
       "Print the complete cluster definition with all defaults, as YAML or JSON.\n\n" +
         "The output is a valid definition too. SSH settings that can come from ~/.ssh/config are " +
         "only included if they are in your definition.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addOption(assetsDirOption())
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText("after", example("hakube show", "hakube show -o json | jq .masters"))
     .action(async (path, { allowTwoMasters = false, assetsDir }, command) => {
       const [{ loadDefinition }, { writtenDefinition }, { jsoncToYaml }] = await Promise.all([

@@ -1,18 +1,17 @@
 import { Option } from "@commander-js/extra-typings";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { assetsDirOption, withLoginOptions } from "../../options.ts";
+import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube diff DEFINITION [NODE...]` */
 export function addDiffCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(program.command("diff"))
+  withLoginOptions(clusterCommand(program, "diff"))
     .summary("show what render would change")
     .description(
       "Show what render would change, without writing anything.\n\n" +
         "Secrets and certificates are listed by name only. If several files change in the same " +
         "way, the change is shown once. With --verbose, it is shown for each file.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "only compare the files of these nodes")
     .addOption(
       new Option(
@@ -22,17 +21,9 @@ export function addDiffCommand(program: Program, context: CommandContext): void 
         .choices(["assets", "nodes"] as const).default("assets" as const),
     )
     .option("--exit-code", "exit with code 9 if there are differences")
-    .addOption(assetsDirOption())
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText(
-      "after",
-      example(
-        "hakube diff cluster.json",
-        "hakube diff --against nodes --exit-code cluster.json",
-      ),
-    )
-    .action(async (path, nodes, options, command) => {
+    .addHelpText("after", example("hakube diff", "hakube diff --against nodes --exit-code"))
+    .action(async (path, nodes, _options, command) => {
       const { runDiff } = await import("./run_diff.ts");
-      await runDiff(path, nodes, { ...options, ...command.optsWithGlobals() }, context);
+      await runDiff(path, nodes, command.optsWithGlobals(), context);
     });
 }

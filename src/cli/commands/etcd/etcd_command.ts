@@ -1,12 +1,12 @@
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
-import { assetsDirOption, withLoginOptions, withOperationOptions } from "../../options.ts";
+import { clusterCommand, operationCommand, withLoginOptions } from "../../options.ts";
 import { example, styledTitle } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
 
 /** Messages about a full etcd refer to this text. */
 const spaceHelp = `\
-  1. Save a snapshot: hakube etcd snapshot cluster.json
-  2. Open a root shell on a master: hakube ssh cluster.json master0 -- sudo -i
+  1. Save a snapshot: hakube etcd snapshot
+  2. Open a root shell on a master: hakube ssh master0 -- sudo -i
        export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379
        export ETCDCTL_CACERT=/etc/etcd/pki/ca.crt
        export ETCDCTL_CERT=/etc/etcd/pki/server.crt
@@ -32,10 +32,10 @@ export function addEtcdCommand(program: Program, context: CommandContext): void 
     .addHelpText(
       "after",
       example(
-        "hakube etcd snapshot cluster.json",
-        "hakube etcd verify cluster.json snapshots/prod-20261128T093000Z.db",
-        "hakube etcd restore cluster.json snapshots/prod-20261128T093000Z.db",
-        "hakube etcd recover cluster.json master1",
+        "hakube etcd snapshot",
+        "hakube etcd verify snapshots/prod-20261128T093000Z.db",
+        "hakube etcd restore snapshots/prod-20261128T093000Z.db",
+        "hakube etcd recover master1",
       ),
     )
     .addHelpText("after", `\n${styledTitle("Free space in etcd:")}\n${spaceHelp}`);
@@ -46,28 +46,19 @@ export function addEtcdCommand(program: Program, context: CommandContext): void 
 }
 
 function addSnapshot(etcd: ParentCommand, context: CommandContext): void {
-  withLoginOptions(etcd.command("snapshot"))
+  withLoginOptions(clusterCommand(etcd, "snapshot"))
     .summary("save a snapshot of etcd on this machine")
     .description(
       "Save a snapshot of etcd on this machine. It is taken from the healthiest member and " +
         "checked.\n\n" +
         "The exit code is 4 if a master belongs to another cluster than the assets.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[file]", "file to write; default: snapshots/NAME-TIME.db next to the definition")
-    .addOption(assetsDirOption())
     .option("--force", "replace the file if it exists")
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText(
-      "after",
-      example(
-        "hakube etcd snapshot cluster.json",
-        "hakube etcd snapshot cluster.json /backup/today.db",
-      ),
-    )
-    .action(async (path, file, options, command) => {
+    .addHelpText("after", example("hakube etcd snapshot", "hakube etcd snapshot /backup/today.db"))
+    .action(async (path, file, _options, command) => {
       const { runEtcdSnapshot } = await import("./run_etcd_snapshot.ts");
-      await runEtcdSnapshot(path, file, { ...options, ...command.optsWithGlobals() }, context);
+      await runEtcdSnapshot(path, file, command.optsWithGlobals(), context);
     });
 }
 
@@ -76,7 +67,7 @@ const snapshotFile =
 const identityFile = "file with an age identity, mode 0600, to decrypt the snapshot";
 
 function addVerify(etcd: ParentCommand, context: CommandContext): void {
-  withLoginOptions(etcd.command("verify"))
+  withLoginOptions(clusterCommand(etcd, "verify"))
     .summary("test whether a snapshot can be restored")
     .description(
       "Test whether a snapshot can be restored. hakube restores it into a temporary etcd on one " +
@@ -85,30 +76,26 @@ function addVerify(etcd: ParentCommand, context: CommandContext): void {
         "The exit code is 4 if the file is damaged or belongs to another cluster, and 7 if the " +
         "test fails.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("<file>", snapshotFile)
-    .addOption(assetsDirOption())
     .option("--identity-file <file>", identityFile)
     .option("--other-cluster", "allow a snapshot from another cluster")
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText(
       "after",
       example(
-        "hakube etcd verify cluster.json snapshots/prod.db",
-        "hakube etcd verify cluster.json s3:latest --identity-file age.key --json",
+        "hakube etcd verify snapshots/prod.db",
+        "hakube etcd verify s3:latest --identity-file age.key --json",
       ),
     )
-    .action(async (path, file, options, command) => {
+    .action(async (path, file, _options, command) => {
       const { runEtcdVerify } = await import("./run_etcd_verify.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(await runEtcdVerify(path, file, all, context));
+      context.setExitCode(await runEtcdVerify(path, file, command.optsWithGlobals(), context));
     });
 }
 
 const takeOver = "take over the masters from an abandoned operation";
 
 function addRestore(etcd: ParentCommand, context: CommandContext): void {
-  withOperationOptions(etcd.command("restore"))
+  operationCommand(etcd, "restore")
     .summary("replace the etcd data on all masters with a snapshot")
     .description(
       "Replace the etcd data on all masters with a snapshot. The masters can be new machines. " +
@@ -118,7 +105,6 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
         "again to finish. On new machines, run hakube install afterwards to create the control " +
         "plane.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("<file>", snapshotFile)
     .option("--identity-file <file>", identityFile)
     .option("--confirm <name>", "name of the cluster, to confirm that it loses newer changes")
@@ -127,8 +113,8 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
     .addHelpText(
       "after",
       example(
-        "hakube etcd restore cluster.json snapshots/prod.db --confirm prod",
-        "hakube etcd restore cluster.json s3:latest --identity-file age.key",
+        "hakube etcd restore snapshots/prod.db --confirm prod",
+        "hakube etcd restore s3:latest --identity-file age.key",
       ),
     )
     .action((path, file, options, command) =>
@@ -146,7 +132,7 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
 }
 
 function addRecover(etcd: ParentCommand, context: CommandContext): void {
-  withOperationOptions(etcd.command("recover"))
+  operationCommand(etcd, "recover")
     .summary("rebuild etcd from one master after losing quorum")
     .description(
       "Rebuild etcd from the data of one master after losing quorum.\n\n" +
@@ -154,12 +140,11 @@ function addRecover(etcd: ParentCommand, context: CommandContext): void {
         "saves a snapshot of the master's data on this machine. Afterwards, run hakube install " +
         "to add the other masters again. If the command is interrupted, run it again to finish.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("<master>", "surviving master; if there are several, the one that lost contact last")
     .option("--confirm <name>", "name of the cluster, to confirm that recent changes may be lost")
     .option("--lost <nodes>", "unreachable masters that will not return with their old data")
     .option("--take-over", takeOver)
-    .addHelpText("after", example("hakube etcd recover cluster.json master1 --confirm prod"))
+    .addHelpText("after", example("hakube etcd recover master1 --confirm prod"))
     .action((path, master, { takeOver = false }, command) =>
       runOperation(path, command, context, async () => {
         const { recover } = await import("../../../operations/etcd/recover.ts");

@@ -1,27 +1,40 @@
 import { dirname } from "node:path";
+import { z } from "zod";
 import { assertPathFree } from "../../../cluster/snapshot/receive_snapshot.ts";
+import { fileFields, originFields } from "../../../cluster/snapshot/snapshot_fields.ts";
 import { recordPath, type SnapshotRecord } from "../../../cluster/snapshot/snapshot_record.ts";
 import {
   findSnapshotSource,
   snapshotPath,
   takeSnapshot,
 } from "../../../cluster/snapshot/take_snapshot.ts";
+import { jsonDocument } from "../../../json_document.ts";
 import { makeIgnoredDirectory } from "../../../runs/follow_run.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
+import type { CommandContext } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { connectMasters, plainWork } from "../../session/connect_masters.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
-import type { etcdSnapshotDocument } from "./etcd_documents.ts";
+import type { ReadOptions } from "../../session/reach_nodes.ts";
 
-/** The options of `hakube etcd snapshot`. */
-export interface SnapshotOptions extends GlobalOptions, LoginFlags {
-  readonly assetsDir: string;
-  readonly force?: true | undefined;
-  readonly allowTwoMasters?: true | undefined;
-}
+export const etcdSnapshotDocument = jsonDocument("EtcdSnapshot", {
+  commands: ["etcd snapshot"],
+  meaning:
+    "A snapshot was saved. `FILE.json` next to it contains the same document without `path`.",
+}, {
+  path: z.string().describe("The snapshot file."),
+  hakubeVersion: z.string().optional()
+    .describe("The hakube that took the snapshot. Absent in the files of hakube 0.1.0."),
+  clusterName: z.string().describe("Name of the cluster."),
+  clusterId: z.string().describe("Id of the assets. Only these assets can restore the snapshot."),
+  etcdClusterId: z.string().describe("Cluster id that etcd uses."),
+  ...originFields,
+  hash: z.string().describe("Hash of the contents, as printed by `etcdutl snapshot status`."),
+  ...fileFields,
+  etcdVersion: z.string().describe("Version of the etcd member that took the snapshot."),
+  kubernetesVersion: z.string().describe("Kubernetes version in the definition."),
+});
 
 /**
  * `hakube etcd snapshot`: load, connect, save a snapshot from the healthiest member, report.
@@ -31,7 +44,7 @@ export interface SnapshotOptions extends GlobalOptions, LoginFlags {
 export async function runEtcdSnapshot(
   path: string,
   file: string | undefined,
-  options: SnapshotOptions,
+  options: ReadOptions & { readonly force?: true | undefined },
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;

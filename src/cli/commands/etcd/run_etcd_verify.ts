@@ -6,7 +6,11 @@ import {
   type ExaminedSnapshot,
   examineSnapshot,
 } from "../../../cluster/snapshot/examine_snapshot.ts";
-import { fetchSnapshot, isInBucket } from "../../../cluster/snapshot/fetch_snapshot.ts";
+import {
+  fetchSnapshot,
+  isInBucket,
+  type ReadKey,
+} from "../../../cluster/snapshot/fetch_snapshot.ts";
 import { type CheckedSnapshot, openSnapshot } from "../../../cluster/snapshot/open_snapshot.ts";
 import { checkTrial, trialSecret } from "../../../cluster/snapshot/restore_trial.ts";
 import { countObjects } from "../../../cluster/snapshot/snapshot_contents.ts";
@@ -28,13 +32,12 @@ import {
   plainWork,
 } from "../../session/connect_masters.ts";
 import { loadCluster } from "../../session/load_cluster.ts";
+import type { ReadOptions } from "../../session/reach_nodes.ts";
 import { readUserSecrets } from "../../session/user_secrets.ts";
-import type { snapshotReportDocument } from "./etcd_documents.ts";
-import type { SnapshotOptions } from "./run_etcd_snapshot.ts";
-import { describeReport, type SnapshotReport } from "./verify_view.ts";
+import { describeReport, type SnapshotReport, type snapshotReportDocument } from "./verify_view.ts";
 
 /** The options of `hakube etcd verify`. */
-export type VerifyOptions = Omit<SnapshotOptions, "force"> & DecryptionOptions & {
+export type VerifyOptions = ReadOptions & DecryptionOptions & {
   readonly otherCluster?: true | undefined;
 };
 
@@ -83,22 +86,16 @@ async function verifySnapshot(
 ): Promise<SnapshotReport> {
   const { ports } = context;
   const { definition } = cluster.plan;
-  const open = (each: string) =>
-    openSnapshot(each, cluster, {
-      directory: options.directory,
-      readKey: (kind, name) => readDecryptionKey(kind, name, options, ports),
-      allowsOtherCluster: options.otherCluster ?? false,
-    }, ports.files);
+  const readKey: ReadKey = (kind, name) => readDecryptionKey(kind, name, options, ports);
+  const how = { ...options, readKey, allowsOtherCluster: options.otherCluster ?? false };
+  const open = (each: string) => openSnapshot(each, cluster, how, ports.files);
   const local = isInBucket(file, definition) ? undefined : await open(file);
   await using nodes = await connectMasters(path, cluster, options, context);
   const master = pickMaster(nodes);
   const download = async (): Promise<string> => {
     const userSecrets = await readUserSecrets(definition, path, context);
-    return await fetchSnapshot(options.directory, file, {
-      ...cluster,
-      masters: [master],
-      userSecrets,
-    });
+    const access = { ...cluster, masters: [master], userSecrets };
+    return await fetchSnapshot(options.directory, file, access);
   };
   const snapshot = local ?? await open(await download());
   const name = local === undefined ? `s3:${basename(snapshot.path)}.age` : file;

@@ -1,8 +1,34 @@
+import { z } from "zod";
 import { describeDifferences } from "../../../cluster/snapshot/compare_snapshot.ts";
-import type { DocumentFields } from "../../../json_document.ts";
+import { differencesSchema, fileFields } from "../../../cluster/snapshot/snapshot_fields.ts";
+import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import { limitLines } from "../../output/table.ts";
-import type { snapshotReportDocument } from "./etcd_documents.ts";
+
+export const snapshotReportDocument = jsonDocument("SnapshotReport", {
+  commands: ["etcd verify"],
+  meaning: "The result of restoring a snapshot into a temporary etcd.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  snapshot: z.object({
+    name: z.string().describe("The file, or `s3:NAME`."),
+    ...fileFields,
+    takenAt: z.iso.datetime().optional().describe("When it was taken. Absent if unknown."),
+  }).describe("The snapshot. Size and checksum are those of the decrypted file."),
+  node: z.string().describe("Master that ran the temporary etcd."),
+  restorable: z.boolean().describe("Whether there are no problems. Otherwise the exit code is 7."),
+  problems: z.array(z.string()).describe("Why the snapshot cannot be restored with these assets."),
+  hints: z.array(z.string()).describe("What to do about the problems."),
+  objects: z.array(z.object({
+    resource: z.string().describe("For example `pods`."),
+    count: z.int().describe("Number of objects."),
+  })).describe("What the snapshot contains, most frequent first."),
+  secret: z.object({
+    name: z.string().describe("`NAMESPACE/NAME`."),
+    keyName: z.string().optional().describe("Key that decrypts it. Absent if it is not encrypted."),
+  }).optional().describe("The Secret that was read from the temporary etcd. Absent if none was."),
+  differences: differencesSchema.describe("What has changed since the snapshot."),
+});
 
 export type SnapshotReport = DocumentFields<typeof snapshotReportDocument>;
 

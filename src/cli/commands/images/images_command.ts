@@ -1,11 +1,10 @@
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument, safeLines } from "../../../safe_text.ts";
-import type { CliContext, CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
-import { reportProblems } from "../../output/error_report.ts";
+import type { CommandContext, Program } from "../../cli_context.ts";
+import { clusterCommand, type ClusterFlags } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-import { printDocument, type Terminal } from "../../output/terminal.ts";
+import { printDocument } from "../../output/terminal.ts";
 import type { imagesDocument } from "./images_documents.ts";
 
 /** Lists for other programs. */
@@ -13,9 +12,7 @@ const formats = ["list", "crane", "skopeo", "aria2"] as const;
 
 /** `hakube images DEFINITION` */
 export function addImagesCommand(program: Program, context: CommandContext): void {
-  const { terminal } = context;
-  program
-    .command("images")
+  clusterCommand(program, "images")
     .summary("list everything that an air-gapped site must mirror")
     .description(
       "List all packages, files and images that an air-gapped site must mirror.\n\n" +
@@ -23,55 +20,40 @@ export function addImagesCommand(program: Program, context: CommandContext): voi
         "source and destination of each image, with the mirrors from the definition. aria2: " +
         "files with checksums, at the paths where the nodes expect them.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .addOption(
       new Option("--format <format>", "print input for another program")
         .choices(formats),
     )
-    .addOption(assetsDirOption())
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText(
       "after",
       example(
-        "hakube images cluster.json",
-        "hakube images --format list cluster.json | xargs -n1 docker pull",
-        "hakube images --format crane cluster.json | xargs -n2 crane copy",
-        "hakube images --format skopeo cluster.json |",
+        "hakube images",
+        "hakube images --format list | xargs -n1 docker pull",
+        "hakube images --format crane | xargs -n2 crane copy",
+        "hakube images --format skopeo |",
         "  xargs -n2 skopeo copy --all --preserve-digests",
-        "hakube images --format aria2 cluster.json | aria2c --input-file=- --dir=mirror",
+        "hakube images --format aria2 | aria2c --input-file=- --dir=mirror",
       ),
     )
-    .action((path, options, command) =>
-      printSources(path, { ...options, ...command.optsWithGlobals() }, context, terminal)
-    );
+    .action((path, _options, command) => printSources(path, command.optsWithGlobals(), context));
 }
 
 async function printSources(
   path: string,
-  options: GlobalOptions & {
-    readonly assetsDir: string;
-    readonly format?: typeof formats[number] | undefined;
-    readonly allowTwoMasters?: true | undefined;
-  },
-  { ports, readInput }: CliContext,
-  terminal: Terminal,
+  options: ClusterFlags & { readonly format?: typeof formats[number] | undefined },
+  context: CommandContext,
 ): Promise<void> {
-  const [{ loadDefinition }, { planCluster }, { plannedSources }, view] = await Promise.all([
-    import("../../session/load_cluster.ts"),
-    import("../../../plan/plan_cluster.ts"),
-    import("../../../plan/sources/planned_sources.ts"),
-    import("./images_view.ts"),
-  ]);
-  const { allowTwoMasters = false, format, json, quiet } = options;
+  const { loadPlan } = await import("../../session/load_cluster.ts");
+  const { plannedSources } = await import("../../../plan/sources/planned_sources.ts");
+  const view = await import("./images_view.ts");
+  const { terminal } = context;
+  const { format, json, quiet } = options;
   if (json && format !== undefined) {
     throw new UsageError("--format cannot be combined with --json", ["use only one of them"]);
   }
-  const { definition, warnings } = await loadDefinition(path, ports, readInput, {
-    allowTwoMasters,
-    assets: { directory: options.assetsDir, rendersAgain: true },
-  });
-  if (!json && !quiet) reportProblems(path, warnings, terminal);
-  const sources = plannedSources(planCluster(definition));
+  const plan = await loadPlan(path, options, context, "next");
+  const { definition } = plan;
+  const sources = plannedSources(plan);
   if (json) {
     printDocument<typeof imagesDocument>(terminal, view.sourcesFields(definition, sources));
   } else if (format === undefined) {

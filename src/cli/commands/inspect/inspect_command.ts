@@ -1,11 +1,10 @@
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { assetsDirOption } from "../../options.ts";
+import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube inspect DEFINITION [NODE...]` */
 export function addInspectCommand(program: Program, context: CommandContext): void {
-  program
-    .command("inspect")
+  clusterCommand(program, "inspect")
     .summary("show what install will do on each node, step by step")
     .description(
       "Show what install will do on each node, step by step. You can use it before or after " +
@@ -13,17 +12,11 @@ export function addInspectCommand(program: Program, context: CommandContext): vo
         "With --html, it writes a single HTML file that contains no secrets. You can send it to " +
         "others for review.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument("[nodes...]", "names of nodes; default: all")
     .option("--html <file>", "write an HTML page instead of text")
-    .addOption(assetsDirOption())
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText(
-      "after",
-      example("hakube inspect cluster.json", "hakube inspect --html cluster.html cluster.json"),
-    )
-    .action(async (path, nodes, options, command) => {
+    .addHelpText("after", example("hakube inspect", "hakube inspect --html cluster.html"))
+    .action(async (path, nodes, _options, command) => {
       const { runInspect } = await import("./run_inspect.ts");
-      await runInspect(path, nodes, { ...options, ...command.optsWithGlobals() }, context);
+      await runInspect(path, nodes, command.optsWithGlobals(), context);
     });
 }

@@ -10,13 +10,12 @@ import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import type { DocumentFields } from "../../../json_document.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import { reportProblems } from "../../output/error_report.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import type { ClusterFlags } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
 import { secretSource } from "./cluster_facts.ts";
 import type { inspectionDocument } from "./inspection_documents.ts";
 import { inspectionText } from "./inspection_text.ts";
@@ -25,11 +24,7 @@ import { inspectionText } from "./inspection_text.ts";
 const maxColumns = 100;
 
 /** The options of `hakube inspect`. */
-export interface InspectOptions extends GlobalOptions {
-  readonly html?: string | undefined;
-  readonly assetsDir: string;
-  readonly allowTwoMasters?: true | undefined;
-}
+export type InspectOptions = ClusterFlags & { readonly html?: string | undefined };
 
 /** `hakube inspect`: load, preview a render, print what install will do. */
 export async function runInspect(
@@ -38,13 +33,8 @@ export async function runInspect(
   options: InspectOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { ports, readInput, terminal } = context;
-  const { definition, warnings } = await loadDefinition(path, ports, readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-    assets: { directory: options.assetsDir, rendersAgain: true },
-  });
-  if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
-  const plan = planCluster(definition);
+  const { ports, terminal } = context;
+  const plan = await loadPlan(path, options, context, "next");
   const nodes = selectNodes(plan, names);
 
   const renderScript = scriptRenderer(plan, await readTemplates(ports.files));

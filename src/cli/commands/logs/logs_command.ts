@@ -1,19 +1,18 @@
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { assetsDirOption, withLoginOptions } from "../../options.ts";
+import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube logs DEFINITION NODE`, `hakube logs --timeline DEFINITION [NODE...]` */
 export function addLogsCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(program.command("logs"))
+  withLoginOptions(clusterCommand(program, "logs"))
     .summary("show the log of a node's last run, or a timeline of all nodes")
     .description(
       "Show the log of a node's last run. With --timeline, show how long each step of the last " +
         "installation took on each node.\n\n" +
         "With --follow, the exit code is the result of the run.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
     .argument(
       "[nodes...]",
       "name of the node; with --timeline, names of nodes (default: all)",
@@ -22,20 +21,12 @@ export function addLogsCommand(program: Program, context: CommandContext): void 
     .addOption(
       new Option("--timeline", "show the steps of all nodes on a time scale").conflicts("follow"),
     )
-    .addOption(assetsDirOption())
-    .option("--allow-two-masters", "allow two masters (less reliable than one)")
-    .addHelpText(
-      "after",
-      example(
-        "hakube logs --follow cluster.json master0",
-        "hakube logs --timeline cluster.json",
-      ),
-    )
-    .action(async (path, names, options, command) => {
-      const all = { ...options, ...command.optsWithGlobals() };
-      if (all.timeline) {
+    .addHelpText("after", example("hakube logs --follow master0", "hakube logs --timeline"))
+    .action(async (path, names, _options, command) => {
+      const options = command.optsWithGlobals();
+      if (options.timeline) {
         const { runTimeline } = await import("./run_timeline.ts");
-        context.setExitCode(await runTimeline(path, names, all, context));
+        context.setExitCode(await runTimeline(path, names, options, context));
         return;
       }
       const [name] = names;
@@ -45,6 +36,6 @@ export function addLogsCommand(program: Program, context: CommandContext): void 
         ]);
       }
       const { runLogs } = await import("./run_logs.ts");
-      context.setExitCode(await runLogs(path, name, all, context));
+      context.setExitCode(await runLogs(path, name, options, context));
     });
 }

@@ -1,30 +1,20 @@
-import { readAssetsUnverified } from "../../../assets/check_assets.ts";
-import { readTemplates } from "../../../assets/templates.ts";
 import { selectNode } from "../../../cluster/select_nodes.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
 import type { DocumentFields } from "../../../json_document.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import type { SshConnection } from "../../../ports.ts";
 import { logLine, type RunOutput, type RunRecord } from "../../../runs/follow_run.ts";
-import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
+import { LauncherSession } from "../../../runs/launcher.ts";
 import { createNodeMask, findLastRun, readLog } from "../../../runs/read_log.ts";
 import { safe } from "../../../safe_text.ts";
-import type { CliContext, CommandContext, GlobalOptions } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
-import { printDocument, type Terminal } from "../../output/terminal.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
+import type { CliContext, CommandContext } from "../../cli_context.ts";
+import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { readUserSecrets } from "../../session/user_secrets.ts";
 import type { logEventDocument } from "./logs_documents.ts";
 
 /** The options of `hakube logs`. */
-export interface LogsOptions extends GlobalOptions, LoginFlags {
-  readonly assetsDir: string;
-  readonly follow?: true | undefined;
-  readonly allowTwoMasters?: true | undefined;
-}
+export type LogsOptions = ReadOptions & { readonly follow?: true | undefined };
 
 /**
  * `hakube logs`: load, log in, find the last run, print its log.
@@ -36,30 +26,28 @@ export async function runLogs(
   options: LogsOptions,
   context: CommandContext,
 ): Promise<number> {
-  const { ports, readInput, terminal } = context;
-  const { definition } = await loadDefinition(path, ports, readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-  });
-  const plan = planCluster(definition);
+  const { ports, terminal } = context;
+  const plan = await loadPlan(path, options, context);
   const node = selectNode(plan, name);
-  const assets = await readAssetsUnverified(plan, options.assetsDir, ports.files);
+  await using access = await reachNodes(plan, [node], options, context);
   const missing = new Set<string>();
   const onMissing = (file: string) => missing.add(file);
   const mask = await createNodeMask(plan, node, {
-    assets: assets ?? { directory: options.assetsDir, read: () => Promise.resolve(undefined) },
+    assets: access.assets ??
+      { directory: options.assetsDir, read: () => Promise.resolve(undefined) },
     ports,
     onMissing,
-    ...await readUserSecrets(definition, path, context, onMissing),
+    ...await readUserSecrets(plan.definition, path, context, onMissing),
   });
   if (missing.size > 0) {
-    const names = listNames([...missing], 2);
-    terminal.err(safe`warning: the log may show secrets, because files are missing: ${names}\n`);
+    warn(
+      terminal,
+      `the log may show secrets, because files are missing: ${listNames([...missing], 2)}`,
+    );
   }
 
-  const loginOptions = { ...options, concurrency: 1 };
-  const login = await prepareLogin({ plan, assets }, [node], loginOptions, context);
-  await using connection = await login.connect(node);
-  const session = await openSession(connection, node, context);
+  await using connection = await access.connect(node);
+  const session = await LauncherSession.open(connection, { ...access, nodeName: name });
   const run = findLastRun(session.facts);
   if (run === undefined) {
     throw new PreconditionError(`"${name}" has no runs yet`, [
@@ -74,19 +62,6 @@ export async function runLogs(
   const end = await untilInterrupted(printOutput(output, view, terminal), context);
   if (end === "interrupted") return exitCodes.interrupted;
   return options.follow ? runExitCode(end) : 0;
-}
-
-async function openSession(
-  connection: SshConnection,
-  { nodeName }: NodeDefinition,
-  context: CliContext,
-): Promise<LauncherSession> {
-  const { launcher } = await readTemplates(context.ports.files);
-  return await LauncherSession.open(connection, {
-    launcher,
-    nodeName,
-    runner: runnerFromEnvironment(context.environment),
-  });
 }
 
 type EndRecord = RunRecord & { event: "end" };

@@ -1,5 +1,3 @@
-import { readAssetsUnverified } from "../../../assets/check_assets.ts";
-import { readTemplates } from "../../../assets/templates.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import {
   installationId,
@@ -10,24 +8,16 @@ import {
   slowestSteps,
   type Span,
 } from "../../../cluster/timeline.ts";
-import { mapLimit } from "../../../concurrency.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
-import { exitCodes, HakubeError } from "../../../errors.ts";
+import { PreconditionError } from "../../../errors.ts";
 import type { DocumentFields } from "../../../json_document.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import { LauncherSession, runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safe } from "../../../safe_text.ts";
-import type { NodeConnector } from "../../../ssh/node_connector.ts";
-import type { CliContext, CommandContext } from "../../cli_context.ts";
-import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
 import { cutLine, lineWidth, padText, span } from "../../progress/live_screen.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { reachNodes, visitNodes } from "../../session/reach_nodes.ts";
 import type { timelineDocument } from "./logs_documents.ts";
 import type { LogsOptions } from "./run_logs.ts";
-
-/** Connections opened at a time. */
-const concurrency = 50;
 
 /** Used when the output is not a terminal. */
 const defaultColumns = 100;
@@ -43,17 +33,19 @@ export async function runTimeline(
   options: LogsOptions,
   context: CommandContext,
 ): Promise<number> {
-  const { ports, readInput, terminal } = context;
-  const { definition } = await loadDefinition(path, ports, readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-  });
-  const plan = planCluster(definition);
+  const { ports: { clock }, terminal } = context;
+  const plan = await loadPlan(path, options, context);
   const nodes = selectNodes(plan, names);
-  const assets = await readAssetsUnverified(plan, options.assetsDir, ports.files);
-
-  const loginOptions = { ...options, concurrency };
-  await using login = await prepareLogin({ plan, assets }, nodes, loginOptions, context);
-  const { runs, skipped, exitCode } = await readTimelines(nodes, login, context);
+  await using access = await reachNodes(plan, nodes, options, context);
+  const { results: runs, failed: skipped, exitCode } = await visitNodes(
+    nodes,
+    access,
+    async (node, open) => {
+      const runs = await readRuns({ node, open, clock });
+      if (runs.length === 0) throw new PreconditionError("no runs yet");
+      return runs;
+    },
+  );
 
   if (options.json) {
     printDocument<typeof timelineDocument>(terminal, timelineFields(runs, skipped));
@@ -69,57 +61,12 @@ export interface SkippedNode {
   readonly reason: string;
 }
 
-interface Timelines {
-  readonly runs: readonly RunTimeline[];
-  readonly skipped: readonly SkippedNode[];
-  readonly exitCode: number;
-}
-
-async function readTimelines(
-  nodes: readonly NodeDefinition[],
-  login: NodeConnector,
-  context: CliContext,
-): Promise<Timelines> {
-  const { launcher } = await readTemplates(context.ports.files);
-  const runner = runnerFromEnvironment(context.environment);
-  const skipped: (SkippedNode & { readonly exitCode: number })[] = [];
-  const all = await mapLimit(nodes, concurrency, async (node) => {
-    const { nodeName } = node;
-    try {
-      await using connection = await login.connect(node);
-      const open = () => LauncherSession.open(connection, { launcher, nodeName, runner });
-      const runs = await readRuns({ node: nodeName, open, clock: context.ports.clock });
-      if (runs.length === 0) {
-        skipped.push({
-          node: nodeName,
-          reason: "no runs yet",
-          exitCode: exitCodes["check-failed"],
-        });
-      }
-      return runs;
-    } catch (error) {
-      if (!(error instanceof HakubeError)) throw error;
-      skipped.push({ node: nodeName, reason: error.message, exitCode: exitCodes[error.kind] });
-      return [];
-    }
-  });
-  const codes = skipped.map(({ exitCode }) => exitCode);
-  const exitCode = codes.length === 0 ? 0 : Math.min(...codes);
-  return {
-    runs: all.flat(),
-    skipped: skipped.map(({ node, reason }) => ({ node, reason })),
-    exitCode,
-  };
-}
-
 function printTimeline(
   runs: readonly RunTimeline[],
   skipped: readonly SkippedNode[],
   terminal: Terminal,
 ): void {
-  for (const { node, reason } of skipped) {
-    terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${node}: ${reason}\n`);
-  }
+  for (const { node, reason } of skipped) warn(terminal, `${node}: ${reason}`);
   const drawn = newestInstallation(runs);
   const others = new Set(runs.filter((run) => !drawn.includes(run)).map(({ node }) => node));
   if (others.size > 0) {

@@ -1,25 +1,16 @@
-import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { exitCodes } from "../../../errors.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import type { SshConnection } from "../../../ports.ts";
 import { preflightInputs, runPreflight } from "../../../preflight/preflight.ts";
 import { ignoredChecks, parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
-import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
-import { clusterArguments, reportProblems } from "../../output/error_report.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { clusterArguments } from "../../output/error_report.ts";
 import { printPreflightReport } from "../../output/preflight_view.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { readCredentials } from "../../session/user_secrets.ts";
 
 /** The options of `hakube preflight`. */
-export interface PreflightOptions extends GlobalOptions, LoginFlags {
-  readonly assetsDir: string;
-  readonly concurrency: number;
-  readonly ignorePreflight?: string | undefined;
-  readonly allowTwoMasters?: true | undefined;
-}
+export type PreflightOptions = ReadOptions & { readonly ignorePreflight?: string | undefined };
 
 /** `hakube preflight`: checks machines and network, and prints all findings. */
 export async function runPreflightCommand(
@@ -30,41 +21,23 @@ export async function runPreflightCommand(
 ): Promise<void> {
   const { terminal, setExitCode } = context;
   const ignored = parseIgnoredChecks(options.ignorePreflight);
-  const { definition, warnings } = await loadDefinition(path, context.ports, context.readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-    assets: { directory: options.assetsDir, rendersAgain: true },
-  });
-  if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
-  const plan = planCluster(definition);
+  const plan = await loadPlan(path, options, context, "next");
+  const { definition } = plan;
   const nodes = selectNodes(plan, names);
   const credentials = await readCredentials(definition, path, context);
-  // Preflight works without assets. With them it can tell which cluster a machine belongs to.
-  const assets = await readAssetsUnverified(plan, options.assetsDir, context.ports.files);
-  await using login = await prepareLogin({ plan, assets }, nodes, options, context);
-  const connections: SshConnection[] = [];
-  try {
-    const report = await runPreflight({
-      ...await preflightInputs(definition, assets, context.ports),
-      credentials,
-      nodes,
-      ignored: ignoredChecks(definition, ignored),
-      opensFirewall: false,
-      connect: async (node) => {
-        const connection = await login.connect(node);
-        connections.push(connection);
-        return connection;
-      },
-      concurrency: options.concurrency,
-      isQuick: false,
-    });
-    printPreflightReport(
-      report,
-      clusterArguments(path, options.assetsDir),
-      terminal,
-      options.json ? "json" : options.quiet ? "errors" : "all",
-    );
-    if (!report.passed) setExitCode(exitCodes["check-failed"]);
-  } finally {
-    await Promise.all(connections.map((connection) => connection[Symbol.asyncDispose]()));
-  }
+  await using access = await reachNodes(plan, nodes, options, context);
+  await using connections = new AsyncDisposableStack();
+  const report = await runPreflight({
+    ...await preflightInputs(definition, access.assets, context.ports),
+    credentials,
+    nodes,
+    ignored: ignoredChecks(definition, ignored),
+    opensFirewall: false,
+    connect: async (node) => connections.use(await access.connect(node)),
+    concurrency: access.concurrency,
+    isQuick: false,
+  });
+  const format = options.json ? "json" : options.quiet ? "errors" : "all";
+  printPreflightReport(report, clusterArguments(path, options.assetsDir), terminal, format);
+  if (!report.passed) setExitCode(exitCodes["check-failed"]);
 }

@@ -1,24 +1,21 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
-import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { readStateScript } from "../../../assets/templates.ts";
-import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { type MasterObservation, observeMasters } from "../../../cluster/state/observe_masters.ts";
 import { checkCluster } from "../../../cluster/status/check_cluster.ts";
-import type { ClusterStatus } from "../../../cluster/status/cluster_status.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import type { CommandContext, GlobalOptions } from "../../cli_context.ts";
-import type { LoginFlags } from "../../options.ts";
-import { clusterArguments, reportProblems, withDefinition } from "../../output/error_report.ts";
+import { type ClusterStatus, clusterStatusSchema } from "../../../cluster/status/cluster_status.ts";
+import { exitCodes, unreachableMastersError } from "../../../errors.ts";
+import { jsonDocument } from "../../../json_document.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { loadDefinition } from "../../session/load_cluster.ts";
-import { prepareLogin } from "../../session/prepare_login.ts";
-import type { clusterStatusDocument } from "./status_document.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { findingsText, statusText } from "./status_view.ts";
 
-export interface StatusOptions extends GlobalOptions, LoginFlags {
-  readonly assetsDir: string;
-  readonly allowTwoMasters?: true | undefined;
-}
+export const clusterStatusDocument = jsonDocument("ClusterStatus", {
+  commands: ["status"],
+  meaning: "The state of the cluster, as its masters see it.",
+}, clusterStatusSchema.shape);
 
 /** Seconds to wait for the login to a master. */
 const timeoutSeconds = 8;
@@ -30,28 +27,27 @@ const timeoutSeconds = 8;
  */
 export async function runStatus(
   path: string,
-  options: StatusOptions,
+  options: ReadOptions,
   context: CommandContext,
 ): Promise<number> {
   const { ports, terminal } = context;
-  const { definition, warnings } = await loadDefinition(path, ports, context.readInput, {
-    allowTwoMasters: options.allowTwoMasters ?? false,
-    assets: { directory: options.assetsDir, rendersAgain: false },
-  });
-  if (!options.json && !options.quiet) reportProblems(path, warnings, terminal);
-  const plan = planCluster(definition);
-  const assets = await readAssetsUnverified(plan, options.assetsDir, ports.files);
-  const { masters } = definition;
-  const loginOptions = { ...options, concurrency: masters.length, timeoutSeconds };
-  await using login = await prepareLogin({ plan, assets }, masters, loginOptions, context);
-  const observations = await observeMasters(definition, {
-    connect: (node) => login.connect(node),
-    program: await readStateScript(ports.files),
-  });
+  const plan = await loadPlan(path, options, context, "rendered");
+  const { definition } = plan;
+  await using access = await reachNodes(
+    plan,
+    definition.masters,
+    { ...options, timeoutSeconds },
+    context,
+  );
+  const program = await readStateScript(ports.files);
+  const observations = await observeMasters(definition, { ...access, program });
   assertMasterReached(observations);
   const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
   const status = withDefinitionPath(
-    checkCluster(plan, observations, ports.clock.now(), { keys, record: assets?.clusterRecord }),
+    checkCluster(plan, observations, ports.clock.now(), {
+      keys,
+      record: access.assets?.clusterRecord,
+    }),
     clusterArguments(path, options.assetsDir),
   );
   if (options.json) {

@@ -1,10 +1,10 @@
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { withOperationOptions } from "../../options.ts";
+import { operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube verify DEFINITION` */
 export function addVerifyCommand(program: Program, context: CommandContext): void {
-  withOperationOptions(program.command("verify"))
+  operationCommand(program, "verify")
     .summary("test that the cluster works and is highly available")
     .description(
       "Test that the cluster works and is highly available.\n\n" +
@@ -12,11 +12,9 @@ export function addVerifyCommand(program: Program, context: CommandContext): voi
         "downloads no images. The exit code is 7 if a check fails, or if the cluster has fewer than " +
         "three masters.",
     )
-    .argument("<definition>", "cluster definition, or - for standard input")
-    .addHelpText("after", example("hakube verify cluster.json"))
-    .action(async (path, options, command) => {
+    .addHelpText("after", example("hakube verify"))
+    .action(async (path, _options, command) => {
       const { runVerify } = await import("./run_verify.ts");
-      const all = { ...options, ...command.optsWithGlobals() };
-      context.setExitCode(await runVerify(path, all, context));
+      context.setExitCode(await runVerify(path, command.optsWithGlobals(), context));
     });
 }

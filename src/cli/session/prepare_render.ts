@@ -1,0 +1,50 @@
+import { previewRender, type RenderPreview } from "../../assets/preview_render.ts";
+import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
+import { scriptRenderer } from "../../assets/render_script.ts";
+import { readTemplates } from "../../assets/templates.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { ClusterFlags } from "../options.ts";
+import { reportProblems } from "../output/error_report.ts";
+import { checkDefinitionText, type DefinitionText } from "./load_cluster.ts";
+import { confirmOutsideFiles } from "./outside_files.ts";
+
+export type RenderFlags = ClusterFlags & {
+  readonly overwriteSecrets?: true | undefined;
+  readonly allowOutsideFiles?: true | undefined;
+};
+
+/** A checked definition, and the functions that render it. */
+export interface PreparedRender {
+  readonly plan: ClusterPlan;
+  readonly preview: () => Promise<RenderPreview>;
+  readonly write: (options: RenderOptions) => Promise<RenderReport>;
+}
+
+/** Checks a definition for a render. @throws UsageError if the user does not approve its files */
+export async function prepareRender(
+  path: string,
+  text: DefinitionText,
+  { assetsDir, allowTwoMasters, overwriteSecrets, allowOutsideFiles, json, quiet }: RenderFlags,
+  context: CommandContext,
+): Promise<PreparedRender> {
+  const { ports } = context;
+  const { definition, warnings } = await checkDefinitionText(text, ports, {
+    allowTwoMasters: allowTwoMasters ?? false,
+    changesSettings: true,
+    // New secrets are for a new cluster.
+    assets: overwriteSecrets ? undefined : { directory: assetsDir, rendersAgain: true },
+  });
+  if (!json && !quiet) reportProblems(path, warnings, context.terminal);
+  const target = { definition, path, assetsDir };
+  const outsideFiles = await confirmOutsideFiles(target, allowOutsideFiles ?? false, context);
+  const plan = planCluster(definition);
+  const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
+  return {
+    plan,
+    preview: () => previewRender(plan, renderScript, assetsDir, ports),
+    write: (options) =>
+      renderAssets(plan, renderScript, assetsDir, ports, { ...options, outsideFiles }),
+  };
+}

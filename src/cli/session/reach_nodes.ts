@@ -1,0 +1,75 @@
+import { readAssetsUnverified, type UnverifiedAssets } from "../../assets/check_assets.ts";
+import { readTemplates } from "../../assets/templates.ts";
+import { mapLimit } from "../../concurrency.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { HakubeError } from "../../errors.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ConnectOptions } from "../../runs/connect_nodes.ts";
+import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { ClusterFlags, LoginFlags } from "../options.ts";
+import { exitCodeOf } from "../output/error_report.ts";
+import { type LoginOptions, shareLogins } from "./prepare_login.ts";
+
+/** The options of commands that only read nodes. */
+export type ReadOptions = ClusterFlags & LoginFlags & Partial<LoginOptions>;
+
+/** How a command that changes nothing reaches nodes. Disposing it closes shared connections. */
+export interface ReachedNodes extends ConnectOptions, AsyncDisposable {
+  readonly assets: UnverifiedAssets | undefined;
+}
+
+/** Prepares the login to these nodes. It also works without assets, and while the definition is being edited. */
+export async function reachNodes(
+  plan: ClusterPlan,
+  nodes: readonly NodeDefinition[],
+  { concurrency = 50, ...options }: ReadOptions,
+  context: CommandContext,
+): Promise<ReachedNodes> {
+  const { files } = context.ports;
+  const assets = await readAssetsUnverified(plan, options.assetsDir, files);
+  const prepare = await shareLogins({ ...options, concurrency }, context);
+  const login = await prepare({ plan, assets }, nodes);
+  return {
+    assets,
+    concurrency,
+    connect: (node) => login.connect(node),
+    launcher: (await readTemplates(files)).launcher,
+    runner: runnerFromEnvironment(context.environment),
+    onEvent: () => {},
+    [Symbol.asyncDispose]: () => Promise.resolve(login[Symbol.asyncDispose]()),
+  };
+}
+
+/** What nodes have answered. One that fails does not stop the others. */
+export interface Visits<Result> {
+  readonly results: readonly Result[];
+  readonly failed: readonly { readonly node: string; readonly reason: string }[];
+  /** The lowest one of all failures; 0 without any. */
+  readonly exitCode: number;
+}
+
+/** Logs in to each node, and reads something with launchers. */
+export async function visitNodes<Result>(
+  nodes: readonly NodeDefinition[],
+  access: ReachedNodes,
+  visit: (nodeName: string, open: () => Promise<LauncherSession>) => Promise<readonly Result[]>,
+): Promise<Visits<Result>> {
+  const errors = new Map<string, HakubeError>();
+  const results = await mapLimit(nodes, access.concurrency, async (node) => {
+    const { nodeName } = node;
+    try {
+      await using connection = await access.connect(node);
+      return await visit(nodeName, () => LauncherSession.open(connection, { ...access, nodeName }));
+    } catch (error) {
+      if (!(error instanceof HakubeError)) throw error;
+      errors.set(nodeName, error);
+      return [];
+    }
+  });
+  return {
+    results: results.flat(),
+    failed: [...errors].map(([node, { message }]) => ({ node, reason: message })),
+    exitCode: errors.size === 0 ? 0 : Math.min(...errors.values().map(exitCodeOf)),
+  };
+}
