@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { ClusterDefinition, Versions } from "../definition/cluster_definition.ts";
-import type { KnownRelease, KnownReleases } from "../definition/definition_facts.ts";
+import type { KnownRelease, KnownReleases } from "../definition/known_releases.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { AssetsError } from "../errors.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";

@@ -1,6 +1,7 @@
 import type { ClusterDefinition } from "./cluster_definition.ts";
 import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
+import type { KnownReleases } from "./known_releases.ts";
 
 /** Everything outside the definition that it is checked against. */
 export interface DefinitionFacts {
@@ -56,32 +57,4 @@ export interface KnownNetwork {
     readonly version: string;
     readonly kubernetes: readonly string[];
   };
-}
-
-/** The part of the release catalog that is needed to check a definition. */
-export interface KnownReleases {
-  /** The newest version of Kubernetes, for example `1.37.2`. */
-  readonly newest: string;
-  /** For a definition without a version: the newest, or the one that its cluster has. */
-  readonly defaultVersion: string;
-  /** All minor versions that can be installed, oldest first. */
-  readonly minors: readonly string[];
-  /** @returns undefined for a minor version that is not in the catalog */
-  release(minor: string): KnownRelease | undefined;
-  /** Returns true if the catalog has the SHA-256 of this etcd version's archives. */
-  hasEtcdSha256(version: string): boolean;
-}
-
-/** A minor version of Kubernetes. */
-export interface KnownRelease {
-  /** For example `1.37.2`. */
-  readonly newestPatch: string;
-  /** Default version of etcd. */
-  readonly etcd: string;
-  /** Default version of containerd. */
-  readonly containerd: string;
-  /** Oldest version of containerd that it supports. */
-  readonly minimumContainerd: string;
-  /** ISO date. */
-  readonly endOfLife: string;
 }

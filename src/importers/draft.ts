@@ -38,8 +38,7 @@ const comments: Readonly<Record<string, string>> = {
   masterLoadBalancerAddress: "Address of the Kubernetes API. The default port is 6443.",
   loadBalancer:
     "local: each node has its own load balancer. keepalived: the masters share a virtual IP.",
-  kubernetesVersion:
-    "To upgrade the cluster later: change this, then run hakube render and hakube upgrade.",
+  kubernetesVersion: "To upgrade the cluster later: change this, then run hakube apply.",
   sshLoginUser: "SSH user on the nodes: root, or a user with sudo.",
   sshJumpHost: "hakube connects to the nodes through this host. none: directly.",
   packageManager: "dnf: Red Hat Enterprise Linux 9 and its relatives. apt: Debian and Ubuntu.",

@@ -1,4 +1,4 @@
-import type { KnownReleases } from "../definition/definition_facts.ts";
+import type { KnownReleases } from "../definition/known_releases.ts";
 import { minorVersion } from "../definition/version.ts";
 import { etcdSha256 } from "./etcd_checksums.ts";
 

@@ -69,6 +69,9 @@ function endOf(records: readonly RunRecord[]): Omit<NodeRunState, "node"> | unde
   const before = records.find((record) => record.event === "stopped")?.before;
   if (before !== undefined) return { state: "stopped", message: `stopped before step ${before}` };
   return end.result === "success"
-    ? { state: "finished", message: "finished first, so its command may go on with other scripts" }
+    ? {
+      state: "finished",
+      message: "finished first, so its command may continue with other scripts",
+    }
     : { state: "failed", message: `failed before it could stop (${end.result})` };
 }

@@ -85,7 +85,7 @@ async function planOtherRecovery(): Promise<unknown> {
   assert.ok(node);
   const connection = { user: "root", run: unexpected, interactive: unexpected };
   const master = { node, connection: { ...connection, [Symbol.asyncDispose]: unexpected } };
-  return await MasterClaims.plan([{ master, facts: { claim } }], {
+  return await MasterClaims.plan([{ ...master, facts: { claim } }], {
     clusterName: "lab",
     operation: { command: "recover", source: "m0" },
     startedBy: "bob@laptop",

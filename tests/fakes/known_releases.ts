@@ -1,4 +1,4 @@
-import type { KnownRelease, KnownReleases } from "../../src/definition/definition_facts.ts";
+import type { KnownRelease, KnownReleases } from "../../src/definition/known_releases.ts";
 
 const rows: Readonly<Record<string, KnownRelease>> = {
   "1.34": {

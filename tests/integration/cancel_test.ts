@@ -39,7 +39,7 @@ sshTest("cancel leaves a safe wait, finishes any other step, and install continu
 
   const canceled = site.run("cancel", "--yes");
   await master.shell("timeout 60 bash -c 'until [ -e /run/hakube/stop ]; do sleep 0.1; done'");
-  // The wait sees the request in its next round, and has to go on.
+  // The wait sees the request in its next round, and has to continue.
   await master.shell("sleep 1.5; touch /run/go");
   const { code, stderr } = await canceled;
   assert.equal(code, 0, stderr);

@@ -19,7 +19,8 @@ async function planClaims(
   takeOver = false,
 ): Promise<MasterClaims> {
   const claimable = masters.all.map(({ plan, member }) => ({
-    master: { node: plan.node, connection: member.connection() },
+    node: plan.node,
+    connection: member.connection(),
     facts: { claim },
   }));
   return await MasterClaims.plan(claimable, {

@@ -4,7 +4,7 @@ import { listAlternatives } from "../../definition/quote.ts";
 import { UsageError } from "../../errors.ts";
 
 const create = "to create a cluster: hakube init && hakube render && hakube install";
-const install = "to install a cluster, or to add nodes: hakube render && hakube install";
+const install = "to install a cluster: hakube render && hakube install; to add nodes: hakube apply";
 const reset = "to remove nodes, or to destroy the cluster: hakube reset";
 const status = "to check the cluster: hakube status";
 const shell = "to open a shell on a node: hakube ssh NODE";
@@ -26,19 +26,19 @@ const otherCommands: Readonly<Record<string, string>> = {
   generate: "to generate the scripts: hakube render",
   kubectl: "to use kubectl with the cluster: hakube kubeconfig --merge",
   lint: "to check a definition: hakube validate",
-  node: "to add nodes: add them to the definition, then hakube render && hakube install; " + reset,
+  node: "to add nodes: add them to the definition, then hakube apply; " + reset,
   restart: "to reboot nodes one after another: hakube reboot",
   restore:
     "to restore a snapshot: hakube etcd restore; to restore the assets: hakube assets import",
   ...{ shell, login: shell, connect: shell },
   test: "to test a running cluster: hakube verify; to test that it survives failures: hakube drill",
-  update: "to install newer versions: hakube upgrade",
+  update: "to change settings or versions: edit the definition, then hakube apply",
 };
 
 /** Options of other tools, and what to use here. */
 const otherOptions: Readonly<Record<string, string>> = {
   "--kubernetes-version":
-    "to install another version: change kubernetesVersion in the definition, then hakube render && hakube upgrade",
+    "to install another version: change kubernetesVersion in the definition, then hakube apply",
   "--dry-run": changes,
   "-c": "to name the cluster definition: -f FILE",
   "--config": "to name the cluster definition: -f FILE",

@@ -26,7 +26,7 @@ export async function queryNodes<Request extends StateRequest>(
   request: Request,
   { connect, program, concurrency }: QueryOptions,
 ): Promise<QueryResults<Request>> {
-  return await queryEach(nodes, concurrency, async (node) => {
+  return await queryEach(nodes.map((node) => ({ node })), concurrency, async ({ node }) => {
     await using connection = await connect(node);
     await using session = await openStateSession(connection, program, node.nodeName);
     return await session.ask(request);
@@ -47,28 +47,25 @@ export async function queryConnected<Request extends StateRequest>(
   program: string,
   argsFor: (node: NodeDefinition) => string[] = () => [],
 ): Promise<QueryResults<Request>> {
-  const connections = new Map(nodes.map(({ node, connection }) => [node, connection]));
-  return await queryEach([...connections.keys()], nodes.length, async (node) => {
-    const connection = connections.get(node);
-    if (connection === undefined) throw new Error(`not connected to "${node.nodeName}"`);
+  return await queryEach(nodes, nodes.length, async ({ node, connection }) => {
     await using session = await openStateSession(connection, program, node.nodeName);
     return await session.ask(request, ...argsFor(node));
   });
 }
 
-async function queryEach<Request extends StateRequest>(
-  nodes: readonly NodeDefinition[],
+async function queryEach<Request extends StateRequest, Item extends Pick<Connected, "node">>(
+  nodes: readonly Item[],
   concurrency: number,
-  query: (node: NodeDefinition) => Promise<StateAnswer<Request>>,
+  query: (item: Item) => Promise<StateAnswer<Request>>,
 ): Promise<QueryResults<Request>> {
   const answers = new Map<string, StateAnswer<Request>>();
   const failures = new Map<string, ConnectionError>();
-  await mapLimit(nodes, Math.max(1, concurrency), async (node) => {
+  await mapLimit(nodes, Math.max(1, concurrency), async (item) => {
     try {
-      answers.set(node.nodeName, await query(node));
+      answers.set(item.node.nodeName, await query(item));
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
-      failures.set(node.nodeName, error);
+      failures.set(item.node.nodeName, error);
     }
   });
   return { answers, failures };

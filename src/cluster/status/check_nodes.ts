@@ -131,7 +131,7 @@ export function checkKnownMasters(
   return nodesWithOldMasters(definition, cluster.nodes, joined).map(({ nodeName }) =>
     problem(
       "old-masters",
-      "its load balancer has an old list of masters; to update it: hakube install DEFINITION",
+      "its load balancer has an old list of masters; to update it: hakube apply DEFINITION",
       nodeName,
     )
   );

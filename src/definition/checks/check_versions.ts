@@ -1,5 +1,6 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts, KnownRelease } from "../definition_facts.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+import type { KnownRelease } from "../known_releases.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { quote } from "../quote.ts";
 import { compareVersions, minorVersion } from "../version.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { KnownReleases } from "../definition_facts.ts";
+import type { KnownReleases } from "../known_releases.ts";
 
 /** What hakube knows about a key besides its schema. Texts are Markdown for `docs/reference/`. */
 export type KeyNotes<Value = unknown> =

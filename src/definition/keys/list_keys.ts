@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { KnownReleases } from "../definition_facts.ts";
+import type { KnownReleases } from "../known_releases.ts";
 import { writtenDefinitionSchema } from "../definition_schema.ts";
 import { type KeyNotes, notesOf } from "./key.ts";
 

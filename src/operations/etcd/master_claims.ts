@@ -8,10 +8,9 @@ import { SnapshotSession } from "../../cluster/snapshot/snapshot_session.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 
 /** The master to claim, and what it reports now. */
-export interface ClaimableMaster {
-  readonly master: Pick<ConnectedNode, "connection" | "node">;
+type Master = Pick<ConnectedNode, "connection" | "node"> & {
   readonly facts: Pick<NodeFacts, "claim">;
-}
+};
 
 export interface ClaimOptions {
   readonly clusterName: string;
@@ -39,7 +38,7 @@ export class MasterClaims {
     readonly resumed: Claim | undefined,
     /** The newest revision on each master, by name. */
     readonly revisions: ReadonlyMap<string, bigint>,
-    readonly masters: readonly ClaimableMaster[],
+    readonly masters: readonly Master[],
     readonly program: string,
   ) {}
 
@@ -47,13 +46,10 @@ export class MasterClaims {
    * Plans the claims. Nothing is changed yet.
    * @throws PreconditionError when another operation has claimed a master
    */
-  static async plan(
-    masters: readonly ClaimableMaster[],
-    options: ClaimOptions,
-  ): Promise<MasterClaims> {
+  static async plan(masters: readonly Master[], options: ClaimOptions): Promise<MasterClaims> {
     const { clusterName, operation, recordedRevision = "0", ports, program } = options;
     const resumed = findResumed(masters, options);
-    const measured = await Promise.all(masters.map(async ({ master }) => {
+    const measured = await Promise.all(masters.map(async (master) => {
       await using session = await openSession(master, program);
       return [master.node.nodeName, await session.revision()] as const;
     }));
@@ -73,9 +69,9 @@ export class MasterClaims {
    * @throws PreconditionError when another operation was faster; ConnectionError
    */
   async take(): Promise<void> {
-    const claimed = await Promise.allSettled(this.masters.map(async ({ master, facts }) => {
+    const claimed = await Promise.allSettled(this.masters.map(async (master) => {
       await using session = await openSession(master, this.program);
-      await session.claim(this.claim, facts.claim?.token);
+      await session.claim(this.claim, master.facts.claim?.token);
     }));
     const failed = claimed.find((result) => result.status === "rejected");
     if (failed === undefined) return;
@@ -85,7 +81,7 @@ export class MasterClaims {
 
   /** Removes the claims. A master that does not answer keeps its claim until the same command runs again. */
   async release(): Promise<void> {
-    await Promise.all(this.masters.map(async ({ master }) => {
+    await Promise.all(this.masters.map(async (master) => {
       try {
         await using session = await openSession(master, this.program);
         await session.release(this.claim.token);
@@ -96,21 +92,18 @@ export class MasterClaims {
   }
 }
 
-async function openSession(
-  { connection, node }: ClaimableMaster["master"],
-  program: string,
-): Promise<SnapshotSession> {
-  return await SnapshotSession.open(connection, program, node.nodeName);
+function openSession({ connection, node }: Master, program: string): Promise<SnapshotSession> {
+  return SnapshotSession.open(connection, program, node.nodeName);
 }
 
 /** @throws PreconditionError when another operation has claimed a master */
 function findResumed(
-  masters: readonly ClaimableMaster[],
+  masters: readonly Master[],
   { operation: { command, source }, takeOver }: ClaimOptions,
 ): Claim | undefined {
   const resumed = masters.map(({ facts: { claim } }) => claim)
     .find((claim) => claim?.command === command && claim.source === source);
-  for (const { master: { node }, facts: { claim } } of masters) {
+  for (const { node, facts: { claim } } of masters) {
     if (takeOver || claim === undefined || claim.token === resumed?.token) continue;
     throw new PreconditionError(
       `${quote(node.nodeName)} is claimed by "hakube etcd ${claim.command}", ` +

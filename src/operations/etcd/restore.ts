@@ -87,17 +87,9 @@ async function planData(
   // An interrupted restore may still be running. Plan from the state that it leaves.
   await refreshFacts(cluster);
   const bare = namesOf(masters).filter((name) => !cluster.runs.nodes.get(name)?.facts.controlPlane);
-  const claims = await planClaims(
-    cluster,
-    { command: "restore", source: snapshot.sha256 },
-    takeOver,
-  );
-  const inputs = planRestore(
-    masters,
-    claims.claim,
-    snapshot.sha256,
-    bare.length === masters.length,
-  );
+  const source = snapshot.sha256;
+  const claims = await planClaims(cluster, { command: "restore", source }, takeOver);
+  const inputs = planRestore(masters, claims.claim, source, bare.length === masters.length);
   return { snapshot, claims, inputs, bare };
 }
 

@@ -22,18 +22,15 @@ export async function planClaims(
   takeOver: boolean,
 ): Promise<MasterClaims> {
   const { ports, startedBy } = cluster;
-  return await MasterClaims.plan(
-    cluster.masters.map((master) => ({ master, facts: master.facts })),
-    {
-      clusterName: cluster.plan.definition.clusterName,
-      operation,
-      startedBy,
-      takeOver,
-      recordedRevision: restoredRevision(assertClusterInstalled(cluster)),
-      ports,
-      program: await readSnapshotScript(ports.files),
-    },
-  );
+  return await MasterClaims.plan(cluster.masters, {
+    clusterName: cluster.plan.definition.clusterName,
+    operation,
+    startedBy,
+    takeOver,
+    recordedRevision: restoredRevision(assertClusterInstalled(cluster)),
+    ports,
+    program: await readSnapshotScript(ports.files),
+  });
 }
 
 interface RestoreWork {

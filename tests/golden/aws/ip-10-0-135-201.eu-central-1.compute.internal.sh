@@ -295,7 +295,7 @@ assert_same_version() { # PACKAGE VERSION
   local version
   version=$(installed_version "$1")
   if [ -n "$version" ] && [[ $version != "$2"-* ]]; then
-    die "$1: version $version is installed, but the definition says $2: run hakube upgrade"
+    die "$1: version $version is installed, but the definition says $2: run hakube apply"
   fi
 }
 

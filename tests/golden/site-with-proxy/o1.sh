@@ -348,7 +348,7 @@ assert_same_version() { # PACKAGE VERSION
   local version
   version=$(installed_version "$1")
   if [ -n "$version" ] && [[ $version != "$2"-* ]]; then
-    die "$1: version $version is installed, but the definition says $2: run hakube upgrade"
+    die "$1: version $version is installed, but the definition says $2: run hakube apply"
   fi
 }
 
@@ -942,10 +942,10 @@ start_etcd() {
   version=$(installed_etcd)
   # Never restart a running member here: if all three masters did that at once, etcd would be down.
   if [ -n "$version" ] && [ "$version" != $etcd_version ]; then
-    die "etcd: version $version is installed, but the definition says $etcd_version: run hakube upgrade"
+    die "etcd: version $version is installed, but the definition says $etcd_version: run hakube apply"
   fi
   if systemctl is-active --quiet etcd && ! may_fail /bin/bash "$script" etcd_files_are_written; then
-    die 'the settings of the running etcd differ from the definition: run hakube upgrade'
+    die 'the settings of the running etcd differ from the definition: run hakube apply'
   fi
   if [ -z "$version" ]; then install_etcd; fi
   etcd_files write

@@ -16,7 +16,7 @@ export function addSshCommand(program: Program, context: CommandContext): void {
     .addHelpText("after", example("hakube ssh master0 -- sudo journalctl --unit=kubelet"))
     .action(async (path, name, words, _options, command) => {
       const { loadPlan } = await import("../../session/load_cluster.ts");
-      const { reachNodes } = await import("../../session/node_access.ts");
+      const { reachNodes } = await import("../../session/reach_nodes.ts");
       const options = command.optsWithGlobals();
       const plan = await loadPlan(path, options, context);
       const node = selectNode(plan, name);

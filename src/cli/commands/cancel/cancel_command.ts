@@ -7,7 +7,7 @@ export function addCancelCommand(program: Program, context: CommandContext): voi
   withLoginOptions(clusterCommand(program, "cancel"))
     .summary("stop the scripts that are running on nodes")
     .description(
-      "Stop the scripts that are running on nodes, whoever started them. Each one stops before its " +
+      "Stop the scripts that are running on nodes, also those of other users. Each one stops before its " +
         "next step, or in a wait that is safe to leave.\n\n" +
         "Nothing is undone. To continue, run the command that started them again.",
     )

@@ -1,0 +1,27 @@
+/** The part of the release catalog that is needed to check a definition. */
+export interface KnownReleases {
+  /** The newest version of Kubernetes, for example `1.37.2`. */
+  readonly newest: string;
+  /** For a definition without a version: the newest, or the one that its cluster has. */
+  readonly defaultVersion: string;
+  /** All minor versions that can be installed, oldest first. */
+  readonly minors: readonly string[];
+  /** @returns undefined for a minor version that is not in the catalog */
+  release(minor: string): KnownRelease | undefined;
+  /** Returns true if the catalog has the SHA-256 of this etcd version's archives. */
+  hasEtcdSha256(version: string): boolean;
+}
+
+/** A minor version of Kubernetes. */
+export interface KnownRelease {
+  /** For example `1.37.2`. */
+  readonly newestPatch: string;
+  /** Default version of etcd. */
+  readonly etcd: string;
+  /** Default version of containerd. */
+  readonly containerd: string;
+  /** Oldest version of containerd that it supports. */
+  readonly minimumContainerd: string;
+  /** ISO date. */
+  readonly endOfLife: string;
+}
