@@ -121,7 +121,7 @@ const otherCommands: readonly (readonly [line: string, hint: string])[] = [
   ["lint", "hakube validate"],
   ["ls", "hakube status"],
   ["login master0", "hakube ssh"],
-  ["node add 10.2.0.14", "hakube install"],
+  ["node add 10.2.0.14", "hakube apply"],
   ["kubectl get nodes", "hakube kubeconfig --merge"],
   ["upgrade --kubernetes-version 1.37.2", "change kubernetesVersion"],
   ["render --dry-run", "hakube diff"],

@@ -137,6 +137,8 @@ class Site {
       arg.replace(/^~\//, "/home/me/").replace(/^age1.*/, recipient)
     );
     if (args === undefined || args.some((arg) => arg.includes("$"))) return undefined;
+    // At a terminal, apply renders by itself.
+    if (args[0] === "apply") await this.type("hakube render");
     const result = await runInProcess(args, { files: this.#files, stdin });
     if (command.output !== undefined) this.write(command.output, result.stdout);
     this.output += result.stdout + result.stderr;

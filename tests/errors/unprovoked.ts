@@ -94,6 +94,8 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "a node that accepts the login: tests/integration/logs_test.ts",
   ],
+  "src/cli/commands/logs/run_timeline.ts": [1, "nodes that accept the login, but have no runs"],
+  "src/runs/cancel_runs.ts": [1, "a launcher that exits while it follows a run"],
   "src/cli/session/print_plan.ts": [
     1,
     "nodes that accept the login: tests/integration/preflight_sshd_test.ts",

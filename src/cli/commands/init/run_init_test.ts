@@ -31,7 +31,7 @@ Deno.test("init writes a definition from options, without default values", async
   "clusterName": "demo",
   // Address of the Kubernetes API. The default port is 6443.
   "masterLoadBalancerAddress": "kube.example.com",
-  // To upgrade the cluster later: change this, then run hakube render and hakube upgrade.
+  // To upgrade the cluster later: change this, then run hakube apply.
   "kubernetesVersion": "1.36.4",
   // privateIP: used by the other nodes, and by hakube unless there is a publicIP.
   "masters": [
@@ -184,7 +184,7 @@ Deno.test("init writes YAML if the name of the file says so", async () => {
 clusterName: demo
 # Address of the Kubernetes API. The default port is 6443.
 masterLoadBalancerAddress: kube.example.com
-# To upgrade the cluster later: change this, then run hakube render and hakube upgrade.
+# To upgrade the cluster later: change this, then run hakube apply.
 kubernetesVersion: ${newestKubernetes}
 # privateIP: used by the other nodes, and by hakube unless there is a publicIP.
 masters:

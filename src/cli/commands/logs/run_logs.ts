@@ -1,3 +1,4 @@
+import { readAssetsUnverified } from "../../../assets/check_assets.ts";
 import { selectNode } from "../../../cluster/select_nodes.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
@@ -29,23 +30,19 @@ export async function runLogs(
   const { ports, terminal } = context;
   const plan = await loadPlan(path, options, context);
   const node = selectNode(plan, name);
-  await using access = await reachNodes(plan, [node], options, context);
   const missing = new Set<string>();
   const onMissing = (file: string) => missing.add(file);
   const mask = await createNodeMask(plan, node, {
-    assets: access.assets ??
+    assets: await readAssetsUnverified(plan, options.assetsDir, ports.files) ??
       { directory: options.assetsDir, read: () => Promise.resolve(undefined) },
     ports,
     onMissing,
     ...await readUserSecrets(plan.definition, path, context, onMissing),
   });
-  if (missing.size > 0) {
-    warn(
-      terminal,
-      `the log may show secrets, because files are missing: ${listNames([...missing], 2)}`,
-    );
-  }
+  const warning = "the log may show secrets, because files are missing: ";
+  if (missing.size > 0) warn(terminal, warning + listNames([...missing], 2));
 
+  await using access = await reachNodes(plan, [node], options, context);
   await using connection = await access.connect(node);
   const session = await LauncherSession.open(connection, { ...access, nodeName: name });
   const run = findLastRun(session.facts);
