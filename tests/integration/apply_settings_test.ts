@@ -4,12 +4,15 @@ import { ScriptedNode } from "./scripted_node.ts";
 
 const manifests = "/etc/kubernetes/manifests";
 
-/** A master with the manifests that kubeadm writes for its definition. kubectl says that all programs are ready. */
+/** A master with the manifests that kubeadm writes for its definition. All programs have just started, and are ready. */
 async function masterWithManifests(): Promise<ScriptedNode> {
   const master = await ScriptedNode.make("apply_settings");
   await master.writeDecisions({});
   await master.addProgram("kubeadm", `exec ${await labProgram("kubeadm")} "$@"`);
-  await master.addProgram("kubectl", "echo true $(date --iso-8601=seconds)");
+  await master.addProgram("kubectl", "");
+  await master.addProgram("curl", "");
+  await master.addProgram("pidof", "echo 1");
+  await master.addProgram("ps", "echo 0");
   const { stdout } = await master.call("eval", "echo $kubernetes_version");
   await master.write(
     `${manifests}/kube-apiserver.yaml`,
@@ -37,10 +40,19 @@ Deno.test("control_plane_has_settings compares manifests with those that kubeadm
 
 Deno.test("control_plane_has_settings notices a program that still runs with its old settings", async () => {
   await using master = await masterWithManifests();
-  await master.addProgram("kubectl", "echo true 2026-01-01T00:00:00Z");
+  await master.addProgram("ps", "echo 100");
   const { code, stderr } = await master.call("control_plane_has_settings");
   assert.equal(code, 1);
-  assert.match(stderr, /kube-apiserver was not restarted since its settings changed/);
+  assert.match(stderr, /kube-apiserver was started before its files last changed/);
+});
+
+Deno.test("a scheduler that does not answer on the loopback address is ready if its pod is", async () => {
+  await using master = await masterWithManifests();
+  await master.addProgram("curl", "exit 7");
+  for (const [ready, code] of [[false, 1], [true, 0]]) {
+    await master.addProgram("kubectl", `echo ${ready} $(date --iso-8601=seconds)`);
+    assert.equal((await master.call("program_is_ready", "kube-scheduler")).code, code);
+  }
 });
 
 Deno.test("a program that keeps exiting gets its old settings back", async () => {
@@ -70,7 +82,7 @@ Deno.test("a wrong setting is also undone after a power cut", async () => {
   // The power failed after hakube had written the new manifest, with which the program does not start.
   const old = "    - --event-ttl=3h\n";
   await master.write("/var/lib/hakube/manifests/kube-apiserver.yaml", old);
-  await master.addProgram("kubectl", "exit 1");
+  await master.addProgram("pidof", "exit 1");
   await master.addProgram("systemctl", "");
   const { code, stderr } = await master.call(
     "eval",

@@ -633,7 +633,7 @@ control_plane_has_settings() {
   create_manifests
   for program in kube-apiserver kube-controller-manager kube-scheduler; do
     cmp --silent "$(new_manifest $program)" $manifests/$program.yaml || die "$program has other settings than the definition"
-    program_is_ready $program || die "$program was not restarted since its settings changed"
+    program_is_ready $program || die "$program is not ready"
   done
 }
 
@@ -648,8 +648,21 @@ create_manifests() {
 
 new_manifest() { find $bundle/manifests -name "$1.yaml"; } # PROGRAM
 
-# Whether the program was started with its current manifest, and is ready.
+# Whether the program was started with its current manifest, and is ready. It is asked directly, because its pod is
+# Ready only up to 20 seconds later. The pod counts for a program that listens on another address.
 program_is_ready() { # PROGRAM
+  runs_since "$1" "$(stat --format=%Y "$manifests/$1.yaml")"
+  case $1 in
+    kube-apiserver) admin_has_access ;;
+    kube-controller-manager) is_healthy_at 10257 || pod_is_ready "$1" ;;
+    kube-scheduler) is_healthy_at 10259 || pod_is_ready "$1" ;;
+  esac
+}
+
+# These programs sign their own certificates.
+is_healthy_at() { curl --silent --fail --insecure --noproxy '*' --max-time 5 "https://127.0.0.1:$1/healthz"; } # PORT
+
+pod_is_ready() { # PROGRAM
   local ready started
   read -r ready started < <(kubectl_admin --namespace=kube-system get pod "$1-$node_name" \
     --output='jsonpath={.status.containerStatuses[0].ready} {.status.containerStatuses[0].state.running.startedAt}{"\n"}')
