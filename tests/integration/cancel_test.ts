@@ -22,8 +22,8 @@ async function states(site: InstallSite, ...words: string[]): Promise<string[]> 
 sshTest("cancel leaves a safe wait, finishes any other step, and install continues", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   const [master, worker] = [site.node("m0"), site.node("w0")];
-  await master.shell(`echo "wait_for 60 dpkg test -e /run/go" >/run/behavior-first`);
-  await worker.shell(`echo "may_stop=yes wait_for 60 masters test -e /run/go" >/run/behavior`);
+  await master.shell(`echo "wait_for 300 dpkg test -e /run/go" >/run/behavior-first`);
+  await worker.shell(`echo "may_stop=yes wait_for 300 masters test -e /run/go" >/run/behavior`);
   await using installer = atTerminal(site, ...install);
   await installer.until("waiting for masters");
 
