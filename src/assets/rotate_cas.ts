@@ -3,7 +3,6 @@ import type { CAPlan } from "../plan/plan.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { ensureCAs, ensureLeafCertificates } from "./certificates.ts";
 import { changeAssets } from "./change_assets.ts";
-import { NewSecrets } from "./new_secrets.ts";
 import { splitCertificates } from "./pki/certificate_facts.ts";
 import { generateKeyPair, keyPairFromPem, privateKeyToPem } from "./pki/key_pair.ts";
 import { certificateToPem, certifyCA, findCertificate, readCA } from "./pki/x509_certificates.ts";
@@ -11,47 +10,40 @@ import {
   nextStage,
   type RotationStage,
   rotationStages,
-  type SharedKeyAssets,
-  type SharedKeyOptions,
+  SharedKeyAssets,
 } from "./rotate_shared_keys.ts";
 
 /**
  * The CAs of Kubernetes, etcd and the front proxy, which are replaced together. The certificate file of a CA lists
  * everything that nodes accept. Its first certificate belongs to the key, which issues all new certificates.
  */
-export class CAAssets implements SharedKeyAssets {
-  readonly #options: SharedKeyOptions;
-  readonly #new: NewSecrets;
-
-  constructor(options: SharedKeyOptions) {
-    this.#options = options;
-    this.#new = new NewSecrets(options.ports.files, options.directory);
-  }
-
+export class CAAssets extends SharedKeyAssets {
   /** After an interruption the CAs may be at different stages. Then the earliest one counts. */
   async stage(): Promise<RotationStage | undefined> {
-    const { cas } = this.#options.plan;
+    const { cas } = this.options.plan;
     const positions = await Promise.all(cas.map((ca) => this.#position(ca)));
     return rotationStages[Math.min(...positions)];
   }
 
   /** @returns the index of the CA's stage; -1 if its new certificate is missing; infinity if it has no new key */
   async #position({ keyPath, certificatePath }: CAPlan): Promise<number> {
-    const newKey = await this.#new.read(keyPath);
+    const newKey = await this.newSecrets.read(keyPath);
     if (newKey === undefined) return Infinity;
-    const certificates = splitCertificates(await this.#new.readCurrent(certificatePath));
+    const certificates = splitCertificates(await this.newSecrets.readCurrent(certificatePath));
     if (await findCertificate(certificates, newKey) === undefined) return -1;
-    if (await this.#new.readCurrent(keyPath) !== newKey) return rotationStages.indexOf("accepted");
+    if (await this.newSecrets.readCurrent(keyPath) !== newKey) {
+      return rotationStages.indexOf("accepted");
+    }
     return rotationStages.indexOf(certificates.length > 1 ? "used" : "only");
   }
 
   async advance(): Promise<RotationStage> {
-    const { plan, directory, ports } = this.#options;
+    const { plan, directory, ports } = this.options;
     const stage = nextStage(await this.stage());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
     const newKeys = new Map<CAPlan, string>();
     for (const ca of plan.cas) {
-      newKeys.set(ca, await this.#new.ensure(ca.keyPath, create));
+      newKeys.set(ca, await this.newSecrets.ensure(ca.keyPath, create));
     }
     await changeAssets(plan, directory, ports, async (secrets) => {
       for (const [ca, newKey] of newKeys) {
@@ -69,7 +61,7 @@ export class CAAssets implements SharedKeyAssets {
   }
 
   async finish(): Promise<void> {
-    for (const { keyPath } of this.#options.plan.cas) await this.#new.finish(keyPath);
+    for (const { keyPath } of this.options.plan.cas) await this.newSecrets.finish(keyPath);
   }
 
   async #acceptedCertificates(
@@ -77,7 +69,7 @@ export class CAAssets implements SharedKeyAssets {
     newKey: string,
     stage: "accepted" | "only",
   ): Promise<string> {
-    const text = await this.#new.readCurrent(ca.certificatePath);
+    const text = await this.newSecrets.readCurrent(ca.certificatePath);
     const own = await findCertificate(splitCertificates(text), newKey);
     if (own !== undefined) return stage === "only" ? own : text;
     return `${text.trimEnd()}\n${await this.#certifyNewCA(ca, text, newKey)}`;
@@ -88,12 +80,12 @@ export class CAAssets implements SharedKeyAssets {
    * clients. So pods that only know the old CA keep working until they restart.
    */
   async #certifyNewCA(ca: CAPlan, oldCertificate: string, newKey: string): Promise<string> {
-    const { ports, directory } = this.#options;
+    const { ports, directory } = this.options;
     const keys = await keyPairFromPem(newKey);
     if (keys === undefined) throw new Error(`${ca.keyPath}.new is damaged`);
     const certificates = [await certifyCA(ca, keys, undefined, ports)];
     if (ca.name === "kubernetes") {
-      const oldCA = await readCA(oldCertificate, await this.#new.readCurrent(ca.keyPath), {
+      const oldCA = await readCA(oldCertificate, await this.newSecrets.readCurrent(ca.keyPath), {
         certificate: join(directory, ca.certificatePath),
         key: join(directory, ca.keyPath),
       });

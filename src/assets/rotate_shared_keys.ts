@@ -25,13 +25,19 @@ import {
 export type RotationStage = "accepted" | "used" | "only";
 
 /** A key that all masters share, and that can be replaced in the assets step by step. */
-export interface SharedKeyAssets {
+export abstract class SharedKeyAssets {
+  protected readonly newSecrets: NewSecrets;
+
+  constructor(protected readonly options: SharedKeyOptions) {
+    this.newSecrets = new NewSecrets(options.ports.files, options.directory);
+  }
+
   /** @returns undefined if no rotation was started */
-  stage(): Promise<RotationStage | undefined>;
+  abstract stage(): Promise<RotationStage | undefined>;
   /** Starts a rotation, or changes the assets to its next stage. */
-  advance(): Promise<RotationStage>;
+  abstract advance(): Promise<RotationStage>;
   /** No master accepts the old key any more. */
-  finish(): Promise<void>;
+  abstract finish(): Promise<void>;
 }
 
 export interface SharedKeyOptions {
@@ -58,17 +64,9 @@ export function nextStage(stage: RotationStage | undefined): RotationStage {
 }
 
 /** The key that encrypts Secrets in etcd. */
-export class EncryptionKeyAssets implements SharedKeyAssets {
-  readonly #options: SharedKeyOptions;
-  readonly #new: NewSecrets;
-
-  constructor(options: SharedKeyOptions) {
-    this.#options = options;
-    this.#new = new NewSecrets(options.ports.files, options.directory);
-  }
-
+export class EncryptionKeyAssets extends SharedKeyAssets {
   async stage(): Promise<RotationStage | undefined> {
-    const text = await this.#new.read(encryptionKeyPath);
+    const text = await this.newSecrets.read(encryptionKeyPath);
     if (text === undefined) return undefined;
     const [added] = parseEncryptionKeys(text);
     const keys = await this.keys();
@@ -89,7 +87,7 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
   }
 
   async finish(): Promise<void> {
-    await this.#new.finish(encryptionKeyPath);
+    await this.newSecrets.finish(encryptionKeyPath);
   }
 
   /** The new key. It is created if there is none. */
@@ -98,20 +96,20 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
     const numbers = all.map(({ name }) => Number(name.replace("key", "")));
     const name = `key${Math.max(...numbers) + 1}`;
     const create = () =>
-      formatEncryptionKeys([{ name, secret: makeEncryptionKey(this.#options.ports.random) }]);
-    const [key] = parseEncryptionKeys(await this.#new.ensure(encryptionKeyPath, create));
+      formatEncryptionKeys([{ name, secret: makeEncryptionKey(this.options.ports.random) }]);
+    const [key] = parseEncryptionKeys(await this.newSecrets.ensure(encryptionKeyPath, create));
     if (key === undefined) throw new Error(`${encryptionKeyPath}.new is empty`);
     return key;
   }
 
   /** The keys that masters get. The first one is in use. */
   async keys(): Promise<EncryptionKey[]> {
-    return parseEncryptionKeys(await this.#new.readCurrent(encryptionKeyPath));
+    return parseEncryptionKeys(await this.newSecrets.readCurrent(encryptionKeyPath));
   }
 
   /** The keys of earlier rotations. */
   async oldKeys(): Promise<EncryptionKey[]> {
-    const lines = (await this.#new.readCurrent(oldEncryptionKeys)).split("\n");
+    const lines = (await this.newSecrets.readCurrent(oldEncryptionKeys)).split("\n");
     return lines.map((line) => line.trim()).filter(hasEncryptionKeys).flatMap(parseEncryptionKeys);
   }
 
@@ -131,7 +129,7 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
   }
 
   async #replaceKeys(keys: readonly EncryptionKey[]): Promise<void> {
-    const { plan, directory, ports } = this.#options;
+    const { plan, directory, ports } = this.options;
     await changeAssets(plan, directory, ports, async ({ writer }) => {
       await writer.put(encryptionKeyPath, formatEncryptionKeys(keys), secretMode);
     });
@@ -139,8 +137,8 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
 
   /** Snapshots from before the rotation can only be read with the old keys. */
   async #keepOldKeys(keys: readonly EncryptionKey[]): Promise<void> {
-    const { ports: { files }, directory } = this.#options;
-    const text = await this.#new.readCurrent(oldEncryptionKeys);
+    const { ports: { files }, directory } = this.options;
+    const text = await this.newSecrets.readCurrent(oldEncryptionKeys);
     const added = keys.filter(({ secret }) => !text.includes(secret));
     // A person may have added a line without its end.
     const bytes = new TextEncoder().encode(
@@ -154,32 +152,24 @@ export class EncryptionKeyAssets implements SharedKeyAssets {
  * The key that signs the tokens of service accounts. `sa.pub` has the public keys of all accepted tokens. The line
  * `# until TIME` above the old key shows when it signed its last token.
  */
-export class ServiceAccountKeyAssets implements SharedKeyAssets {
-  readonly #options: SharedKeyOptions;
-  readonly #new: NewSecrets;
-
-  constructor(options: SharedKeyOptions) {
-    this.#options = options;
-    this.#new = new NewSecrets(options.ports.files, options.directory);
-  }
-
+export class ServiceAccountKeyAssets extends SharedKeyAssets {
   async stage(): Promise<RotationStage | undefined> {
-    const key = await this.#new.read(signingKeyPath);
+    const key = await this.newSecrets.read(signingKeyPath);
     if (key === undefined) return undefined;
     const own = await derivePublicKey(key);
-    const accepted = await this.#new.readCurrent(publicKeysPath);
+    const accepted = await this.newSecrets.readCurrent(publicKeysPath);
     if (!accepted.includes(own)) return undefined;
-    if (await this.#new.readCurrent(signingKeyPath) !== key) return "accepted";
+    if (await this.newSecrets.readCurrent(signingKeyPath) !== key) return "accepted";
     return accepted === own ? "only" : "used";
   }
 
   async advance(): Promise<RotationStage> {
-    const { plan, directory, ports } = this.#options;
+    const { plan, directory, ports } = this.options;
     const stage = nextStage(await this.stage());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
-    const key = await this.#new.ensure(signingKeyPath, create);
+    const key = await this.newSecrets.ensure(signingKeyPath, create);
     const own = await derivePublicKey(key);
-    const current = await this.#new.readCurrent(publicKeysPath);
+    const current = await this.newSecrets.readCurrent(publicKeysPath);
     const others = current.replace(own, "").replaceAll(/^#.*\n/gm, "");
     const now = ports.clock.now().toISOString();
     const accepted = {
@@ -196,12 +186,12 @@ export class ServiceAccountKeyAssets implements SharedKeyAssets {
   }
 
   async finish(): Promise<void> {
-    await this.#new.finish(signingKeyPath);
+    await this.newSecrets.finish(signingKeyPath);
   }
 
   /** When the old key signed its last token; undefined unless the stage is `used`. */
   async replacedAt(): Promise<Date | undefined> {
-    const time = /^# until (\S+)$/m.exec(await this.#new.readCurrent(publicKeysPath))?.[1];
+    const time = /^# until (\S+)$/m.exec(await this.newSecrets.readCurrent(publicKeysPath))?.[1];
     return time === undefined ? undefined : new Date(time);
   }
 }

@@ -25,11 +25,15 @@ export interface ChangeObserver {
   showDocument(document: PlanDocument): void;
 }
 
-/** Runs the stages of a change in their order, and starts nothing new after a failure. */
+/**
+ * Runs the stages of a change in their order, and starts nothing new after a failure.
+ * @param isFresh whether the operation has just checked what the first stage needs
+ */
 export async function carryOut(
   change: Change,
   cluster: LiveCluster,
   observer: ChangeObserver,
+  isFresh: boolean,
 ): Promise<ChangeResult> {
   const total = new OperationSequence(cluster.runs);
   const { stages } = change;
@@ -40,8 +44,7 @@ export async function carryOut(
       if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
       await assertSameAssets(cluster);
       observer.startStage(stage, index + 1, stages.length);
-      // The operation has just checked what the first stage needs.
-      if (index > 0 && stage.check !== undefined) await refreshFacts(cluster).then(stage.check);
+      if ((index > 0 || !isFresh) && stage.check) await refreshFacts(cluster).then(stage.check);
       const document = await stage.document?.();
       if (document !== undefined && document.kind !== change.document.kind) {
         observer.showDocument(document);
@@ -50,19 +53,20 @@ export async function carryOut(
     } catch (thrown) {
       error = thrown;
     }
-    total.add(...sequence.outcomes);
+    // A node that an earlier stage has changed must not count as "not started".
+    const ran = sequence.outcomes.filter(({ state }) => index === 0 || state !== "skipped");
+    total.add(...ran);
     if (error === undefined && sequence.failed === undefined) continue;
     if (total.outcomes.length > 0) {
-      const reached = new Set(sequence.outcomes.map(({ node }) => node));
-      const left = [
-        ...(error === undefined ? [] : stage.nodes.filter((node) => !reached.has(node))),
-        ...stages.slice(index + 1).flatMap(({ nodes }) => nodes),
-      ];
+      const own = error === undefined ? sequence.outcomes.map(({ node }) => node) : stage.nodes;
+      const left = own.filter((name) => !ran.some(({ node }) => node === name));
+      left.push(...stages.slice(index + 1).flatMap(({ nodes }) => nodes));
       const message = `not finished: stage ${index + 1} of ${stages.length} did not succeed`;
       for (const node of left) total.add(skippedOutcome(node, message));
     }
     return { outcomes: total.outcomes, finished: index, error };
   }
+  total.add(...change.leftOut ?? []);
   return { outcomes: total.outcomes, finished: stages.length };
 }
 
@@ -76,13 +80,12 @@ async function assertSameAssets({ assets }: LiveCluster): Promise<void> {
   try {
     await assets.reload();
   } catch (cause) {
-    if (!(cause instanceof AssetsError)) throw cause;
-    throw new AssetsError(
-      `the assets in ${assets.directory} have changed since hakube made its plan`,
-      [
-        "to see the new plan, run the same command again",
-      ],
-      { cause },
-    );
+    throw cause instanceof AssetsError ? changedAssetsError(assets.directory, cause) : cause;
   }
+}
+
+/** The plan that the user has approved is not that of the assets any more. */
+export function changedAssetsError(directory: string, cause?: Error): AssetsError {
+  const message = `the assets in ${directory} have changed since hakube made its plan`;
+  return new AssetsError(message, ["to see the new plan, run the same command again"], { cause });
 }

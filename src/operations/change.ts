@@ -2,6 +2,7 @@ import type { LiveCluster, LoadedCluster, WorkContext } from "../cluster/live_cl
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
+import type { NodeOutcome } from "../runs/run_events.ts";
 import type { OperationSequence } from "./sequence.ts";
 
 /** What a user can ask hakube to do to a cluster. It only reads: the stages of its change do the work. */
@@ -45,6 +46,8 @@ export interface Change {
   readonly hints?: readonly string[];
   /** No stage runs unless it has passed. */
   readonly preflight?: PreflightReport | undefined;
+  /** Nodes that the stages leave out, although they may need the change. Then it is no success. */
+  readonly leftOut?: readonly NodeOutcome[];
   readonly confirmation: Confirmation;
   /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
   readonly correctRecord?: () => Promise<void>;
@@ -79,6 +82,8 @@ export interface Stage {
   readonly document?: (() => PlanDocument | Promise<PlanDocument>) | undefined;
   /** Checks again what earlier stages may have changed. It can refuse, but never add work. */
   readonly check?: () => Promise<void>;
+  /** What to run after it has failed, if the same command would not notice that. */
+  readonly retry?: string;
   readonly run: (sequence: OperationSequence) => Promise<void>;
 }
 

@@ -52,6 +52,42 @@ Deno.test("apply stops if the assets are rendered again while it waits for its a
   assert.deepEqual(await recordedSettings(cluster), before);
 });
 
+Deno.test("apply does not render over a render that ran while it waited for its answer", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.define(maxPods(200));
+  const confirm = () => cluster.edit(maxPods(7)).then(() => true);
+  const { code } = await cluster.run(apply, { prompter: { ...typingPrompter([]), confirm } });
+  assert.deepEqual([code, cluster.runs], [exitCodes.assets, []]);
+  assert.match(cluster.files.text("/site/assets/scripts/m0.sh"), /maxPods: 7$/m);
+});
+
+Deno.test("apply checks the cluster again if a master is lost while it waits for its answer", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit(flag);
+  const confirm = () => Promise.resolve(cluster.wipe("m2")).then(() => true);
+  const { code } = await cluster.run(apply, { prompter: { ...typingPrompter([]), confirm } });
+  assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
+});
+
+Deno.test("apply names the nodes that it leaves out, and does not exit with 0", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit({ workers: [node("w0", 20), node("w1", 21), node("w2", 22)] });
+  cluster.unreachable.add("w1");
+  const { code, stderr } = await cluster.hakube("apply");
+  assert.equal(code, exitCodes.connection, stderr);
+  assert.ok(cluster.runs.includes("w2 node"));
+  assert.match(stderr, /w1 is left out: [^]*1 of 2 nodes ok/);
+});
+
+Deno.test("a failed renewal after an upgrade names the command that completes it", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit({ kubernetesVersion: "1.36.1" });
+  cluster.failing = "m1 renew";
+  const { stderr } = await cluster.hakube("upgrade");
+  assert.match(stderr, /To continue, run hakube certs renew --force /);
+  assert.doesNotMatch(stderr, /not started/);
+});
+
 Deno.test("apply runs what it has shown, if only the definition changes in the meantime", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.edit(maxPods(200));

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { ConnectionError } from "../../src/errors.ts";
 import { Readable } from "node:stream";
 import { extract } from "tar-stream";
 import { Buffer } from "node:buffer";
@@ -72,6 +73,8 @@ export class SimulatedCluster {
   readonly runs: string[] = [];
   /** The nodes of each login in the last command. */
   readonly logins: string[] = [];
+  /** Names of the nodes that do not answer. */
+  readonly unreachable = new Set<string>();
   /** The run that fails. */
   failing: string | undefined;
   /** What all machines report to the preflight checks. */
@@ -284,6 +287,9 @@ export class SimulatedCluster {
     return {
       connect: ({ nodeName }) => {
         this.logins.push(nodeName);
+        if (this.unreachable.has(nodeName)) {
+          return Promise.reject(new ConnectionError("unreachable", "no route to host", []));
+        }
         return Promise.resolve({
           user: "root",
           run: async (command) => channelTo(await start(nodeName, command)),

@@ -1,7 +1,11 @@
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { checkAssets, OutdatedAssetsError } from "../../assets/check_assets.ts";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
 import { keepSecrets } from "../../assets/render_assets.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
+import { changedAssetsError } from "../../operations/carry_out.ts";
+import { assetPaths } from "../../plan/plan.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { type LoadOptions, loadRendered, readDefinitionText } from "./load_cluster.ts";
 import { prepareRender, type RenderFlags } from "./prepare_render.ts";
@@ -10,7 +14,7 @@ import { prepareRender, type RenderFlags } from "./prepare_render.ts";
 export interface PendingRender {
   readonly changes: readonly PreviewedFile[];
   readonly warnings: readonly string[];
-  /** Renders the same definition again, into the assets directory. */
+  /** Renders the same definition again, into the assets directory. It refuses if that has changed meanwhile. */
   readonly write: () => Promise<unknown>;
 }
 
@@ -35,13 +39,20 @@ export async function loadOrRender(
     error.hints = [...error.hints, "or, to render and apply it in one command, add --render"];
     if (!options.render && (options.yes || !ports.prompter.interactive)) throw error;
   }
+  const { assetsDir } = options;
+  const readState = () =>
+    Promise.all(
+      [assetPaths.manifest, assetPaths.cluster].map((name) =>
+        ports.files.read(join(assetsDir, name))
+      ),
+    );
+  const before = await readState();
   const { plan, preview, write } = await prepareRender(path, text, options, context);
   const { changes, report: { warnings }, files } = await preview();
-  const assets = await checkAssets(plan, options.assetsDir, { files }, { allowEdited: false });
-  return {
-    plan,
-    assets,
-    warnings: [],
-    render: { changes, warnings, write: () => write(keepSecrets) },
+  const assets = await checkAssets(plan, assetsDir, { files }, { allowEdited: false });
+  const writeIfSame = async (): Promise<void> => {
+    if (!isDeepStrictEqual(await readState(), before)) throw changedAssetsError(assetsDir);
+    await write(keepSecrets);
   };
+  return { plan, assets, warnings: [], render: { changes, warnings, write: writeIfSame } };
 }

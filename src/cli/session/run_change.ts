@@ -108,24 +108,24 @@ async function watch(
   change: Change,
   cluster: LiveCluster,
   { path, options, view, interrupts }: ClusterLogin,
-  { terminal }: CommandContext,
+  { terminal, ports }: CommandContext,
 ): Promise<number> {
   const { stages } = change;
   interrupts.listen(cluster.runs);
-  const { outcomes, finished, error } = await carryOut(change, cluster, view)
+  const wasAsked = ports.prompter.interactive && !options.yes;
+  const { outcomes, finished, error } = await carryOut(change, cluster, view, !wasAsked)
     .finally(() => interrupts.ignore());
   view.pause();
   if (outcomes.length > 0) view.summarize(outcomes);
+  const retry = stages[finished]?.retry?.concat(", and then ") ?? "";
+  const stage = `stage ${finished + 1} of ${stages.length}`;
   const lines = finished === stages.length ? change.nextSteps?.() ?? [] : linesIf([
     stages.length > 1 && outcomes.length > 0,
-    `Stopped in stage ${
-      finished + 1
-    } of ${stages.length}. To continue, run the same command again.`,
+    `Stopped in ${stage}. To continue, run ${retry}the same command again.`,
   ]);
   if (lines.length > 0 && !options.json && !options.quiet) {
-    terminal.err(
-      safeLines(["", ...withDefinition(lines, clusterArguments(path, options.assetsDir))]),
-    );
+    const definition = clusterArguments(path, options.assetsDir);
+    terminal.err(safeLines(["", ...withDefinition(lines, definition)]));
   }
   if (error !== undefined) throw error;
   return exitCodeOfOutcomes(outcomes);

@@ -9,6 +9,7 @@ import { type UpgradeState, withoutNodes } from "../../cluster/state/upgrade_sta
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
+import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import type { DrainLimits } from "../drain_limits.ts";
 import { repairsMeaning, repairStages } from "../etcd/repair_restored.ts";
@@ -48,6 +49,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
     .describe(
       "Nodes of the cluster that are not in the definition. They stay without `--remove-nodes`.",
     ),
+  unreachable: z.array(z.string()).describe("Nodes that are left out. Then the exit code is 5."),
   renewsCertificates: z.boolean().describe(
     "Whether certificates will be renewed: after half of their life, and in every upgrade.",
   ),
@@ -109,6 +111,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     ...describeApply(situation, stages.length === 0),
     stages,
     preflight,
+    leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
@@ -209,7 +212,8 @@ function describeApply(
   situation: Situation,
   isDone: boolean,
 ): Pick<Change, "document" | "heading" | "notes" | "hints"> {
-  const { cluster: { plan, assets, pendingFiles }, settings, differences, present } = situation;
+  const { cluster: { plan, assets, runs, pendingFiles }, settings, differences, present } =
+    situation;
   const { missing, changedScripts, upgrade } = differences;
   const extra = differences.extra.map(({ name }) => name);
   const document: DocumentFields<typeof applyPlanDocument> = {
@@ -222,6 +226,7 @@ function describeApply(
     upgrade,
     update: changedScripts,
     remove: extra,
+    unreachable: [...runs.failures.keys()],
     renewsCertificates: !isEmpty(upgrade) || differences.isRenewalDue,
   };
   return {
@@ -229,6 +234,7 @@ function describeApply(
     heading: isDone ? "the cluster already matches the definition" : undefined,
     notes: [
       ...(isEmpty(upgrade) ? [] : upgradeNotes(upgrade, present)),
+      ...runs.failures.entries().map(([name, { message }]) => `${name} is left out: ${message}`),
       ...loadBalancerNote(plan.definition, joiningMasters(situation)),
       ...(situation.request.removesNodes ? [] : extra).map((name) =>
         `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`

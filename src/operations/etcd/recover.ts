@@ -138,7 +138,7 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
   let isComplete = false;
   const run = async (sequence: OperationSequence): Promise<void> => {
     const restore = () => recoverEtcd(sequence, nodes, inputs, save);
-    isComplete = await runClaimed(sequence, cluster, claims, { restore });
+    isComplete = await runClaimed(sequence, cluster, claims, restore);
   };
   return {
     document,

@@ -101,11 +101,10 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
   const [heading, ...notes] = describeRestore(summary);
   let isComplete = false;
   const run = async (sequence: OperationSequence): Promise<void> => {
-    isComplete = await runClaimed(sequence, cluster, claims, {
-      restore: () => replaceData(sequence, cluster, planned),
-      // Without any control plane, `hakube install` does it.
-      repair: inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare),
-    });
+    const replace = () => replaceData(sequence, cluster, planned);
+    // Without any control plane, `hakube install` does it.
+    const repair = inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare);
+    isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
   };
   return {
     document: restoreFields(summary),

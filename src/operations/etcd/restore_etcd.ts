@@ -25,13 +25,7 @@ export function planRestore(
   bare: boolean,
 ): RestoreInputs {
   const members = masters.map((master) => `${master.nodeName}=${peerUrl(master)}`).join(",");
-  return {
-    token,
-    sha256: snapshotSha256,
-    members,
-    revisionFloor,
-    bare: bare ? "yes" : "no",
-  };
+  return { token, sha256: snapshotSha256, members, revisionFloor, bare: bare ? "yes" : "no" };
 }
 
 /** Returns the directory in which each master keeps its old etcd data. */

@@ -33,22 +33,18 @@ export async function planClaims(
   });
 }
 
-interface RestoreWork {
-  readonly restore: () => Promise<RestoreResult>;
-  /** Runs once the cluster is back. */
-  readonly repair?: (() => Promise<void>) | undefined;
-}
-
 /**
  * Claims the masters, restores or recovers etcd, and records the result in the assets. If the masters are left in between,
  * they keep their claims, so that only the same command can continue.
+ * @param repair runs once the cluster is back
  * @returns whether it is complete
  */
 export async function runClaimed(
   sequence: OperationSequence,
   cluster: LiveCluster,
   claims: MasterClaims,
-  { restore, repair }: RestoreWork,
+  restore: () => Promise<RestoreResult>,
+  repair?: () => Promise<void>,
 ): Promise<boolean> {
   const { ports, assets: { directory } } = cluster;
   const before = assertClusterInstalled(cluster);

@@ -97,6 +97,7 @@ export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinitio
     title: "renew all certificates, one master after another",
     details: [],
     nodes: namesOf(nodes),
+    retry: "hakube certs renew --force DEFINITION",
     check: async () => void await plan(),
     document: async () => (await plan()).document,
     run: async (sequence) => await runRenewal(sequence, cluster, await plan()),

@@ -129,7 +129,7 @@ export function assertUpgradable(
   const violations = upgradeViolations(state, target);
   if (violations.length === 0) return;
   throw restartError(
-    new PreconditionError(`"${clusterName}" cannot be upgraded in its current state`, [
+    new PreconditionError(`"${clusterName}" cannot be changed in its current state`, [
       ...violations,
       "repair these nodes, or remove them: hakube reset DEFINITION NODE",
     ]),

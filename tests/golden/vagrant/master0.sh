@@ -874,7 +874,7 @@ reset_hint() {
   if [ "$(decision quorumSeen)" = no ]; then
     echo "the cluster was never completed, so run hakube reset --all --confirm $cluster_name cluster.json, then install it again"
   else
-    echo "run hakube reset cluster.json $node_name, then hakube install cluster.json $node_name"
+    echo "run hakube reset $node_name, then hakube apply"
   fi
 }
 
