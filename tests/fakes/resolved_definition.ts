@@ -1,4 +1,6 @@
 import type { ClusterDefinition, NodeDefinition } from "../../src/definition/cluster_definition.ts";
+import { completeDefinition } from "../../src/definition/complete_definition.ts";
+import { definitionFacts } from "./definition_facts.ts";
 
 /**
  * A valid definition with every default applied: three masters (`m0`, `m1`, `m2`), two workers
@@ -6,23 +8,17 @@ import type { ClusterDefinition, NodeDefinition } from "../../src/definition/clu
  * @param overrides top-level keys to replace
  */
 export function resolvedDefinition(overrides: Partial<ClusterDefinition> = {}): ClusterDefinition {
-  return {
-    clusterName: "lab",
-    masterFQDNs: ["kube.example.com"],
-    masterLoadBalancerAddress: { host: "10.88.0.9", port: 6443 },
+  const input = {
+    masters: [],
+    masterLoadBalancerAddress: "10.88.0.9",
     kubernetesVersion: "1.37.2",
     etcdVersion: "3.6.14",
     containerdVersion: "2.3.7",
-    etcdPKIDir: "pki/etcd",
-    sshKeysDir: "pki/ssh",
-    scriptsDir: "scripts",
-    etcdCACommonName: "etcd-ca",
-    etcdClientCommonName: "etcd-client",
-    etcdCACertExpiryHours: 87600,
-    podNetworkCIDR: "10.32.0.0/12",
-    podNetworkMTU: undefined,
-    serviceCIDR: "10.96.0.0/12",
-    dnsDomain: "cluster.local",
+  };
+  return {
+    ...completeDefinition(input, definitionFacts()),
+    clusterName: "lab",
+    masterFQDNs: ["kube.example.com"],
     masters: [
       resolvedNode("master", "m0", "10.88.0.10"),
       resolvedNode("master", "m1", "10.88.0.11"),
@@ -43,37 +39,6 @@ export function resolvedDefinition(overrides: Partial<ClusterDefinition> = {}): 
       },
       cloudControllerManager: undefined,
       postinstall: undefined,
-    },
-    loadBalancer: { type: "external" },
-    proxy: undefined,
-    trustedCAs: [],
-    mirrors: {
-      kubernetesPackages: undefined,
-      containerdPackages: undefined,
-      etcdReleases: undefined,
-      helmReleases: undefined,
-      manifests: {},
-      images: {},
-    },
-    encryptionAtRest: true,
-    audit: true,
-    snapshots: undefined,
-    autoscaling: undefined,
-    kubeadm: {
-      clusterConfiguration: {},
-      initConfiguration: {},
-      joinConfiguration: {},
-      kubeletConfiguration: {},
-      kubeProxyConfiguration: {},
-      ignorePreflightErrors: [],
-    },
-    ignorePreflight: [],
-    input: {
-      masters: [],
-      masterLoadBalancerAddress: "10.88.0.9",
-      kubernetesVersion: "1.37.2",
-      etcdVersion: "3.6.14",
-      containerdVersion: "2.3.7",
     },
     ...overrides,
   };

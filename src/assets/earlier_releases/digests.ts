@@ -2,18 +2,27 @@ import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster
 import type { NodeInput } from "../../definition/definition_schema.ts";
 import { jsonDigest } from "../digest.ts";
 
+const earlierKeys = `clusterName masterFQDNs masterLoadBalancerAddress kubernetesVersion etcdVersion
+  containerdVersion etcdPKIDir sshKeysDir scriptsDir etcdCACommonName etcdClientCommonName
+  etcdCACertExpiryHours podNetworkCIDR podNetworkMTU serviceCIDR dnsDomain masters workers hooks
+  loadBalancer mirrors proxy trustedCAs encryptionAtRest audit snapshots autoscaling kubeadm`
+  .split(/\s+/);
+
 /**
  * Whether one of the two releases of hakube 0.1.0 had this digest for the definition. Both hashed their complete
- * definition. So if it gets a new key, leave the key out here while it has its default.
+ * definition, so a later key only counts if the user wrote it.
  */
 export function isEarlierDigest(digest: string, definition: ClusterDefinition): boolean {
-  const { ignorePreflight: _, input, ...second } = definition;
+  const { ignorePreflight: _, input, ...all } = definition;
+  const second = Object.fromEntries(
+    Object.entries(all).filter(([key]) => earlierKeys.includes(key) || key in input),
+  );
   const inFirstRelease = (nodes: readonly NodeDefinition[], written: readonly NodeInput[] = []) =>
     nodes.map((node, index) => firstNode(node, written[index]?.sshLoginKey ?? input.sshLoginKey));
   const first = {
     ...second,
-    masters: inFirstRelease(second.masters, input.masters),
-    workers: inFirstRelease(second.workers, input.workers),
+    masters: inFirstRelease(all.masters, input.masters),
+    workers: inFirstRelease(all.workers, input.workers),
   };
   return digest === jsonDigest(second) || digest === jsonDigest(first);
 }
