@@ -1,5 +1,5 @@
 import { readStateScript } from "../assets/templates.ts";
-import { namesOf } from "../definition/cluster_definition.ts";
+import { namesOf, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { apiServerAddress } from "../definition/endpoint.ts";
 import { PreconditionError } from "../errors.ts";
 import type { ConnectedNode } from "../runs/connect_nodes.ts";
@@ -50,12 +50,8 @@ export async function queryUpgradeState(cluster: LiveCluster): Promise<UpgradeSt
 /** Names of the masters whose own API server is ready. */
 export async function findReadyMasters({ masters, ports }: LiveCluster): Promise<string[]> {
   const program = await readStateScript(ports.files);
-  const { answers } = await queryConnected(
-    masters,
-    "ready",
-    program,
-    (node) => [apiServerAddress(node)],
-  );
+  const ownAddress = (node: NodeDefinition): string[] => [apiServerAddress(node)];
+  const { answers } = await queryConnected(masters, "ready", program, ownAddress);
   return masters.flatMap(({ node }) => {
     const answer = answers.get(node.nodeName);
     return answer && parseReadyz(answer).get(apiServerAddress(node)) === 200 ? [node.nodeName] : [];
@@ -70,12 +66,10 @@ export async function findCoordinator(cluster: LiveCluster): Promise<string> {
   const ready = await findReadyMasters(cluster);
   const name = ready.find((name) => cluster.runs.nodes.get(name)?.facts.run === null) ?? ready[0];
   if (name !== undefined) return name;
-  throw new PreconditionError(
-    `no API server of "${cluster.plan.definition.clusterName}" is ready`,
-    [
-      "to see what is wrong: hakube status DEFINITION",
-    ],
-  );
+  const { clusterName } = cluster.plan.definition;
+  throw new PreconditionError(`no API server of "${clusterName}" is ready`, [
+    "to see what is wrong: hakube status DEFINITION",
+  ]);
 }
 
 /** Lists the certificates in the assets and on the connected nodes. */

@@ -66,12 +66,10 @@ export function upgrade(limits: DrainLimits): Operation {
     changesSettings: true,
     installsKeys: true,
     prepare: ({ plan }) => allNodes(plan.definition),
-    plan: (cluster) =>
-      blameUnreachable(
-        cluster,
-        allNodes(cluster.plan.definition),
-        () => planChange(cluster, limits),
-      ),
+    plan(cluster) {
+      const nodes = allNodes(cluster.plan.definition);
+      return blameUnreachable(cluster, nodes, () => planChange(cluster, limits));
+    },
   };
 }
 
