@@ -1,10 +1,11 @@
-import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch, structuredPatch } from "diff";
+import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch } from "diff";
 import { z } from "zod";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
 import { listNames } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
 import { safe, safeLines, type SafeText, type TextPart } from "../../safe_text.ts";
+import { ScriptComparer, type ScriptPatch } from "./compare_scripts.ts";
 import { styled } from "./terminal.ts";
 
 const differenceShape = z.object({
@@ -179,12 +180,17 @@ export interface FileDifference {
   readonly patch: StructuredPatch | undefined;
 }
 
-/** What a render would do with a file. There is no patch for secrets and certificates. */
-export function assetDifference(file: PreviewedFile): FileDifference {
+/** What a render would do with files. There is no patch for secrets and certificates. */
+export function assetDifferences(files: readonly PreviewedFile[]): FileDifference[] {
+  const comparer = new ScriptComparer();
+  return files.map((file) => assetDifference(file, comparer));
+}
+
+function assetDifference(file: PreviewedFile, comparer: ScriptComparer): FileDifference {
   const { path, change, isSecret, texts } = file;
   const patch = texts === undefined || change !== "content"
     ? undefined
-    : createPatch(path, texts.before, texts.after);
+    : comparer.compare(path, texts.before, texts.after);
   const size = patch === undefined ? "" : `, ${patchSize(patch)}`;
   return { path, change, text: `${describeChange(file)}${size}`, isSecret, patch };
 }
@@ -208,6 +214,7 @@ export function scriptDifference(
   path: string,
   before: string | undefined,
   after: string,
+  comparer: ScriptComparer = new ScriptComparer(),
 ): FileDifference | undefined {
   if (before === after) return undefined;
   const isSecret = false;
@@ -215,12 +222,11 @@ export function scriptDifference(
     const text = `has not run yet, ${lineCount(after)} lines`;
     return { path, change: "new", text, isSecret, patch: undefined };
   }
-  const patch = createPatch(path, before, after);
-  const size = patch === undefined ? "too large to show" : patchSize(patch);
+  const patch = comparer.compare(path, before, after);
   return {
     path,
     change: "content",
-    text: `differs from the script that last ran, ${size}`,
+    text: `differs from the script that last ran, ${patchSize(patch)}`,
     isSecret,
     patch,
   };
@@ -230,24 +236,17 @@ function lineCount(text: string): number {
   return text.split("\n").length - 1;
 }
 
-/** Time limit in milliseconds for one comparison, because a node can send any text. */
-const timeout = 5000;
-
-/** @returns undefined when the comparison takes too long */
-function createPatch(path: string, before: string, after: string): StructuredPatch | undefined {
-  const options = { context: 3, timeout };
-  const names = [`a/${path}`, `b/${path}`] as const;
-  return structuredPatch(...names, before, after, undefined, undefined, options);
-}
-
 /** A unified diff for `patch -p1`. */
 function patchText(patch: StructuredPatch): string {
   return formatPatch(patch, FILE_HEADERS_ONLY);
 }
 
 /** The number of added and removed lines, for example `+3 -1`. */
-function patchSize({ hunks }: StructuredPatch): string {
+function patchSize({ hunks, isRough }: ScriptPatch): string {
   const lines = hunks.flatMap((hunk) => hunk.lines);
   const count = (sign: string) => lines.filter((line) => line.startsWith(sign)).length;
-  return `+${count("+")} -${count("-")}`;
+  const note = isRough
+    ? " (gave up comparing a large change: all its lines count as replaced)"
+    : "";
+  return `+${count("+")} -${count("-")}${note}`;
 }

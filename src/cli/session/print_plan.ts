@@ -4,7 +4,7 @@ import type { Change, Stage } from "../../operations/change.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import type { OperationOptions } from "../options.ts";
-import { assetDifference, diffText, wordsOfScripts } from "../output/diff_view.ts";
+import { assetDifferences, diffText, wordsOfScripts } from "../output/diff_view.ts";
 import { withDefinition } from "../output/error_report.ts";
 import { printPreflightReport } from "../output/preflight_view.ts";
 import { limitLines } from "../output/table.ts";
@@ -80,9 +80,7 @@ const maxDiffLines = 200;
 
 function renderText({ render, plan }: ShownPlan, listsAll: boolean, { color }: Terminal): SafeText {
   if (render === undefined) return safe``;
-  const files = render.changes.filter(({ path }) => path !== assetPaths.manifest).map(
-    assetDifference,
-  );
+  const files = assetDifferences(render.changes.filter(({ path }) => path !== assetPaths.manifest));
   const options = { color, each: false, ownWords: wordsOfScripts(plan) };
   const full = diffText(files, options);
   const isShort = listsAll || `${full}`.split("\n").length <= maxDiffLines;

@@ -10,8 +10,9 @@ import type { LauncherSession } from "../../../runs/launcher.ts";
 import { readLastScript } from "../../../runs/read_log.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
+import { ScriptComparer } from "../../output/compare_scripts.ts";
 import {
-  assetDifference,
+  assetDifferences,
   type diffDocument,
   diffFields,
   diffText,
@@ -69,7 +70,7 @@ function compareWithAssets(
 ): Differences {
   const paths = nodes && new Set(nodes.flatMap((node) => assetsOfNode(plan, node)));
   const selected = changes.filter(({ path }) => paths === undefined || paths.has(path));
-  return { results: selected.map(assetDifference), failed: [], exitCode: 0 };
+  return { results: assetDifferences(selected), failed: [], exitCode: 0 };
 }
 
 /** Paths of the assets that a node gets, or that are used to log in to it. */
@@ -92,10 +93,16 @@ async function compareWithNodes(
   options: DiffOptions,
   context: CommandContext,
 ): Promise<Differences> {
+  const comparer = new ScriptComparer();
   await using access = await reachNodes(plan, nodes, options, context);
   return await visitNodes(nodes, access, async (name, open) => {
     const path = scriptPath(plan.definition, name);
-    const difference = await compareScript(await open(), path, await preview.script(name));
+    const difference = await compareScript(
+      await open(),
+      path,
+      await preview.script(name),
+      comparer,
+    );
     return difference === undefined ? [] : [difference];
   });
 }
@@ -105,10 +112,11 @@ async function compareScript(
   session: LauncherSession,
   path: string,
   script: string,
+  comparer: ScriptComparer,
 ): Promise<FileDifference | undefined> {
   const { scriptSha256 } = session.facts;
   if (scriptSha256 !== "" && scriptSha256 !== sha256(script)) {
-    return scriptDifference(path, await readLastScript(session), script);
+    return scriptDifference(path, await readLastScript(session), script, comparer);
   }
   session.detach();
   return scriptDifference(path, scriptSha256 === "" ? undefined : script, script);
