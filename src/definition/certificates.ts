@@ -10,5 +10,7 @@ export function extractCertificates(text: string): string {
 
 /** Splits a PEM file into its certificates. */
 export function certificateBlocks(text: string): string[] {
-  return [...text.matchAll(block)].map(([pem]) => pem.replaceAll(/[\r\t ]*\n\s*/g, "\n"));
+  return [...text.matchAll(block)].map(([pem]) =>
+    pem.replaceAll(/\s+/g, (space) => /[\r\n]/.test(space) ? "\n" : space)
+  );
 }

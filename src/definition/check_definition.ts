@@ -69,7 +69,11 @@ export function checkDefinition(
     ? undefined
     : completeDefinition(input, facts);
   const findings = [...basic, ...checkSettings(shape.draft, definition, facts)];
-  const located = findings.slice(0, maxProblems)
+  // Warnings must not hide the errors.
+  const chosen = findings.length > maxProblems && findings.some(isError)
+    ? findings.filter(isError)
+    : findings;
+  const located = chosen.slice(0, maxProblems)
     .map((finding) => toProblem(finding, parsed));
   const omitted = shape.omitted + findings.length - located.length;
   const problems = limitProblems([...parsed.problems, ...located], omitted);

@@ -218,7 +218,7 @@ Deno.test("checkDefinition() suggests corrections", () => {
     'move "clusterName" to the top level of the definition',
   );
   equal(hint({ sshPort: "22" }, "/sshPort"), "remove the quotes");
-  equal(hint({ clusterName: 5 }, "/clusterName"), "put it in double quotes");
+  equal(hint({ clusterName: 5 }, "/clusterName"), 'put it in double quotes: "5"');
   equal(
     hint({ etcdVersion: 3.6 }, "/etcdVersion"),
     'write all three parts in double quotes, such as "1.2.3"',

@@ -13,6 +13,16 @@ export interface Finding {
   readonly message: string;
   /** `DEFINITION` stands for the path of the definition. */
   readonly hint: string | undefined;
+  /** Improves the texts, if it matters how the user typed the value. */
+  readonly asTyped?: (typed: Typed) => Partial<Pick<Finding, "message" | "hint">>;
+}
+
+/** What the text says about a value, and parsing loses. */
+export interface Typed {
+  /** `1.30` for the number 1.3; undefined for lists, objects and text in quotes. */
+  readonly text: string | undefined;
+  /** The value, or one inside it, has an anchor. */
+  readonly hasAnchor: boolean;
 }
 
 /** Line and column, both from 1. */
@@ -21,8 +31,16 @@ export interface Position {
   readonly column: number;
 }
 
-/** Finds the position of a JSON Pointer in the text. */
-export type Locate = (pointer: string, at?: "value" | "key") => Position;
+/** The text of a definition. */
+export interface Source {
+  /** Its name, for messages. */
+  readonly file: string;
+  readonly format: "json" | "yaml";
+  /** Finds a value or its key by JSON Pointer, or the closest parent if it does not exist. */
+  readonly locate: (pointer: string, at?: "value" | "key") => Position;
+  /** @returns undefined if the text does not have the value */
+  readonly typedAt: (path: JsonPath) => Typed | undefined;
+}
 
 /** Problems beyond this number are counted, but not shown. */
 export const maxProblems = 100;
@@ -47,35 +65,44 @@ export function withSource(hint: string, file: string): string {
   return hint.replaceAll("DEFINITION", () => quoteForShell(file === "standard input" ? "-" : file));
 }
 
-/** Adds line and column to a finding, and the path of the definition to its hint. */
-export function toProblem(
-  finding: Finding,
-  { file, locate }: { readonly file: string; readonly locate: Locate },
-): Problem {
+/** Adds line and column to a finding, and adapts its texts to the file. */
+export function toProblem(finding: Finding, { file, format, locate, typedAt }: Source): Problem {
   const pointer = toPointer(finding.path);
-  const hint = finding.hint === undefined ? undefined : withSource(finding.hint, file);
+  const typed = finding.asTyped && typedAt(finding.path);
+  const { message, hint } = { ...finding, ...(typed && finding.asTyped?.(typed)) };
   return {
     severity: finding.severity,
     rule: finding.rule,
     ...locate(pointer, finding.at),
     path: pointer,
-    message: finding.message,
-    ...(hint === undefined ? {} : { hint }),
+    message,
+    ...(hint !== undefined && { hint: withSource(format === "yaml" ? asYaml(hint) : hint, file) }),
   };
+}
+
+/** Hints show keys with their values as JSON. This turns `"type": "local"` into `type: local`. */
+function asYaml(hint: string): string {
+  return hint.replaceAll(
+    /"(\w+)": (?:"(?!true"|false")([a-z]+)"|(?=["[{]|true|false))/g,
+    (_, key, word = "") => `${key}: ${word}`,
+  );
 }
 
 /**
  * Sorts problems by position and keeps the first {@link maxProblems}. A last entry counts the others.
- * @param omitted the number of problems that are not in the list
+ * @param omitted the number of problems that are not in the list. If one of them is an error, the list must have one too
  */
 export function limitProblems(problems: readonly Problem[], omitted = 0): Problem[] {
-  const sorted = problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
+  // A problem below an anchor is found again for each alias.
+  const identity = (one: Problem) => `${one.line}:${one.column} ${one.severity} ${one.message}`;
+  const sorted = [...Map.groupBy(problems, identity).values()].flatMap((same) => same.slice(0, 1))
+    .sort((a, b) => a.line - b.line || a.column - b.column);
   const shown = sorted.slice(0, maxProblems);
   const more = sorted.length - shown.length + omitted;
   const last = shown.at(-1);
   if (more === 0 || last === undefined) return shown;
   return [...shown, {
-    severity: "error",
+    severity: sorted.some(({ severity }) => severity === "error") ? "error" : "warning",
     rule: "too-many-problems",
     line: last.line,
     column: last.column,

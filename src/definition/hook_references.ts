@@ -1,5 +1,4 @@
 import { valueAt } from "./json_path.ts";
-import type { ParsedDefinition } from "./parse_definition.ts";
 
 export type HookKind =
   | "preinstall"
@@ -28,7 +27,7 @@ export const defaultNetworkProvider = "flannel";
  * Lists the hooks whose text {@link DefinitionFacts} must provide. Accepts any input and skips
  * invalid references, which `checkDefinition` reports.
  */
-export function hookReferences({ value }: ParsedDefinition): HookReference[] {
+export function hookReferences({ value }: { readonly value: unknown }): HookReference[] {
   return hookKinds.flatMap((kind) => {
     const written = valueAt(value, ["hooks", kind]);
     const isDefault = kind === "networkProvider" && written === undefined;

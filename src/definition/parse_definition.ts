@@ -1,21 +1,19 @@
 import type { Problem } from "../errors.ts";
 import { hasYamlName } from "./file_format.ts";
-import { limitProblems, type Locate, maxProblems, type Position, withSource } from "./finding.ts";
+import { limitProblems, maxProblems, type Position, type Source, withSource } from "./finding.ts";
 import { fromPointer } from "./json_path.ts";
+import { isLargerThan, maxFileSize } from "./limits.ts";
 import { isJson, parseJsonc } from "./parse_jsonc.ts";
 import { parseYaml } from "./parse_yaml.ts";
-import { findOffset, readTree, type SyntaxTree } from "./syntax_tree.ts";
+import { findNode, findOffset, readTree, type SyntaxTree, tooLarge } from "./syntax_tree.ts";
+import { tidyDefinition } from "./tidy_definition.ts";
 
 /** The value of a definition's text, and the problems found while parsing. */
-export interface ParsedDefinition {
-  /** Name of the source, for messages. */
-  readonly file: string;
+export interface ParsedDefinition extends Source {
   /** Everything that could be parsed; undefined if nothing could. */
   readonly value: unknown;
   /** At most 101. The last one then says how many more there are. */
   readonly problems: readonly Problem[];
-  /** Finds a value or its key by JSON Pointer, or the closest parent if it does not exist. */
-  readonly locate: Locate;
 }
 
 /**
@@ -27,7 +25,7 @@ export function parseDefinition(
   file: string,
   format: "json" | "yaml" = formatOf(text, file),
 ): ParsedDefinition {
-  const { root, errors } = checkBytes(text) ?? (format === "yaml" ? parseYaml : parseJsonc)(text);
+  const { root, errors } = checkBytes(text) ?? (format === "yaml" ? parseYaml : parseJson)(text);
   const positionAt = positionLookup(text);
   const syntax = errors.slice(0, maxProblems).map(({ rule, offset, message, hint }): Problem => ({
     severity: "error",
@@ -40,14 +38,33 @@ export function parseDefinition(
   const { value, problems, omitted } = readTree(root, positionAt);
   return {
     file,
-    value,
+    format,
+    value: tidyDefinition(value),
     problems: limitProblems([...syntax, ...problems], errors.length - syntax.length + omitted),
     locate: (pointer, at = "value") => positionAt(findOffset(root, fromPointer(pointer), at)),
+    typedAt(path) {
+      const node = findNode(root, path);
+      if (node === undefined) return undefined;
+      const { source, offset, length, type, hasAnchor = false } = node;
+      return { text: type === "number" ? text.slice(offset, offset + length) : source, hasAnchor };
+    },
   };
 }
 
-/** Ten times as much as a definition with 5000 nodes needs. */
-const maxBytes = 8 * 1024 * 1024;
+/** Reports YAML as one problem, and not each of its keys. JSON5 is often valid YAML too. */
+function parseJson(text: string): SyntaxTree {
+  const tree = parseJsonc(text);
+  const [first] = tree.errors;
+  const hasComments = /(?:^|\s)\/[/*]/.test(text);
+  // One word without quotes causes two errors.
+  const isTypo = tree.errors.length < (isJson(text) ? 3 : 2);
+  if (first?.rule !== "syntax" || isTypo || hasComments) return tree;
+  const yaml = parseYaml(text);
+  if (yaml.root?.type !== "object" || yaml.errors.length > 0) return tree;
+  const message = "this is valid YAML, but JSON needs double quotes around keys and strings";
+  const hint = "give the file a name that ends with .yaml";
+  return { root: undefined, errors: [{ ...first, message, hint }] };
+}
 
 function checkBytes(text: string): SyntaxTree | undefined {
   // In UTF-16 without a byte order mark, every other byte is zero.
@@ -57,11 +74,15 @@ function checkBytes(text: string): SyntaxTree | undefined {
     const hint = "save it as UTF-8 in your editor";
     return { root: undefined, errors: [{ rule: "encoding", offset: zero, message, hint }] };
   }
-  if (text.length <= maxBytes && new TextEncoder().encode(text).length <= maxBytes) {
-    return undefined;
+  const fence = /^\ufeff?\s*(?=```)/.exec(text);
+  if (fence !== null) {
+    const [message, hint] = ["this line is Markdown", "remove both lines with ```"];
+    return {
+      root: undefined,
+      errors: [{ rule: "syntax", offset: fence[0].length, message, hint }],
+    };
   }
-  const message = "the definition is larger than 8 MiB";
-  return { root: undefined, errors: [{ rule: "too-large", offset: 0, message }] };
+  return isLargerThan(text, maxFileSize) ? { root: undefined, errors: [tooLarge] } : undefined;
 }
 
 /** Decides by the name of the file. Standard input and other names are JSON if they start like it. */

@@ -8,15 +8,9 @@ import {
 import { maxProblems } from "./finding.ts";
 import { blankHashComments } from "./hash_comments.ts";
 import { closeBrace, closeBracket, endOfFile, openBrace, openBracket } from "./jsonc_tokens.ts";
+import { maxDepth, maxTokens } from "./limits.ts";
 import { quote } from "./quote.ts";
-import {
-  maxDepth,
-  maxTokens,
-  type SyntaxError,
-  type SyntaxTree,
-  tooDeep,
-  tooManyTokens,
-} from "./syntax_tree.ts";
+import { type SyntaxError, type SyntaxTree, tooDeep, tooManyTokens } from "./syntax_tree.ts";
 import { straightenJson } from "./typography.ts";
 
 /** A message that starts with "expected" is followed by what was found instead. */
@@ -60,8 +54,13 @@ export function parseJsonc(text: string): SyntaxTree {
   }
   const [start, ...others] = errors;
   if (start === undefined || isJson(text) || json.trim() === "") return { root, errors };
-  const hint = "if this is YAML, give the file a name that ends with .yaml";
-  return { root, errors: [{ ...start, hint }, ...others] };
+  return {
+    root,
+    errors: [
+      { ...start, hint: "if this is YAML, give the file a name that ends with .yaml" },
+      ...others,
+    ],
+  };
 }
 
 /** One problem for all of these comments: the README of hakube-installer used many of them. */

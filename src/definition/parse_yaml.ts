@@ -1,24 +1,7 @@
-import type { Node } from "jsonc-parser";
-import {
-  type ErrorCode,
-  isAlias,
-  isScalar,
-  isSeq,
-  Lexer,
-  type Pair,
-  type ParsedNode,
-  parseDocument,
-  type Scalar,
-} from "yaml";
-import { quote } from "./quote.ts";
-import {
-  maxDepth,
-  maxTokens,
-  type SyntaxError,
-  type SyntaxTree,
-  tooDeep,
-  tooManyTokens,
-} from "./syntax_tree.ts";
+import { type Document, type ErrorCode, isScalar, Lexer, parseAllDocuments } from "yaml";
+import { convertYaml } from "./convert_yaml.ts";
+import { maxDepth, maxTokens } from "./limits.ts";
+import { type SyntaxTree, tooDeep, tooManyTokens } from "./syntax_tree.ts";
 import { findYamlTypography } from "./typography.ts";
 
 /** Messages for common errors, because those of the parser use the terms of the YAML specification. */
@@ -29,46 +12,57 @@ const parserMessages: Partial<Readonly<Record<ErrorCode, string>>> = {
   BLOCK_IN_FLOW: "inside brackets, lists and objects need brackets too",
   MISSING_CHAR: 'missing closing quote, closing bracket, or ":" after a key',
   MULTILINE_IMPLICIT_KEY: 'expected "key: value", with a space after the colon',
-  MULTIPLE_DOCS: "the file contains more than one YAML document",
   TAB_AS_INDENT: "indent with spaces, not tabs",
   TAG_RESOLVE_FAILED: "this YAML tag is not supported",
   UNEXPECTED_TOKEN: "unexpected text (check the indentation and the quotes)",
 };
 
-/** Parses YAML 1.2 into the same syntax tree as JSON. */
-export function parseYaml(text: string): SyntaxTree {
+const severalDocuments = "the file contains more than one YAML document";
+
+/** Parses YAML 1.2, and the merge keys of YAML 1.1, into the same syntax tree as JSON. */
+export function parseYaml(original: string): SyntaxTree {
+  // YAML allows CR as a line end, but the parser does not.
+  const text = original.replaceAll(/\r(?!\n)/g, "\n");
   const rejected = checkSize(text);
   if (rejected !== undefined) return rejected;
   const typography = findYamlTypography(text);
   if (typography !== undefined) return { root: undefined, errors: [typography] };
-  const { contents, errors, warnings } = parseDocument(text, {
+  const [document, second] = parseAllDocuments(text, {
     schema: "core",
     resolveKnownTags: false,
     // readTree() reports them.
     uniqueKeys: false,
     prettyErrors: false,
-  });
+  }).filter((document) => !isEmpty(document));
   // Later errors are often only a result of the first one, and so is the tree.
-  const [error] = [...errors, ...warnings];
+  const [error] = [...document?.errors ?? [], ...document?.warnings ?? []];
   if (error?.code === "RESOURCE_EXHAUSTION") return tooDeep(error.pos[0]);
   if (error !== undefined) {
-    const { code, message, pos } = error;
-    return failed(
-      pos[0],
-      parserMessages[code] ?? message.charAt(0).toLowerCase() + message.slice(1),
-    );
+    const { code, message, pos: [offset] } = error;
+    const known = parserMessages[code] ?? message.charAt(0).toLowerCase() + message.slice(1);
+    return failed(offset, known, addressHint(text, offset));
   }
-  if (contents === null || (isScalar(contents) && contents.source === "")) {
-    return failed(0, "the definition is empty");
-  }
-  const converter = new Converter(text);
-  const root = converter.convert(contents);
-  if (converter.tooDeepAt !== undefined) return tooDeep(converter.tooDeepAt);
-  return { root, errors: converter.errors };
+  if (second !== undefined) return failed(second.range[0], severalDocuments);
+  return document?.contents ? convertYaml(document.contents) : failed(0, "the definition is empty");
 }
 
-function failed(offset: number, message: string): SyntaxTree {
-  return { root: undefined, errors: [{ rule: "syntax", offset, message }] };
+/** For example what follows a final `---`. */
+function isEmpty({ contents, errors, warnings }: Document.Parsed): boolean {
+  return errors.length + warnings.length === 0 &&
+    (contents === null || (isScalar(contents) && contents.source === ""));
+}
+
+/** Without quotes, `[fd00::9]:6443` starts a list, and `fd00::` is a key. */
+function addressHint(text: string, offset: number): string | undefined {
+  const start = text.lastIndexOf("\n", offset - 1) + 1;
+  const [line = ""] = text.slice(start, start + 300).split("\n");
+  const [address] = /(?<=[\s,[])(?:\[[\da-f]*:[\da-f:]+\]:\d+|[\da-f:]+::(?=\s|$))/i.exec(line) ??
+    [];
+  return address && `put the address in quotes: "${address}"`;
+}
+
+function failed(offset: number, message: string, hint?: string): SyntaxTree {
+  return { root: undefined, errors: [{ rule: "syntax", offset, message, hint }] };
 }
 
 /** Document, flow error and scalar. */
@@ -79,6 +73,7 @@ function checkSize(text: string): SyntaxTree | undefined {
   let offset = 0;
   let tokens = 0;
   let brackets = 0;
+  let documents = 0;
   /** A line such as `- - - a` has a list in a list in a list. */
   let dashes = 0;
   for (const token of new Lexer().lex(text)) {
@@ -88,84 +83,12 @@ function checkSize(text: string): SyntaxTree | undefined {
     else if (token.endsWith("\n")) dashes = 0;
     if (brackets + dashes > maxDepth) return tooDeep(offset);
     if (++tokens > maxTokens) return tooManyTokens(offset);
+    // Even empty documents take time.
+    if ((token === "---" || token === "...") && ++documents > 100) {
+      return failed(offset, severalDocuments);
+    }
     // The lexer adds marks, which are not in the text.
     if (!lexerMarks.includes(token)) offset += token.length;
   }
   return undefined;
 }
-
-/**
- * Converts the nodes of the YAML parser to those of the JSON parser, and reports what JSON cannot express. Aliases are
- * not supported: a small text with aliases can describe a huge definition.
- */
-class Converter {
-  readonly errors: SyntaxError[] = [];
-  /** The offset of the first value that is nested too deep. */
-  tooDeepAt: number | undefined;
-  readonly #text: string;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  convert(node: ParsedNode, depth = 1): Node {
-    const [offset, end] = node.range;
-    const place = { offset, length: end - offset };
-    if (isAlias(node)) {
-      this.#report(offset, `aliases are not supported: ${quote(`*${node.source}`)}`, aliasHint);
-      return { type: "null", ...place, value: null };
-    }
-    if (node.anchor !== undefined) {
-      const start = this.#text.lastIndexOf("&", offset - 1);
-      this.#report(start, `anchors are not supported: ${quote(`&${node.anchor}`)}`, aliasHint);
-    }
-    if (isScalar(node)) return { type: "string", ...place, value: this.#scalar(node) };
-    if (depth > maxDepth) {
-      this.tooDeepAt ??= offset;
-      return { type: "null", ...place, value: null };
-    }
-    if (isSeq(node)) {
-      const children = node.items.map((item) => this.convert(item, depth + 1));
-      return { type: "array", ...place, children };
-    }
-    const children = node.items.flatMap((pair) => this.#property(pair, depth));
-    return { type: "object", ...place, children };
-  }
-
-  /** YAML reads `010` and `0x10` as numbers, and other programs read them differently. */
-  #scalar({ type, value, source, range }: Scalar.Parsed): unknown {
-    if (typeof value !== "number" || type !== "PLAIN" || jsonNumber.test(source)) return value;
-    const [hint, result] = Number.isFinite(value)
-      ? [`write ${value}, or ${quote(source)} in quotes`, value]
-      : [`write ${quote(source)} in quotes`, source];
-    this.#report(range[0], `${source} is not a decimal number`, hint);
-    return result;
-  }
-
-  #property({ key, value }: Pair<ParsedNode, ParsedNode | null>, depth: number): Node[] {
-    const [offset, end] = key.range;
-    if (!isScalar(key)) {
-      this.#report(
-        offset,
-        "a key must be a string",
-        'put text that starts with "[", "{" or "*" in quotes',
-      );
-      return [];
-    }
-    const name = typeof key.value === "string" ? key.value : key.source;
-    const keyNode: Node = { type: "string", offset, length: end - offset, value: name };
-    const valueNode: Node = value === null
-      ? { type: "null", offset, length: 0, value: null }
-      : this.convert(value, depth + 1);
-    // An alias is already reported.
-    if (value !== null && isAlias(value)) return [];
-    return [{ type: "property", offset, length: end - offset, children: [keyNode, valueNode] }];
-  }
-
-  #report(offset: number, message: string, hint: string): void {
-    this.errors.push({ rule: "syntax", offset, message, hint });
-  }
-}
-
-const aliasHint = 'write the value itself, or put text that starts with "&" or "*" in quotes';
-const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;

@@ -29,7 +29,7 @@ Deno.test("parseDefinition() decides by the content if there is no file name", (
     deepEqual([value, problems], [{ a: 1 }, []], text);
   }
   const [problem] = parseDefinition("a: 1", "cluster.json").problems;
-  equal(problem?.hint, "if this is YAML, give the file a name that ends with .yaml");
+  equal(problem?.hint, "give the file a name that ends with .yaml");
 });
 
 const invalid: readonly (readonly [text: string, ...problems: string[]])[] = [
@@ -42,12 +42,6 @@ const invalid: readonly (readonly [text: string, ...problems: string[]])[] = [
   ["a: 010", "1:4 010 is not a decimal number"],
   ["a: [0x10, .inf]", "1:5 0x10 is not a decimal number", "1:11 .inf is not a decimal number"],
   ["a: 9007199254740993", "1:4 this number is too large"],
-  ["a: [*.example.com]", '1:5 aliases are not supported: "*.example.com"'],
-  [
-    "a: &x\n  b: 1\nc:\n  <<: *x",
-    '1:4 anchors are not supported: "&x"',
-    '4:7 aliases are not supported: "*x"',
-  ],
   ["a: !secret 1", "1:4 this YAML tag is not supported"],
   ["? [a]\n: 1", "1:3 a key must be a string"],
 ];
@@ -76,6 +70,8 @@ Deno.test("parseDefinition() never throws for YAML", () => {
     "- ",
     ": ",
     "<<",
+    "&a ",
+    "*a ",
     "---\n",
     "null",
   );

@@ -1,11 +1,14 @@
 import { z } from "zod";
 import { isObject } from "../json.ts";
-import { definitionSchema } from "./definition_schema.ts";
+import { isIpv6 } from "./address.ts";
 import { errorAt, errorAtKey, type Finding, maxProblems } from "./finding.ts";
 import { type JsonPath, pathLabel, valueAt } from "./json_path.ts";
+import { formsAt, keysAt } from "./keys/schema_at.ts";
+import { extraSignHint, oddCharacterHint, spaceHint } from "./odd_characters.ts";
 import { listAlternatives, quote, quoteAll } from "./quote.ts";
-import { closestMatch, didYouMean } from "./suggest.ts";
-import { textFormat } from "./text_formats.ts";
+import { closestMatch } from "./suggest.ts";
+import { type TextFormat, textFormat } from "./text_formats.ts";
+import { unknownKeyFinding } from "./unknown_keys.ts";
 
 type Issue = z.core.$ZodIssue;
 
@@ -71,11 +74,23 @@ function formatFinding(
 ): Finding {
   const format = textFormat(formatName);
   const expected = format?.expected ?? "valid";
-  const advice = format?.advice?.find(([pattern]) => pattern.test(String(input).slice(0, 300)));
   const subject = makeFinding === errorAtKey ? "key" : pathLabel(path);
-  const value = /AGE-SECRET-KEY-/i.test(String(input)) ? "AGE-SECRET-KEY-..." : input;
-  const message = `${subject} ${quote(value)} is not ${expected}`;
-  return makeFinding(path, formatName, message, advice?.[1]);
+  const text = String(input);
+  const secret = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
+  const message = `${subject} ${quote(secret ? `${secret}...` : text)} is not ${expected}`;
+  return makeFinding(path, formatName, message, format && formatHint(text, format));
+}
+
+/** Names the cause. What is hard to see comes first. */
+function formatHint(text: string, { advice = [], pattern }: TextFormat): string | undefined {
+  const start = text.slice(0, 300);
+  const [, known] = advice.find(([mistake]) => mistake.test(start)) ?? [];
+  const hint = typeof known === "function" ? known(start) : known;
+  // Advice about a whole file that was pasted is better than one about its lines.
+  if (text.trim().includes("\n")) return /^(?:-----BEGIN|#!)/.test(text) && hint || spaceHint(text);
+  // Paths can have any letter.
+  const odd = oddCharacterHint(pattern.test("./\u00e9") ? text.replaceAll(/\p{L}/gu, "a") : text);
+  return spaceHint(text) ?? odd ?? hint ?? extraSignHint(text, pattern);
 }
 
 /** Reports a value of another type than expected, or a missing one. */
@@ -87,11 +102,38 @@ export function typeFinding(path: JsonPath, expected: string, input: unknown): F
       : `add ${quote(path.at(-1))} (${expected})`;
     return errorAt(path, "missing-key", `${label} is missing`, hint);
   }
-  const message = `${label} must be ${expected}, not ${quote(input)}`;
   const hint = quotesHint(path, expected, input) ?? listHint(expected, input) ??
     commaHint(path, expected, input) ?? keysHint(path, expected, input);
-  return errorAt(path, "wrong-type", message, hint);
+  return mustBe(path, "wrong-type", expected, input, hint);
 }
+
+/** Reports a value as the user typed it: `1.30`, and not `1.3`. */
+function mustBe(
+  path: JsonPath,
+  rule: string,
+  expected: string,
+  input: unknown,
+  hint?: string,
+): Finding {
+  const start = `${pathLabel(path)} must be ${expected}`;
+  const finding = errorAt(path, rule, `${start}, not ${quote(input)}`, hint);
+  if (typeof input === "string") return finding;
+  const asTyped: Finding["asTyped"] = ({ text }) => {
+    if (text === undefined || text.length > 60) return {};
+    if (text === "") return { message: `${start}, but it is empty`, hint: hint ?? emptyHint(path) };
+    return {
+      message: `${start}, not ${text}`,
+      ...(hint === putInQuotes && { hint: `${putInQuotes}: ${quote(text)}` }),
+    };
+  };
+  return { ...finding, asTyped };
+}
+
+function emptyHint(path: JsonPath): string {
+  return path.at(-2) === "labels" ? 'for an empty label, write ""' : "write a value, or remove it";
+}
+
+const putInQuotes = "put it in double quotes";
 
 const addressHint =
   "add the address of your load balancer, for keepalived an unused address in the masters' network; " +
@@ -125,7 +167,18 @@ function commaHint(path: JsonPath, expected: string, input: unknown): string | u
 }
 
 function quotesHint(path: JsonPath, expected: string, input: unknown): string | undefined {
+  const [only, ...others] = Array.isArray(input) ? input.slice(0, 2) : [];
+  // In YAML, [fd00::9] is a list.
+  if (
+    path.at(-1) === "masterLoadBalancerAddress" && others.length === 0 &&
+    typeof only === "string" && isIpv6(only)
+  ) {
+    return `put the address in quotes: "[${only}]"`;
+  }
   if (typeof input === "string") {
+    if (expected === typeNames["boolean"] && /^(?:yes|on|no|off)$/i.test(input)) {
+      return `write ${/^(?:yes|on)$/i.test(input)}`;
+    }
     const isOther = expected !== typeNames["string"] && /^(?:true|false|\d+)$/.test(input);
     return isOther ? "remove the quotes" : undefined;
   }
@@ -134,24 +187,25 @@ function quotesHint(path: JsonPath, expected: string, input: unknown): string | 
   // In YAML, 1.36 is a number.
   return /Version$/.test(String(path.at(-1)))
     ? 'write all three parts in double quotes, such as "1.2.3"'
-    : "put it in double quotes";
+    : putInQuotes;
 }
 
 function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown): Finding {
   const expected = listAlternatives(values.map(quote));
   if (input === undefined) return typeFinding(path, expected, input);
-  const message = `${pathLabel(path)} must be ${expected}, not ${quote(input)}`;
   if (
     path[0] === "definitionVersion" && typeof input === "number" &&
     input > Math.max(...values.map(Number))
   ) {
     const hint =
       "this definition is for a newer hakube: update hakube, and leave the number as it is";
-    return errorAt(path, "unknown-value", message, hint);
+    return mustBe(path, "unknown-value", expected, input, hint);
   }
-  const match = typeof input === "string" ? closestMatch(input, values.map(String)) : undefined;
-  const hint = match === undefined ? undefined : `did you mean ${quote(match)}?`;
-  return errorAt(path, "unknown-value", message, hint);
+  if (typeof input !== "string") return mustBe(path, "unknown-value", expected, input);
+  const match = closestMatch(input, values.map(String));
+  const similar = match === input ? "remove the quotes" : match && `did you mean ${quote(match)}?`;
+  const hint = spaceHint(input) ?? oddCharacterHint(input) ?? similar;
+  return mustBe(path, "unknown-value", expected, input, hint);
 }
 
 function rangeMessage(
@@ -191,71 +245,7 @@ export function isOtherDocument(value: unknown): boolean {
     keys.every((key) => closestMatch(key, known) === undefined);
 }
 
-/** Reports an unknown key and suggests a similar one. */
-function unknownKeyFinding(path: JsonPath): Finding {
-  const key = String(path.at(-1));
-  return errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, unknownKeyHint(path, key));
-}
-
-function unknownKeyHint(path: JsonPath, key: string): string {
-  if (path[0] === "mirrors" && key === "keyFingerprint") {
-    return 'use "sha256": this file is verified by its checksum';
-  }
-  if (path[0] === "mirrors" && key === "sha256") {
-    return path[1] === "images"
-      ? "remove it: images are verified by their digests"
-      : 'use "keyFingerprint": packages are verified by their signature';
-  }
-  const siblings = keysAt(path.slice(0, -1));
-  const isTopLevelKey = Object.hasOwn(definitionSchema.shape, key);
-  if (closestMatch(key, siblings) === undefined && path.length > 1 && isTopLevelKey) {
-    return `move ${quote(key)} to the top level of the definition`;
-  }
-  return didYouMean(key, siblings);
-}
-
-/** Returns the keys that the object at a path can have. */
-function keysAt(path: JsonPath): string[] {
-  return schemaKeys(definitionSchema, path);
-}
-
 /** Returns the strings allowed at a path, or none if any string is allowed. */
 function allowedValuesAt(path: JsonPath): string[] {
-  const schema = path.reduce(
-    (outer: z.core.$ZodType | undefined, part) => innerSchema(outer, part),
-    definitionSchema,
-  );
-  const inner = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
-  return inner instanceof z.ZodEnum ? inner.options.map(String) : [];
-}
-
-function innerSchema(
-  outer: z.core.$ZodType | undefined,
-  part: string | number,
-): z.core.$ZodType | undefined {
-  const schema = outer instanceof z.ZodOptional ? outer.unwrap() : outer;
-  if (schema instanceof z.ZodArray) return schema.element;
-  if (!(schema instanceof z.ZodObject)) return undefined;
-  const shape: Readonly<Record<string, z.core.$ZodType>> = schema.shape;
-  return shape[part];
-}
-
-function schemaKeys(schema: z.core.$ZodType, path: JsonPath): string[] {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) {
-    return schemaKeys(schema.unwrap(), path);
-  }
-  if (schema instanceof z.ZodUnion) {
-    return schema.options.flatMap((option) => schemaKeys(option, path));
-  }
-  const [part, ...rest] = path;
-  if (schema instanceof z.ZodObject) {
-    const shape: Readonly<Record<string, z.core.$ZodType>> = schema.shape;
-    if (part === undefined) return Object.keys(shape);
-    const next = shape[part];
-    return next === undefined ? [] : schemaKeys(next, rest);
-  }
-  if (part === undefined) return [];
-  if (schema instanceof z.ZodArray) return schemaKeys(schema.element, rest);
-  if (schema instanceof z.ZodRecord) return schemaKeys(schema.valueType, rest);
-  return [];
+  return formsAt(path).flatMap((form) => form instanceof z.ZodEnum ? form.options.map(String) : []);
 }

@@ -2,12 +2,13 @@ import type { Node } from "jsonc-parser";
 import type { Problem } from "../errors.ts";
 import { maxProblems, type Position } from "./finding.ts";
 import { type JsonPath, toPointer } from "./json_path.ts";
+import { formatLimit, maxDepth, maxFileSize, maxTokens } from "./limits.ts";
 import { quote } from "./quote.ts";
 
 /** The syntax tree of a definition. JSON and YAML have the same one. */
 export interface SyntaxTree {
   /** undefined if nothing could be parsed. */
-  readonly root: Node | undefined;
+  readonly root: TreeNode | undefined;
   /** Only the first {@link maxProblems} have a message. */
   readonly errors: readonly SyntaxError[];
 }
@@ -20,9 +21,21 @@ export interface SyntaxError {
   readonly hint?: string | undefined;
 }
 
-// Both limits are ten times as much as a definition with 5000 nodes needs. Parsers are recursive and need much memory.
-export const maxTokens = 500_000;
-export const maxDepth = 64;
+/** A node of the JSON parser, with what only YAML has. */
+export interface TreeNode extends Node {
+  readonly children?: TreeNode[];
+  /** The text of a value without quotes. */
+  readonly source?: string | undefined;
+  /** The value, or one inside it, has an anchor. */
+  readonly hasAnchor?: boolean;
+}
+
+/** The text is not parsed, and may not have been read to its end. */
+export const tooLarge: SyntaxError = {
+  rule: "too-large",
+  offset: 0,
+  message: `the definition is larger than ${formatLimit(maxFileSize)}`,
+};
 
 /** The text is not parsed, because that could exhaust the memory. */
 export function tooManyTokens(offset: number): SyntaxTree {
@@ -60,8 +73,19 @@ export function findOffset(
   return node?.offset ?? keyOffset ?? 0;
 }
 
+/** Finds the node of a value; undefined if the text does not have it. */
+export function findNode(root: TreeNode | undefined, path: JsonPath): TreeNode | undefined {
+  return path.reduce(
+    (node, part) =>
+      node?.type === "array"
+        ? node.children?.[Number(part)]
+        : findProperty(node, String(part))?.children?.[1],
+    root,
+  );
+}
+
 /** Finds the last property with this name, because its value wins. */
-function findProperty(node: Node | undefined, name: string): Node | undefined {
+function findProperty(node: TreeNode | undefined, name: string): TreeNode | undefined {
   return node?.children?.findLast((child) => child.children?.[0]?.value === name);
 }
 

@@ -10,7 +10,7 @@ export interface TextFormat {
   /** Completes the sentence `sshHost "x" is not ...`. */
   readonly expected: string;
   /** Hints for common mistakes. The first matching pattern wins. */
-  readonly advice?: readonly (readonly [RegExp, string])[];
+  readonly advice?: readonly (readonly [RegExp, string | ((text: string) => string)])[];
 }
 
 // Regular expression sources for the formats below.
@@ -55,6 +55,23 @@ const bracketsAdvice = [
   "write an IPv6 address in brackets: [fd00::1]",
 ] as const;
 
+/** YAML reads brackets without quotes as a list. */
+const endpointAdvice = [
+  /^[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*$/i,
+  (text: string) =>
+    `write an IPv6 address in brackets and quotes: "[${text}]", or "[ADDRESS]:PORT"`,
+] as const;
+
+const zerosAdvice = [
+  /^(?=(?:\d+\.){3}\d)(?:\d+\.){0,3}0\d/,
+  "remove the zeros at the start of the numbers: some programs read 010 as 8",
+] as const;
+
+const contentAdvice = [
+  /^(?:-----BEGIN|#!)/,
+  "write the path of a file, not its content",
+] as const;
+
 const orderAdvice = [
   /^[^,]*:[^,]*,[^:]+$/,
   "write the IPv4 part first, then the IPv6 part",
@@ -71,7 +88,13 @@ const portAdvice = [
 
 const underscoreAdvice = [/_/, 'use "-" instead of "_"'] as const;
 
+const hostUnderscoreAdvice = [
+  /_/,
+  'names in certificates cannot contain "_": use another name',
+] as const;
+
 const addressAdvice = [
+  zerosAdvice,
   [/%/, "write an address that works without a zone"],
   [/:\d+\.\d+\.\d+\.\d+$/, "write only the IPv4 address"],
   [/^[\da-f.:]+\/\d+$/i, "remove the prefix length"],
@@ -191,15 +214,25 @@ export const textFormats = {
   "host": {
     pattern: new RegExp(`^(?=.{1,253}$)(?:${host}|${ipv6Source})$`),
     expected: "an IP address or a DNS name",
-    advice: [schemeAdvice, [/^\*\./, "wildcard names are not supported"], [
-      /[[\]]/,
-      "remove the brackets",
-    ]],
+    advice: [
+      schemeAdvice,
+      [/^\*\./, "wildcard names are not supported"],
+      [/[[\]]/, "remove the brackets"],
+      zerosAdvice,
+      hostUnderscoreAdvice,
+    ],
   },
   "endpoint": {
     pattern: new RegExp(`^(?=.{1,259}$)${urlHost}(?::${port})?$`),
     expected: "an IP address or a DNS name, with an optional :port",
-    advice: [bracketsAdvice, schemeAdvice, portAdvice],
+    advice: [
+      endpointAdvice,
+      bracketsAdvice,
+      schemeAdvice,
+      portAdvice,
+      zerosAdvice,
+      hostUnderscoreAdvice,
+    ],
   },
   "ssh-host": {
     // It can be a Host of ~/.ssh/config, which may contain underscores.
@@ -244,15 +277,20 @@ export const textFormats = {
       `^(?=.)(?:${ipv4Source}/${ipv4Prefix}(?:,(?=.)|$))?(?:${ipv6Source}/${ipv6Prefix})?$`,
     ),
     expected: 'an IP range such as "10.32.0.0/12"',
-    advice: [orderAdvice],
+    advice: [orderAdvice, zerosAdvice, [/^[\da-f.:]+$/i, "add the prefix length, such as /16"]],
   },
   "version": {
     pattern: /^(?:0|[1-9]\d{0,4})\.(?:0|[1-9]\d{0,4})\.(?:0|[1-9]\d{0,4})$/,
     expected: 'a version such as "1.2.3"',
-    advice: [[/^v\d/, 'remove the "v"'], [
-      /^\d+\.\d+$/,
-      "add the patch version (the third number)",
-    ]],
+    advice: [
+      [/^v\d/, 'remove the "v"'],
+      [/^\d+\.\d+(?:\.[x*])?$/, "add the patch version (the third number)"],
+      [
+        /^\d+\.\d+\.\d+[-+~]/,
+        (text: string) => `write only the three numbers: "${text.split(/[-+~]/)[0]}"`,
+      ],
+      [/^(?:stable|latest)/, "write its three numbers, or remove the key to get the default"],
+    ],
   },
   "docker-version": {
     pattern: /^[A-Za-z0-9][A-Za-z0-9.:~+_-]{0,99}$/,
@@ -284,6 +322,7 @@ export const textFormats = {
     pattern: /^(?!~(?:[^/]|$))[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]{1,1024}$/u,
     expected: "a file path",
     advice: [
+      contentAdvice,
       [/^~/, "only ~/ is supported, for your own home directory"],
       [/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/u, "remove control characters and invisible characters"],
     ],
@@ -296,6 +335,7 @@ export const textFormats = {
       [/^SHA256:/, "write the whole public key, not its fingerprint"],
       [/^\S+ (?:ssh|ecdsa)-\S+ \S+$/, "remove the host name before the key type"],
       [/PRIVATE KEY/, "write the public key: this is a private one"],
+      [/^(?:ssh|ecdsa)-\S+ [\w+/]{16,}=* +\S/, "keep only the type and the key, on one line"],
     ],
   },
   "label-key": {
@@ -314,6 +354,7 @@ export const textFormats = {
       "u",
     ),
     expected: "the name of a bundled hook or the path of a script",
+    advice: [contentAdvice, [/\\/, 'separate directories with "/", not with a backslash']],
   },
   "cloud-provider": {
     pattern: /^[a-z0-9-]{1,40}$/,

@@ -267,8 +267,10 @@ Deno.test("textFormat() does not find inherited properties", () => {
   equal(textFormat("host"), textFormats.host);
 });
 
-const advice = (name: TextFormatName, text: string): string | undefined =>
-  textFormat(name)?.advice?.find(([pattern]) => pattern.test(text))?.[1];
+const advice = (name: TextFormatName, text: string): string | undefined => {
+  const hint = textFormat(name)?.advice?.find(([pattern]) => pattern.test(text))?.[1];
+  return typeof hint === "function" ? hint(text) : hint;
+};
 
 Deno.test("textFormats explain IPv6 addresses that a node cannot have", () => {
   equal(advice("node-address", "fe80::1%eth0"), "write an address that works without a zone");

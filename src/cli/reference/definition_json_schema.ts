@@ -2,6 +2,7 @@ import { z } from "zod";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { defaultText, type KeyNotes, notesOf } from "../../definition/keys/key.ts";
 import { textFormat } from "../../definition/text_formats.ts";
+import { canBeEmpty, ignoredKey } from "../../definition/tidy_definition.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
 import { plainText, withoutLinks } from "./inline_markdown.ts";
 
@@ -31,11 +32,12 @@ export function definitionJsonSchema(): JsonSchema {
       const expected = textFormat(jsonSchema.format ?? "")?.expected;
       if (expected !== undefined) jsonSchema["patternErrorMessage"] = `This is not ${expected}.`;
       delete jsonSchema.format;
+      if (canBeEmpty(zodSchema)) Object.assign(jsonSchema, { type: [jsonSchema.type, "null"] });
       const notes = notesOf(zodSchema, releaseCatalog);
       if (notes !== undefined) Object.assign(jsonSchema, annotations(notes, zodSchema));
     },
   });
-  return { ...heading, ...generated };
+  return { ...heading, ...generated, patternProperties: { [ignoredKey.source]: {} } };
 }
 
 /** Returns the schema as `hakube schema` prints it. */

@@ -53,6 +53,12 @@ Deno.test("definitionJsonSchema() accepts a definition with every key", () => {
   assert.ok(accepts(validDefinition()), ajv.errorsText(accepts.errors));
 });
 
+Deno.test("definitionJsonSchema() accepts empty lists and objects, and keys for anchors", () => {
+  const definition = validDefinition({ "workers": null, "hooks": null, "x-gpu": { a: 1 } });
+  assert.ok(accepts(definition), ajv.errorsText(accepts.errors));
+  assert.ok(!accepts(validDefinition({ masters: null })));
+});
+
 Deno.test("definitionJsonSchema() rejects the same definitions as the zod schema", () => {
   const refused = new Set<string>();
   for (const { name, text, rule } of invalidDefinitions()) {

@@ -39,7 +39,7 @@ function unsupportedProvider(provider: string, { bundledHooks }: DefinitionFacts
   }
   const message = `cloudProvider ${quote(provider)} is no longer built into Kubernetes`;
   const hint = bundledHooks.cloudControllerManager.includes(provider)
-    ? `write "cloudProvider": "external", "cloudControllerManager": "${provider}"`
+    ? `write "cloudProvider": "external" and "cloudControllerManager": "${provider}"`
     : 'write "cloudProvider": "external", and set "cloudControllerManager" to the path of a ' +
       `script that installs the cloud-controller-manager of ${provider}`;
   return errorAt(path, "cloud-provider-gone", message, hint);

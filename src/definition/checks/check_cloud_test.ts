@@ -24,7 +24,7 @@ Deno.test("checkCloud() suggests a replacement for a built-in provider", () => {
     );
   match(
     hint("aws"),
-    /"cloudProvider": "external", "cloudControllerManager": "aws"$/,
+    /"cloudProvider": "external" and "cloudControllerManager": "aws"$/,
   );
   match(hint("gce"), /the path of a script that installs the cloud-controller-manager of gce$/);
 });

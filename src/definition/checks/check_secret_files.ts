@@ -1,9 +1,11 @@
-import { type DefinitionDraft, draftMirrors } from "../definition_draft.ts";
+import { type DefinitionDraft, draftMirrors, draftNodes } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { type Finding, warningAt } from "../finding.ts";
 import { isHookPath } from "../hook_references.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
+import { spaceHint } from "../odd_characters.ts";
 import { quote } from "../quote.ts";
+import { leadingVariable } from "./path_hint.ts";
 
 /**
  * Checks that files with secrets exist. If not, this is only a warning: a CI system that validates and renders
@@ -14,6 +16,9 @@ export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts)
   const credentials = draft.snapshots?.s3?.credentialsFile;
   const isFile = typeof config === "string" && isHookPath(config);
   return [
+    ...[{ path: [], node: draft }, ...draftNodes(draft)].flatMap(({ path, node }) =>
+      checkVariable([...path, "sshLoginKey"], node.sshLoginKey ?? "")
+    ),
     ...draftMirrors(draft).flatMap(({ path, mirror }) => {
       const file = typeof mirror === "object" ? mirror.credentialsFile : undefined;
       return file === undefined ? [] : checkFile([...path, "credentialsFile"], file, facts);
@@ -27,7 +32,19 @@ export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts)
 
 function checkFile(path: JsonPath, file: string, facts: DefinitionFacts): Finding[] {
   if (facts.hasSecretFile(file)) return [];
+  const variable = checkVariable(path, file);
+  if (variable.length > 0) return variable;
   const message = `${pathLabel(path)} ${quote(file)} does not exist`;
-  const hint = "create it with mode 0600 before you run hakube install";
+  const hint = spaceHint(file) ?? "create it with mode 0600 before you run hakube install";
   return [warningAt(path, "secret-file-missing", message, hint)];
+}
+
+function checkVariable(path: JsonPath, file: string): Finding[] {
+  const [variable] = leadingVariable.exec(file) ?? [];
+  if (variable === undefined) return [];
+  const message = `${pathLabel(path)} ${quote(file)} has a variable, which hakube does not expand`;
+  const hint = /^\W+(?:HOME|USERPROFILE)\b/.test(variable)
+    ? `write ${quote(`~${file.slice(variable.length).replaceAll("\\", "/")}`)}`
+    : "write the path itself";
+  return [warningAt(path, "path-variable", message, hint)];
 }

@@ -9,7 +9,8 @@ import type { Block, ReferencePage } from "../reference_page.ts";
 
 const intro =
   "The cluster definition is a YAML or JSON file that describes your cluster. JSON can " +
-  "have comments and trailing commas. Unknown and duplicate keys are errors.\n\n" +
+  "have comments and trailing commas. Unknown and duplicate keys are errors. " +
+  "An optional list or object can be empty, as in `workers:`.\n\n" +
   "The addresses of the masters are enough, because every other key has a default:";
 
 const smallest = [
@@ -25,6 +26,26 @@ const commands = "- `hakube init` writes a definition for you. See [samples/](..
 
 const nodesIntro =
   "Each entry of `masters` and `workers` is an address (`privateIP`), or an object with these keys:";
+
+const anchors: readonly Block[] = [
+  { kind: "heading", text: "Share values between nodes" },
+  {
+    kind: "text",
+    text: "YAML can have anchors, aliases and merge keys. `<<` adds only the keys that an object " +
+      "lacks. hakube ignores top-level keys that start with `x-`, so they can hold anchors:",
+  },
+  {
+    kind: "code",
+    language: "yaml",
+    lines: [
+      "x-gpu: &gpu { labels: { gpu: a100 } }",
+      "masters: [10.20.0.10]",
+      "workers:",
+      "  - { <<: *gpu, privateIP: 10.20.0.20 }",
+      "  - { <<: *gpu, privateIP: 10.20.0.21 }",
+    ],
+  },
+];
 
 /** Builds the page with every key of a definition. */
 export function definitionPage(): ReferencePage {
@@ -48,6 +69,7 @@ export function definitionPage(): ReferencePage {
       { kind: "heading", text: "Nodes" },
       { kind: "text", text: nodesIntro },
       entries(nodeKeys),
+      ...anchors,
       ...tables.slice(2),
       { kind: "heading", text: "What cannot change later" },
       fixedKeys("`hakube render` and `hakube install` refuse other values for these keys:", keys),
