@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { denoClock } from "./src/adapters/deno_clock.ts";
-import { denoFiles } from "./src/adapters/deno_files.ts";
+import { denoFiles, readStream } from "./src/adapters/deno_files.ts";
 import { denoRandom } from "./src/adapters/deno_random.ts";
 import { lazyInstalledSsh, lazySsh } from "./src/adapters/lazy_ssh.ts";
 import { terminalPrompter } from "./src/adapters/terminal_prompter.ts";
@@ -20,7 +20,7 @@ const context: CliContext = {
     random: denoRandom,
   },
   openTerminal: processTerminal,
-  readInput: async () => new Uint8Array(await new Response(Deno.stdin.readable).arrayBuffer()),
+  readInput: (maxBytes) => readStream(Deno.stdin.readable, maxBytes),
   startedBy: () => `${Deno.env.get("USER") ?? "unknown"}@${hostname()}`,
   onInterrupt: (handler) => {
     const listeners = endingSignals.map((signal) => [signal, () => handler(signal)] as const);

@@ -29,8 +29,11 @@ export const temporaryNamePrefix = ".hakube-tmp-";
 
 /** The file system of the admin machine. Paths are absolute, or relative to the working directory. */
 export interface Files {
-  /** @returns the content of the file; undefined if it does not exist */
-  read(path: string): Promise<Uint8Array | undefined>;
+  /**
+   * @param maxBytes may stop reading as soon as it has more bytes than this
+   * @returns the content of the file; undefined if it does not exist
+   */
+  read(path: string, maxBytes?: number): Promise<Uint8Array | undefined>;
   /** Reads a file that is too large for memory. Fails if it does not exist. */
   readChunks(path: string): AsyncIterable<Uint8Array>;
   /** Opens a large file, to read parts of it. Fails if it does not exist. */

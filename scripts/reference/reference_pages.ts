@@ -2,6 +2,7 @@ import { definitionJsonSchemaText } from "../../src/cli/reference/definition_jso
 import { topicPages } from "../../src/cli/reference/pages/topic_pages.ts";
 import type { SourceFile } from "../source_file.ts";
 import { commandsReference } from "./commands_reference.ts";
+import { limitsSection } from "./limits_reference.ts";
 import { markdownPage } from "./markdown.ts";
 import { jsonReference } from "./json_reference.ts";
 import { jsonSchemaText } from "./json_schema.ts";
@@ -15,7 +16,7 @@ export function referencePages(): SourceFile[] {
     { path: "docs/reference/preflight.md", text: preflightReference() },
     ...topicPages().map((page) => ({
       path: `docs/reference/${page.name}.md`,
-      text: markdownPage(page),
+      text: markdownPage(page) + (page.name === "definition" ? limitsSection() : ""),
     })),
     { path: "docs/reference/json.md", text: jsonReference() },
     { path: "docs/reference/json.schema.json", text: jsonSchemaText() },

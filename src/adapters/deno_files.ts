@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { dirname, join } from "node:path";
 import { AssetsError } from "../errors.ts";
 import {
@@ -11,7 +12,8 @@ import {
 
 /** The file system of this machine. */
 export const denoFiles: Files = {
-  read: (path) => withReadableErrors("read", path, () => absentAs(undefined, readFile(path))),
+  read: (path, maxBytes) =>
+    withReadableErrors("read", path, () => absentAs(undefined, readFile(path, maxBytes))),
   readChunks: (path) => readChunks(path),
   open: (path) => withReadableErrors("read", path, () => open(path)),
   stat: (path) =>
@@ -46,9 +48,26 @@ export const denoFiles: Files = {
   tryLock: (path) => withReadableErrors("lock", path, () => tryLockFile(path)),
 };
 
-async function readFile(path: string): Promise<Uint8Array | undefined> {
+/** Reads a stream to its end, or until it has more bytes than a limit. Pipes and devices may have no end. */
+export async function readStream(
+  stream: ReadableStream<Uint8Array>,
+  maxBytes = Infinity,
+): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of stream) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length > maxBytes) break;
+  }
+  return new Uint8Array(Buffer.concat(chunks));
+}
+
+async function readFile(path: string, maxBytes?: number): Promise<Uint8Array | undefined> {
   try {
-    return readSmallFile(path) ?? await Deno.readFile(path);
+    const small = readSmallFile(path);
+    if (small !== undefined || maxBytes === undefined) return small ?? await Deno.readFile(path);
+    return await readStream((await Deno.open(path)).readable, maxBytes);
   } catch (error) {
     // A path that leads through a file does not exist either.
     if (error instanceof Deno.errors.NotADirectory) return undefined;

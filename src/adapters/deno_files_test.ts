@@ -169,3 +169,8 @@ Deno.test("denoFiles.readChunks() reads a file that is larger than a chunk", () 
 async function* chunksOf(texts: readonly string[]): AsyncGenerator<Uint8Array> {
   for (const piece of texts) yield await Promise.resolve(text(piece));
 }
+
+Deno.test("denoFiles stops reading a file without an end soon after the limit", async () => {
+  const length = (await denoFiles.read("/dev/zero", 1000))?.length ?? 0;
+  assert.ok(length > 1000 && length < 2 ** 21, `${length}`);
+});

@@ -3,8 +3,8 @@ import type { Ports } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import type { Terminal } from "./output/terminal.ts";
 
-/** Reads standard input to its end. */
-export type ReadInput = () => Promise<Uint8Array>;
+/** Reads standard input to its end. It may stop as soon as it has more than `maxBytes`. */
+export type ReadInput = (maxBytes?: number) => Promise<Uint8Array>;
 
 /** Everything outside the process that the command line needs. `main.ts` builds it; tests pass their own. */
 export interface CliContext {

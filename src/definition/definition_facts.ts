@@ -35,6 +35,8 @@ export interface DefinitionFacts {
    * @returns undefined if there is no such file
    */
   fileText(reference: string): string | undefined;
+  /** Whether a hook or a CA file has no text because it is too large to read. */
+  isTooLarge(reference: string): boolean;
   /**
    * Returns true if a file that `secretFileReferences` listed exists. Its content is not read.
    * Files in `~/` are not checked and count as existing.

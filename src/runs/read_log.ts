@@ -88,8 +88,8 @@ export async function createNodeMask(
   return createSecretMask(await bundleSecrets(plan, kept, { ...sources, assets }), credentials);
 }
 
-/** In bytes. No boot script is larger. */
-const maxScriptSize = 4 * 1024 * 1024;
+/** In bytes. It leaves room for the largest hooks. */
+const maxScriptSize = 8 * 1024 * 1024;
 
 const scriptSeconds = 120;
 

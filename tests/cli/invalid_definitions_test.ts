@@ -118,7 +118,7 @@ const invalidYaml: readonly (readonly [line: string, problem: string])[] = [
   ["audit: yes", '8: error: audit must be true or false, not "yes"'],
   ["kubernetesVersion: 1.37", "20: error: kubernetesVersion must be a string, not 1.37"],
   ["sshPort: 022", "10: error: 022 is not a decimal number"],
-  ["sshLoginUser: *admin", '15: error: aliases are not supported: "*admin"'],
+  ["sshLoginUser: *admin", '15: error: the alias "*admin" has no anchor above it'],
   ["audit: a: b", '8: error: unexpected ":" (check the indentation, or put the text in quotes)'],
 ];
 
@@ -174,4 +174,18 @@ Deno.test("validate prints the list of known keys once", async () => {
   const { stderr } = await runInProcess(["validate", "x.yaml"], { files });
   assert.match(stderr, /"firstthing"[^]*"secondthing"/);
   assert.equal(stderr.split("hint: available:").length, 2);
+});
+
+Deno.test("a hook above the limit stops render, but not the commands for a running cluster", async () => {
+  const files = new ProgramFiles();
+  files.edit("/x.yaml", "masters: [10.88.0.10]\nhooks: { postinstall: ./a.sh }\n");
+  const run = async (command: string, mebibytes: number, more = "") => {
+    files.edit("/a.sh", "#".repeat(mebibytes * 2 ** 20) + more);
+    const { code, stderr } = await runInProcess([command, "/x.yaml"], { files });
+    return [code, stderr.includes('error: hook "./a.sh" is larger than 1 MiB')];
+  };
+  assert.deepEqual(await run("validate", 1), [0, false]);
+  assert.deepEqual(await run("render", 1, "#"), [3, true]);
+  assert.deepEqual(await run("show", 1, "#"), [0, false]);
+  assert.deepEqual(await run("show", 8, "#"), [3, true]);
 });

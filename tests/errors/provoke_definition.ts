@@ -50,12 +50,35 @@ const texts: Readonly<Record<string, string>> = {
   })),
 };
 
+const yamlTexts: Readonly<Record<string, string>> = {
+  "mistakes with anchors":
+    "defaults: &gpu { sshPort: 22 }\nworkers: [{ <<: *gpus, privateIP: 10.88.0.20 }]",
+  "values that look right":
+    "clusterName: l\u0430b\nkubernetesVersion: 1.30\nsshLoginKey: $HOME/key",
+};
+
 /** Invalid definitions. */
 export const definitionErrors: readonly Provocation[] = [
   ...Object.entries(texts).map(([title, text]) => byCommand(title, validate, siteWith(text))),
   ...invalidDefinitions().map(({ name, text }) =>
     byCommand(JSON.stringify(name).slice(1, -1), validate, siteWith(withoutDocker(text)))
   ),
+  ...Object.entries(yamlTexts).map(([title, text]) =>
+    byCommand(title, ["validate", "-"], {
+      stdin: `masters: [10.88.0.10, 10.88.0.11, 10.88.0.12]\n${text}`,
+    })
+  ),
+  byCommand(
+    "a huge definition",
+    validate,
+    () => Promise.resolve(siteWith(" ".repeat(9 * 2 ** 20))),
+  ),
+  byCommand("a huge hook and a huge CA file", validate, () => {
+    const keys = { ...plain, trustedCAs: ["./hooks/done.sh"] };
+    const { files } = siteWith(JSON.stringify(validDefinition(keys), null, 2));
+    files.edit("/hooks/done.sh", "#".repeat(9 * 2 ** 20));
+    return Promise.resolve({ files });
+  }),
   byCommand(
     "migrate a file that is not JSON",
     ["migrate", "/cluster.json"],

@@ -147,7 +147,7 @@ export const machineErrors: readonly Provocation[] = [
   byCall("a replaced boot script", () => readLastScript(fakeSession({ hakube: "script" }, 8))),
   byCall(
     "a boot script that is too large",
-    () => readLastScript(fakeSession({ hakube: "script" }, 5 * 2 ** 20)),
+    () => readLastScript(fakeSession({ hakube: "script" }, 9 * 2 ** 20)),
   ),
   byCall("an invalid SSH key", () => parseKeyText("junk", "~/.ssh/id")),
   byCall(

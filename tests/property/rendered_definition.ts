@@ -26,6 +26,7 @@ const facts: DefinitionFacts = {
   networks: knownNetworks,
   preflightChecks: checkIds,
   fileText: () => undefined,
+  isTooLarge: () => false,
   hasSecretFile: () => true,
   localPath: (reference) => reference,
   hookText: (reference) => hookTexts.get(reference),

@@ -10,8 +10,10 @@ import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import { fileReferences, secretFileReferences } from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { maxFileSize } from "../../definition/limits.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
-import { AssetsError, UsageError } from "../../errors.ts";
+import { tooLarge } from "../../definition/syntax_tree.ts";
+import { AssetsError, DefinitionError, UsageError } from "../../errors.ts";
 import { checkMergedSettings } from "../../plan/check_merged_settings.ts";
 import { knownNetworks } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -109,7 +111,12 @@ export async function readDefinitionText(
   files: ReadableFiles,
   readInput: ReadInput,
 ): Promise<DefinitionText> {
-  const bytes = path === "-" ? await readInput() : await readFile(files, path);
+  const bytes = path === "-" ? await readInput(maxFileSize) : await readFile(files, path);
+  if (bytes.length > maxFileSize) {
+    const { rule, message } = tooLarge;
+    const problem = { severity: "error", rule, line: 1, column: 1, path: "", message } as const;
+    throw new DefinitionError(definitionName(path), [problem]);
+  }
   return {
     text: decodeText(bytes, { ignoreBOM: true }),
     file: definitionName(path),
@@ -125,8 +132,7 @@ export async function checkDefinitionText(
 ): Promise<CheckedDefinition> {
   const parsed = parseDefinition(text, file);
   const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
-  const hookTexts = await readTexts(hooks, directory, files);
-  const fileTexts = await readTexts(fileReferences(parsed), directory, files);
+  const texts = await readTexts([...hooks, ...fileReferences(parsed)], directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
   return checkDefinition(parsed, {
@@ -138,8 +144,9 @@ export async function checkDefinitionText(
     bundledHooks,
     networks: knownNetworks,
     preflightChecks: checkIds,
-    hookText: (reference) => hookTexts.get(reference),
-    fileText: (reference) => fileTexts.get(reference),
+    hookText: (reference) => texts.get(reference),
+    fileText: (reference) => texts.get(reference),
+    isTooLarge: (reference) => texts.has(reference) && texts.get(reference) === undefined,
     hasSecretFile: (reference) => !missingSecrets.has(reference),
     localPath: (reference) =>
       reference.startsWith("~/") ? reference : resolve(directory, reference),
@@ -149,7 +156,7 @@ export async function checkDefinitionText(
 async function readFile(files: ReadableFiles, path: string): Promise<Uint8Array> {
   let bytes: Uint8Array | undefined;
   try {
-    bytes = await files.read(path);
+    bytes = await files.read(path, maxFileSize);
   } catch (error) {
     if (!(error instanceof AssetsError)) throw error;
     // The hints of the original error are for assets, and do not apply to a definition.
@@ -188,19 +195,22 @@ async function findMissingFiles(
   return missing;
 }
 
-/** Reads the files that a definition names. Missing ones are left out. */
+/** Reads the files that a definition names. Missing ones are left out, and those that are too large have no text. */
 async function readTexts(
   references: readonly string[],
   directory: string,
   files: ReadableFiles,
-): Promise<Map<string, string>> {
-  const texts = new Map<string, string>();
-  for (const reference of references) {
+): Promise<Map<string, string | undefined>> {
+  const texts = new Map<string, string | undefined>();
+  for (const reference of new Set(references)) {
     if (reference.includes("\0")) continue;
     const path = resolve(directory, reference);
     const kind = (await files.stat(path))?.kind;
-    const bytes = kind === "file" || kind === "symlink" ? await files.read(path) : undefined;
-    if (bytes !== undefined) texts.set(reference, decodeText(bytes));
+    const bytes = kind === "file" || kind === "symlink"
+      ? await files.read(path, maxFileSize)
+      : undefined;
+    if (bytes === undefined) continue;
+    texts.set(reference, bytes.length > maxFileSize ? undefined : decodeText(bytes));
   }
   return texts;
 }

@@ -89,7 +89,7 @@ export function parseCredentials(text: string, reference: string): Credentials {
 }
 
 /** In bytes. The configuration becomes a Secret, which is limited to 1 MiB. */
-const maxConfigSize = 512 * 1024;
+export const maxConfigSize = 512 * 1024;
 
 /**
  * Reads the cloud provider's configuration. It may contain secrets, so other users must not be able to read it.

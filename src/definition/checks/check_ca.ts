@@ -3,6 +3,7 @@ import { certificateBlocks } from "../certificates.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
+import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../quote.ts";
 import { pathHint } from "./path_hint.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
@@ -16,6 +17,10 @@ export function checkCA(
 ): Finding[] {
   const text = facts.fileText(reference);
   const subject = quote(reference);
+  if (facts.isTooLarge(reference)) {
+    const message = `the CA file ${subject} is larger than ${formatLimit(maxFileSize)}`;
+    return [errorAt(path, "too-large", message, "check that it is the right file")];
+  }
   if (text === undefined) {
     const hint = pathHint(reference);
     return [errorAt(path, "ca-file", `cannot read the CA file ${subject}`, hint)];

@@ -8,6 +8,7 @@ import {
   hookKinds,
   isHookPath,
 } from "../hook_references.ts";
+import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
 import { quote } from "../quote.ts";
 import { didYouMean } from "../suggest.ts";
 import { pathHint } from "./path_hint.ts";
@@ -37,12 +38,26 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
     return isKnown ? [] : [missingHook(kind, reference, facts)];
   }
   const hookText = facts.hookText(reference);
-  if (hookText === undefined) return [missingHook(kind, reference, facts)];
+  const subject = `hook ${quote(reference)}`;
+  const tooLarge = errorAt(
+    path,
+    "too-large",
+    `${subject} is larger than ${formatLimit(maxHookSize)}`,
+    "let the hook download large files",
+  );
+  if (hookText === undefined) {
+    return [facts.isTooLarge(reference) ? tooLarge : missingHook(kind, reference, facts)];
+  }
   const problem = hookTextProblem(hookText);
-  if (problem === undefined) return [];
-  const error = errorAt(path, "hook-text", `hook ${quote(reference)} ${problem}`);
+  if (problem === undefined) {
+    return isLargerThan(hookText, maxHookSize) ? [whenApplied(tooLarge, facts)] : [];
+  }
+  const hint = hookText.includes("\r") ? lineEndHint : undefined;
+  const error = errorAt(path, "hook-text", `${subject} ${problem}`, hint);
   return [scriptProblem(hookText) === undefined ? whenApplied(error, facts) : error];
 }
+
+const lineEndHint = 'save it with LF line endings; for Git, add "*.sh eol=lf" to .gitattributes';
 
 function missingHook(kind: HookKind, reference: string, facts: DefinitionFacts): Finding {
   const path = ["hooks", kind];
