@@ -32,6 +32,20 @@ export function addPackageManagers(
   return { ...draft, masters: mark(draft.masters), workers: mark(draft.workers) };
 }
 
+/** Kubernetes supports no more, so nobody edits a longer list by hand. */
+const maxNamedNodes = 5000;
+
+/** Writes only the addresses in a very long list of workers with default names, because a definition holds more of these. */
+export function shortenWorkers(
+  workers: readonly DraftNode[] | undefined,
+): readonly unknown[] | undefined {
+  const isShortened = Array.isArray(workers) && workers.length > maxNamedNodes &&
+    workers.every((node, index) =>
+      node?.nodeName === `worker${index}` && Object.keys(node).length === 2
+    );
+  return isShortened ? workers.map(({ privateIP }) => privateIP) : workers;
+}
+
 /** Comments above the keys, for people who see a definition for the first time. */
 const comments: Readonly<Record<string, string>> = {
   clusterName: "You cannot rename the cluster after the installation.",
@@ -83,7 +97,7 @@ export function definitionText(
     formatMember("masters", formatNodes(masters)),
     ...(workers === undefined || workers.length === 0
       ? []
-      : [formatMember("workers", formatNodes(workers))]),
+      : [formatMember("workers", formatNodes(shortenWorkers(workers)))]),
   ];
   const title =
     `// Cluster definition, created by ${command}. To see all keys: hakube help definition`;

@@ -21,7 +21,10 @@ function home(): { files: ProgramFiles } {
   files.edit("/site/starting.json", outputs({ masters: ["10.0.0.1", null, "10.0.0.3"] }));
   files.edit("/site/text.json", outputs({ cluster_definition: "[]" }));
   files.edit("/site/wrong.json", outputs({ cluster_definition: '{"masters": [], "colour": 1}' }));
-  files.edit("/site/state.json", '{"version": 4}');
+  files.edit("/site/two.json", outputs({ dev_masters: "10.0.0.1", prod_masters: "10.0.1.1" }));
+  files.edit("/site/pools.json", outputs({ masters: [["10.0.0.1", "10.0.0.2"], ["10.0.0.3"]] }));
+  files.edit("/site/deep.json", "[".repeat(101));
+  files.edit("/site/state.json", '{"version": 4, "terraform_version": "1.11.5"}');
   files.edit("/site/empty-inventory.json", '{"_meta": {"hostvars": {}}}');
   const groups = { _meta: { hostvars: { node1: {} } }, kube_control_plane: { hosts: ["node1"] } };
   files.edit("/site/inventory.json", JSON.stringify(groups));
@@ -80,6 +83,17 @@ export const initErrors: readonly Provocation[] = [
   init("a Terraform output with a node without an address", "--terraform", "/site/starting.json"),
   init("a Terraform output with an invalid type", "--terraform", "/site/text.json"),
   init("a Terraform output with an invalid definition", "--terraform", "/site/wrong.json"),
+  init("two Terraform outputs that fit", "--terraform", "/site/two.json"),
+  init(
+    "an unknown Terraform output",
+    "--terraform",
+    "/site/two.json",
+    "--masters-output",
+    "prod_master",
+  ),
+  init("the name of an output without Terraform", "--masters-output", "masters"),
+  init("a Terraform output with lists in a list", "--terraform", "/site/pools.json"),
+  init("a Terraform output above a limit", "--terraform", "/site/deep.json"),
   init("an inventory without masters", "--inventory", "/site/empty-inventory.json"),
   init("an inventory with a host without an address", "--inventory", "/site/inventory.json"),
   init("another file instead of an inventory", "--inventory", "/site/state.json"),

@@ -1,7 +1,8 @@
 import { dirname } from "node:path";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { DefinitionError, type Problem } from "../../../errors.ts";
-import type { Draft } from "../../../importers/draft.ts";
+import { type Draft, shortenWorkers } from "../../../importers/draft.ts";
+import { withFreeRanges } from "../../../importers/free_ranges.ts";
 import type { Ports } from "../../../ports.ts";
 import { checkDefinitionText } from "../../session/load_cluster.ts";
 
@@ -10,6 +11,8 @@ export class DraftChecker {
   readonly #ports: Pick<Ports, "files" | "clock">;
   readonly #file: string;
   readonly #allowTwoMasters: boolean;
+  /** With thousands of nodes, each check takes a second. */
+  readonly #known = new WeakMap<Draft, Promise<readonly Problem[]>>();
 
   /** @param file path of the future definition; paths in the definition are relative to it */
   constructor(
@@ -24,8 +27,15 @@ export class DraftChecker {
 
   /** Returns all errors and warnings, including those for missing answers. */
   async problems(draft: Draft): Promise<readonly Problem[]> {
+    const problems = this.#known.get(draft) ?? this.#findProblems(draft);
+    this.#known.set(draft, problems);
+    return await problems;
+  }
+
+  async #findProblems(draft: Draft): Promise<readonly Problem[]> {
     try {
-      return (await this.check(JSON.stringify(draft))).warnings;
+      const complete = { ...withFreeRanges(draft), workers: shortenWorkers(draft.workers) };
+      return (await this.check(JSON.stringify(complete))).warnings;
     } catch (error) {
       if (error instanceof DefinitionError) return error.problems;
       throw error;

@@ -1,7 +1,22 @@
 import { type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
+import {
+  inventoryFormat,
+  maxLevels,
+  maxNodes,
+  maxOutputs,
+  terraformFormat,
+} from "../../../importers/input_limits.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { example } from "../../output/help_configuration.ts";
 import type { InitOptions } from "./init_options.ts";
+
+const importHelp =
+  "--terraform reads the output cluster_definition. Without it, init reads outputs with names such as " +
+  "master_ips, control_plane_public_ips, worker_gpu_ips and api_endpoint. It prints what it used and what it left out. " +
+  "If two outputs fit, it asks.\n\n" +
+  `Limits: an inventory can have ${inventoryFormat.maxMebibytes} MiB and ${inventoryFormat.maxValues} values. ` +
+  `Terraform outputs can have ${terraformFormat.maxMebibytes} MiB, ${terraformFormat.maxValues} values and ${maxOutputs} outputs. ` +
+  `Both can have ${maxLevels} levels, and as many nodes as a definition can hold, at most ${maxNodes}.`;
 
 /** `hakube init [FILE]` */
 export function addInitCommand(program: Program, context: CommandContext): void {
@@ -13,7 +28,7 @@ export function addInitCommand(program: Program, context: CommandContext): void 
         "Without a terminal, init uses the defaults and reports missing options.\n\n" +
         "A list of nodes can contain addresses (10.2.0.10), ranges (10.2.0.10-12), " +
         "NAME=ADDRESS, NAME=PRIVATE/PUBLIC, and hosts from ~/.ssh/config. " +
-        "For dual-stack, add the IPv6 addresses (10.2.0.10-12 fd00::10-12).",
+        "For dual-stack, add the IPv6 addresses (10.2.0.10-12 fd00::10-12).\n\n" + importHelp,
     )
     .argument("[file]", "file to write, or - for standard output (default: cluster.json)");
   addAnswers(command);
@@ -49,6 +64,18 @@ function addAnswers(command: CommandUnknownOpts): void {
     .option(
       "--terraform <file>",
       "read nodes from terraform output -json",
+    )
+    .addOption(
+      new Option(
+        "--masters-output <names>",
+        "Terraform outputs with the masters, separated by commas",
+      )
+        .conflicts("masters"),
+    )
+    .addOption(
+      new Option("--workers-output <names>", "Terraform outputs with the workers").conflicts(
+        "workers",
+      ),
     )
     .addOption(
       new Option("--inventory <file>", "read a Kubespray inventory from ansible-inventory --list")

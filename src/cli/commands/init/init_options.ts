@@ -5,6 +5,8 @@ import type { InitOption } from "./questions.ts";
 export type InitOptions = GlobalOptions & Partial<Readonly<Record<InitOption, string>>> & {
   readonly file?: string | undefined;
   readonly terraform?: string | undefined;
+  readonly mastersOutput?: string | undefined;
+  readonly workersOutput?: string | undefined;
   readonly inventory?: string | undefined;
   readonly loginKey?: string | undefined;
   readonly makeLoginKey?: true | undefined;

@@ -1,11 +1,11 @@
 import { basename, parse } from "node:path";
-import { contains, overlap, urlHost } from "../../../definition/address.ts";
-import { defaultRange, definitionDefaults } from "../../../definition/definition_defaults.ts";
-import { parseEndpoint } from "../../../definition/endpoint.ts";
+import { urlHost } from "../../../definition/address.ts";
+import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
 import { releases } from "../../../plan/release_catalog.ts";
 import type { Choice } from "../../../ports.ts";
 import type { Draft } from "../../../importers/draft.ts";
+import { findFreeRange, ownDefault, type RangeKey } from "../../../importers/free_ranges.ts";
 import { haveNames, parseNodes, type SshConfigHost } from "../../../importers/node_names.ts";
 import { findHostsByRole } from "../../../importers/ssh_config_hosts.ts";
 
@@ -213,7 +213,7 @@ function nodeQuestions(
   ];
 }
 
-/** Asks for a range only if the default contains a node. */
+/** Asks for a range only if the default contains a node, or is too small. */
 function rangeQuestion(
   option: "podNetwork" | "serviceNetwork",
   key: RangeKey,
@@ -224,59 +224,15 @@ function rangeQuestion(
     text,
     initial: (draft) => findFreeRange(draft, key),
     isAsked: (draft) => lacks(key)(draft) && findFreeRange(draft, key) !== ownDefault(draft, key),
-    apply: (draft, answer) => set(draft, key, answer, ownDefault(draft, key)),
+    apply: (draft, answer) => {
+      // Without the key, the checks would take a free range in place of a default that does not fit.
+      const fits = findFreeRange(draft, key) === ownDefault(draft, key);
+      return set(draft, key, answer, fits ? ownDefault(draft, key) : undefined);
+    },
   };
 }
 
 function defaultUser({ masters = [] }: Draft, { hosts }: Known): string {
   const host = hosts.find(({ name }) => name === masters[0]?.sshHost);
   return host?.user ?? definitionDefaults.sshLoginUser;
-}
-
-function ownDefault({ masters = [] }: Draft, key: RangeKey): string {
-  return defaultRange(key, masters[0]?.privateIP);
-}
-
-export type RangeKey = "podNetworkCIDR" | "serviceCIDR";
-
-/** Defaults in order of preference. Together they cover all three private ranges. */
-const candidates: Readonly<Record<RangeKey, readonly string[]>> = {
-  podNetworkCIDR: [
-    definitionDefaults.podNetworkCIDR,
-    "10.244.0.0/16",
-    "172.20.0.0/14",
-    "192.168.128.0/17",
-    defaultRange("podNetworkCIDR", "::"),
-    "fd00:10:244::/48",
-  ],
-  serviceCIDR: [
-    definitionDefaults.serviceCIDR,
-    "10.112.0.0/16",
-    "172.24.0.0/16",
-    "192.168.64.0/18",
-    defaultRange("serviceCIDR", "::"),
-    "fd00:10:112::/112",
-  ],
-};
-
-/**
- * Finds a range that contains no node and does not overlap the range of the other key.
- * @returns undefined when there is none
- */
-export function findFreeRange(draft: Draft, key: RangeKey): string | undefined {
-  const nodes = [...draft.masters ?? [], ...draft.workers ?? []];
-  const { host } = parseEndpoint(String(draft.masterLoadBalancerAddress ?? ""));
-  const addresses = [
-    ...nodes.flatMap(({ privateIP, publicIP = "" }) => [...privateIP.split(","), publicIP]),
-    host,
-  ];
-  const other = key === "podNetworkCIDR" ? "serviceCIDR" : "podNetworkCIDR";
-  const otherRange = String(draft[other] ?? ownDefault(draft, other));
-  const ranges = ownDefault(draft, key).split(",").map((range) =>
-    candidates[key].find((candidate) =>
-      candidate.includes(":") === range.includes(":") && !overlap(candidate, otherRange) &&
-      !addresses.some((address) => contains(candidate, address))
-    )
-  );
-  return ranges.includes(undefined) ? undefined : ranges.join(",");
 }

@@ -135,7 +135,7 @@ async function askQuestions(init: InitContext): Promise<Answers> {
       safeDocument(`${wrapAnsi(introduction, context.terminal.window()?.columns ?? Infinity)}\n\n`),
     );
   }
-  const answered = await answerQuestions(questions, await initialDraft(options, checker, context), {
+  const answered = await answerQuestions(questions, await initialDraft(init), {
     given: optionAnswers(options),
     prompter,
     clusterName: suggestClusterName(await absolutePath(context.ports.files, checkedPath(file))),
