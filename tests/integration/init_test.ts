@@ -83,7 +83,7 @@ const dialogue: readonly (readonly [question: string, keys: string])[] = [
   ["SSH user on the nodes (root, or a user with sudo): (ann)", "\r"],
   ["SSH jump host ([user@]host[:port], or none):", "\r"],
   ["create a new key and copy it to the nodes (needs a password)", "\r"],
-  ["Write cluster.json?", "\r"],
+  ["Write cluster.yaml?", "\r"],
   ["SSH password for m0, to copy the key:", `${password}\r`],
   ["Trust them, and save them in the assets directory?", "y\r"],
 ];
@@ -101,8 +101,8 @@ sshTest(
     const { code, output: last } = await hakube.end();
     assert.equal(code, 0, output + last);
     assert.ok(!(output + last).includes(password));
-    assert.match(last, /created .*demo_ed25519 and copied it to 1 node\nwrote cluster\.json/);
-    const text = await Deno.readTextFile(`${site.directory}/site/cluster.json`);
+    assert.match(last, /created .*demo_ed25519 and copied it to 1 node\nwrote cluster\.yaml/);
+    const text = await Deno.readTextFile(`${site.directory}/site/cluster.yaml`);
     assert.ok(output.includes(text), "the file is shown before it is written");
     assert.deepEqual(await site.files(), [
       "home",
@@ -114,15 +114,15 @@ sshTest(
       "site/assets",
       "site/assets/.lock",
       "site/assets/known_hosts",
-      "site/cluster.json",
+      "site/cluster.yaml",
       "site/hakube.schema.json",
     ]);
     const { mode } = await Deno.stat(`${site.directory}/home/.ssh/demo_ed25519`);
     assert.equal((mode ?? 0) & 0o777, 0o600);
-    const rendered = await site.run("render", "cluster.json");
+    const rendered = await site.run("render", "cluster.yaml");
     assert.equal(rendered.code, 0, rendered.stderr);
     // hakube must not ask for the password or the host key again.
-    const { stdout, stderr } = await site.run("ssh", "cluster.json", "m0", "--", "id -un");
+    const { stdout, stderr } = await site.run("ssh", "cluster.yaml", "m0", "--", "id -un");
     assert.equal(stdout, "ann\n", stderr);
   },
 );
@@ -130,7 +130,7 @@ sshTest(
 sshTest("init only keeps your answers when you press Ctrl-C at any question", async () => {
   await using site = await NewSite.make();
   const before = await site.files();
-  const answers = "site/.cluster.json.answers";
+  const answers = "site/.cluster.yaml.answers";
   for (const [index, [last]] of dialogue.entries()) {
     await using hakube = site.init();
     for (const [question, keys] of dialogue.slice(0, index)) {

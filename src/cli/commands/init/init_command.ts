@@ -30,7 +30,10 @@ export function addInitCommand(program: Program, context: CommandContext): void 
         "NAME=ADDRESS, NAME=PRIVATE/PUBLIC, and hosts from ~/.ssh/config. " +
         "For dual-stack, add the IPv6 addresses (10.2.0.10-12 fd00::10-12).\n\n" + importHelp,
     )
-    .argument("[file]", "file to write, or - for standard output (default: cluster.json)");
+    .argument(
+      "[file]",
+      "file to write, or - for standard output (default: cluster.yaml if init asks questions, otherwise cluster.json)",
+    );
   addAnswers(command);
   addLogin(command);
   command.optionsGroup("File options:")
@@ -50,7 +53,7 @@ export function addInitCommand(program: Program, context: CommandContext): void 
     .action(async (file, _options, ran) => {
       const { runInit } = await import("./run_init.ts");
       const options = ran.optsWithGlobals() as unknown as InitOptions;
-      await runInit(file ?? options.file ?? "cluster.json", options, context);
+      await runInit(file ?? options.file, options, context);
     });
 }
 

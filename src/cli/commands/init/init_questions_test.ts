@@ -22,7 +22,7 @@ const answers = [
   ["ops@gate.example.com", "SSH jump host"],
   ["~/.ssh/work", "SSH key"],
   ["no", "Test the SSH login"],
-  ["yes", "Write cluster.json"],
+  ["yes", "Write cluster.yaml"],
 ] as const;
 
 const keys = { "/home/me/.ssh/work": "a key", "/home/me/.ssh/work.pub": "its public half" };
@@ -34,19 +34,19 @@ Deno.test("init asks all questions and shows the file before writing it", async 
   for (const [index, [, question]] of answers.entries()) {
     assert.ok(prompter.questions[index]?.startsWith(question), prompter.questions[index]);
   }
-  const text = await textOf(files);
+  const text = await textOf(files, "cluster.yaml");
   assert.ok(stderr.includes(text), stderr);
-  const rendered = await runInProcess(["render", "cluster.json"], { files });
+  const rendered = await runInProcess(["render", "cluster.yaml"], { files });
   assert.equal(rendered.code, 0, rendered.stderr);
   for (
     const line of [
-      '"clusterName": "demo"',
-      '"loadBalancer": { "type": "keepalived" }',
-      '"sshLoginUser": "debian"',
-      '"sshLoginKey": "~/.ssh/work"',
-      '"sshJumpHost": "ops@gate.example.com"',
-      '"hooks": { "networkProvider": "calico" }',
-      '{ "nodeName": "worker1", "privateIP": "10.2.0.21" }',
+      "clusterName: demo",
+      "loadBalancer: { type: keepalived }",
+      "sshLoginUser: debian",
+      "sshLoginKey: ~/.ssh/work",
+      "sshJumpHost: ops@gate.example.com",
+      "hooks: { networkProvider: calico }",
+      "{ nodeName: worker1, privateIP: 10.2.0.21 }",
     ]
   ) assert.ok(text.includes(line), text);
 });
@@ -65,6 +65,23 @@ Deno.test("init does not ask questions that options answer, and none with --yes"
   assert.deepEqual(unused.questions, []);
 });
 
+Deno.test("init writes cluster.json for scripts, and for people who have started with it", async () => {
+  const cases = [
+    [["--yes"], {}],
+    [["--json"], {}],
+    [["--force"], { "cluster.json": "{}" }],
+    [[], { ".cluster.json.answers": '{"Cluster name:": "demo"}' }],
+  ] as const;
+  for (const [args, texts] of cases) {
+    const prompter = typingPrompter([...Array(8).fill(""), "no", "yes"]);
+    const { files, stderr } = await runInit([...nodes, ...args], { ...keys, ...texts }, {
+      prompter,
+    });
+    assert.match(await textOf(files), /"masters"/, stderr);
+    assert.ok(!files.files.has("cluster.yaml"));
+  }
+});
+
 Deno.test("init explains invalid answers and asks again", async () => {
   const prompter = typingPrompter([
     ...["Demo", "demo", "10.2.0.10-11", "10.2.0.12-10", "10.2.0.10", "master0"],
@@ -72,7 +89,7 @@ Deno.test("init explains invalid answers and asks again", async () => {
   ]);
   const { code, added } = await runInit([], {}, { prompter });
   assert.equal(code, 130);
-  assert.deepEqual(added, [".cluster.json.answers"]);
+  assert.deepEqual(added, [".cluster.yaml.answers"]);
   assert.match(
     prompter.questions[1] ?? "",
     /^the cluster name "Demo" is not .*; use lowercase letters/,
@@ -94,7 +111,7 @@ Deno.test("init keeps your answers if the new SSH key cannot be copied", async (
     agentKeys: () => Promise.resolve([]),
   };
   const { code, stderr, added } = await runInit([], {}, { prompter, ssh });
-  assert.deepEqual([code, added], [5, [".cluster.json.answers"]], stderr);
+  assert.deepEqual([code, added], [5, [".cluster.yaml.answers"]], stderr);
   assert.match(stderr, /hint: your answers are saved; to continue with them: hakube init\n/);
 });
 
@@ -120,12 +137,13 @@ Deno.test("init continues with your answers after Ctrl-C at any question", async
   const typed = answers.map(([answer]) => answer);
   const complete = await textOf(
     (await runInit([], keys, { prompter: typingPrompter(typed) })).files,
+    "cluster.yaml",
   );
   for (const [index, [, question]] of answers.entries()) {
     await t.step(question, async () => {
       const interrupted = await runInit([], keys, { prompter: interruptedAt(index) });
       const { code, stdout, stderr, added, files } = interrupted;
-      const saved = index === 0 ? [] : [".cluster.json.answers"];
+      const saved = index === 0 ? [] : [".cluster.yaml.answers"];
       assert.deepEqual([code, stdout, added], [130, "", saved]);
       assert.equal(stderr.includes("to continue with them: hakube init\n"), index > 0, stderr);
       // Press Enter for everything that was answered before, except for yes and no.
@@ -134,8 +152,8 @@ Deno.test("init continues with your answers after Ctrl-C at any question", async
       );
       const { code: next } = await runInProcess(["init"], { files, prompter });
       assert.equal(next, 0);
-      assert.equal(await textOf(files), complete);
-      assert.ok(!files.files.has(".cluster.json.answers"));
+      assert.equal(await textOf(files, "cluster.yaml"), complete);
+      assert.ok(!files.files.has(".cluster.yaml.answers"));
     });
   }
 });

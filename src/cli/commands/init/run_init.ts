@@ -74,13 +74,14 @@ interface Answers {
  * @throws UsageError, DefinitionError, ConnectionError, InterruptedError
  */
 export async function runInit(
-  file: string,
+  named: string | undefined,
   options: InitOptions,
   context: CommandContext,
 ): Promise<void> {
   const { ports } = context;
-  await assertWritable(ports.files, file, options.force ?? false);
   const prompter = ports.prompter.interactive && !options.yes ? ports.prompter : undefined;
+  const file = named ?? await defaultFile(ports.files, prompter !== undefined && !options.json);
+  await assertWritable(ports.files, file, options.force ?? false);
   const remembered = file === "-" ? undefined : await RememberedAnswers.load(ports.files, file);
   const failed = await createDefinition({
     file,
@@ -95,6 +96,14 @@ export async function runInit(
   if (failed.length > 0 && prompter === undefined) {
     throw loginFailedError(failed, clusterArguments(file, options.assetsDir));
   }
+}
+
+/** People get YAML. Scripts expect cluster.json, and so does someone who has started with this name. */
+async function defaultFile(files: Files, isPerson: boolean): Promise<string> {
+  const json = "cluster.json";
+  const isStarted = await files.stat(json) !== undefined ||
+    !(await RememberedAnswers.load(files, json)).isEmpty;
+  return isPerson && !isStarted ? "cluster.yaml" : json;
 }
 
 /** @returns the names of the nodes where the login failed */
@@ -309,7 +318,7 @@ async function assertWritable(files: Files, file: string, force: boolean): Promi
   const existing = (await files.stat(file))?.kind;
   if (existing === "directory") {
     throw new UsageError(`"${file}" is a directory`, [
-      `name a file: hakube init ${quoteForShell(join(file, "cluster.json"))}`,
+      `name a file: hakube init ${quoteForShell(join(file, "cluster.yaml"))}`,
     ]);
   }
   if (!hasDefinitionName(file)) {
