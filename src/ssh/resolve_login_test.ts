@@ -49,6 +49,16 @@ Deno.test("route() evaluates Match user, also for the default user", async () =>
   equal(files.route(node({ user: "root" })).port, 2);
 });
 
+Deno.test("route() reads = after a criterion of Match", async () => {
+  for (
+    const criterion of ["user=root", "user = root", "user =root", "User= root", "!user=ubuntu"]
+  ) {
+    const files = await resolver(`Match ${criterion}\n Port 2\n`);
+    equal(files.route(node({ user: "root" })).port, 2, criterion);
+    equal(files.route(node()).port, 22, criterion);
+  }
+});
+
 Deno.test("route() prefers sshJumpHost to ProxyJump", async () => {
   const files = await resolver("Host 10.0.0.1\n ProxyJump a\nHost b\n HostName b.lan\n User bob\n");
   const names = (jumpHost: string | undefined): string[] =>

@@ -224,7 +224,8 @@ export interface MatchResult {
  * it hold.
  * @throws ConnectionError `ssh-config` if a criterion has no value
  */
-function evaluateMatch({ args, place }: ConfigLine, subject: MatchSubject): MatchResult {
+function evaluateMatch({ args: written, place }: ConfigLine, subject: MatchSubject): MatchResult {
+  const args = written.flatMap(splitCriterion);
   let holds: MatchResult["holds"] = true;
   let wantsFinal = false;
   for (let index = 0; index < args.length; index++) {
@@ -247,6 +248,14 @@ function evaluateMatch({ args, place }: ConfigLine, subject: MatchSubject): Matc
     }
   }
   return { holds, wantsFinal };
+}
+
+/** OpenSSH also accepts `host=NAME`, with or without spaces around `=`. */
+function splitCriterion(word: string): string[] {
+  const match = /^(!?(?:exec|(?:original)?host|(?:local)?user|localnetwork|tagged))?=(.*)$/i.exec(
+    word,
+  );
+  return match?.slice(1).filter(Boolean) ?? [word];
 }
 
 function evaluateFlag(criterion: string, { isFinal }: MatchSubject): boolean | undefined {
