@@ -100,9 +100,8 @@ Deno.test("init explains invalid answers and asks again", async () => {
 });
 
 Deno.test("init keeps your answers if the new SSH key cannot be copied", async () => {
-  const prompter = typingPrompter([
-    ...["demo", "10.2.0.10", "", "", "", "", "", "", "", "make", "yes", "a password"],
-  ]);
+  const typed = ["demo", "10.2.0.10", "", "", "", "", "", "", "", "make", "yes", "a password"];
+  const prompter = typingPrompter([...typed, "no"]);
   const refuse = () => Promise.reject(new ConnectionError("unreachable", "connection refused"));
   const ssh: Ssh = {
     connect: refuse,
@@ -113,6 +112,19 @@ Deno.test("init keeps your answers if the new SSH key cannot be copied", async (
   const { code, stderr, added } = await runInit([], {}, { prompter, ssh });
   assert.deepEqual([code, added], [5, [".cluster.yaml.answers"]], stderr);
   assert.match(stderr, /hint: your answers are saved; to continue with them: hakube init\n/);
+  const anyway = await runInit([], {}, { prompter: typingPrompter([...typed, "yes"]), ssh });
+  assert.deepEqual([anyway.code, anyway.added], [0, ["cluster.yaml", "hakube.schema.json"]]);
+  assert.doesNotMatch(await textOf(anyway.files, "cluster.yaml"), /sshLoginKey/);
+});
+
+Deno.test("init needs no SSH key, and shows the ranges that cannot change later", async () => {
+  const prompter = typingPrompter([...Array(7).fill(""), "usual", "no", "yes"]);
+  const { code, stderr } = await runInit(nodes, {}, { prompter });
+  assert.equal(code, 0, stderr);
+  assert.match(
+    stderr,
+    /^Pods get addresses in 10\.32\.0\.0\/12, and services in 10\.96\.0\.0\/12\./m,
+  );
 });
 
 /** Gives the answers, then presses Ctrl-C at the question with this index. */

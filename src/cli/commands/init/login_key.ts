@@ -61,6 +61,7 @@ async function keyChoices(context: CliContext): Promise<Choice<string>[]> {
     ...keys.filter((path) => path !== used).map((path) => ({ value: path, name: path })),
     { value: createNew, name: "create a new key and copy it to the nodes (needs a password)" },
     { value: otherFile, name: "another file" },
+    ...(used === "" ? [{ value: useDefaults, name: "none yet: set sshLoginKey later" }] : []),
   ];
 }
 

@@ -118,8 +118,7 @@ async function createDefinition(init: InitContext): Promise<string[]> {
       : await formatDraft(draft, asked.loginKey, init);
     const answers = await offerHostnames(described, tests, init);
     await confirmDefinition(answers, init);
-    await createKey(answers, init);
-    await writeFiles(answers, init);
+    await writeFiles(await createKey(answers, init), init);
     return tests.filter(({ error }) => error !== undefined).map(({ nodeName }) => nodeName);
   } catch (error) {
     if (
@@ -263,20 +262,36 @@ async function confirmDefinition({ text, checked }: Answers, init: InitContext):
     (_, indent, comment) => `${indent}${styled(context.terminal, "dim", comment)}`,
   );
   context.terminal.err(safe`\n${safeDocument(shown)}\n`);
+  const { podNetworkCIDR: pods, serviceCIDR: services } = checked.definition;
+  context.terminal.err(
+    safe`Pods get addresses in ${pods}, and services in ${services}. You cannot change this later.\n`,
+  );
+  context.terminal.err(safe`If your network uses them, add --pod-network and --service-network.\n`);
   if (await prompter.confirm(`Write ${file}?`, true)) return;
   throw new InterruptedError("nothing was written");
 }
 
-async function createKey({ checked, loginKey }: Answers, init: InitContext): Promise<void> {
-  if (!loginKey.isNew || loginKey.path === undefined) return;
-  const { options, context } = init;
+/** @returns the answers without the new key, if the user wants the definition although the machines do not answer yet */
+async function createKey(answers: Answers, init: InitContext): Promise<Answers> {
+  const { checked, loginKey, draft } = answers;
+  if (!loginKey.isNew || loginKey.path === undefined) return answers;
+  const { file, options, context, prompter } = init;
   const nodes = allNodes(checked.definition)
     .map((node) => ({ ...node, ssh: { ...node.ssh, loginKey: undefined } }));
-  await createAndCopyKey(loginKey.path, nodes, options, accessOptions(init));
-  if (options.json || options.quiet) return;
-  context.terminal.err(
-    safe`created ${loginKey.path} and copied it to ${formatCount(nodes.length, "node")}\n`,
-  );
+  try {
+    await createAndCopyKey(loginKey.path, nodes, options, accessOptions(init));
+  } catch (error) {
+    if (!(error instanceof ConnectionError) || error.failure !== "unreachable") throw error;
+    if (!await prompter?.confirm(`${error.message}. Write ${file} without a new key?`)) throw error;
+    const { sshLoginKey: _, ...withoutKey } = draft;
+    return await formatDraft(withoutKey, { path: undefined, isNew: false }, init);
+  }
+  if (!options.json && !options.quiet) {
+    context.terminal.err(
+      safe`created ${loginKey.path} and copied it to ${formatCount(nodes.length, "node")}\n`,
+    );
+  }
+  return answers;
 }
 
 async function writeFiles({ text, schema }: Answers, init: InitContext): Promise<void> {
