@@ -32,7 +32,7 @@ export function addPackageManagers(
   return { ...draft, masters: mark(draft.masters), workers: mark(draft.workers) };
 }
 
-/** Kubernetes supports no more, so nobody edits a longer list by hand. */
+/** Kubernetes supports no more, so users do not edit a longer list by hand. */
 const maxNamedNodes = 5000;
 
 /** Writes only the addresses in a very long list of workers with default names, because a definition holds more of these. */

@@ -69,7 +69,10 @@ function parseWords(words: string, hosts: readonly SshConfigHost[]): readonly Un
 
 function splitWords(words: string): string[] {
   if (words === "none") return [];
-  return words.split(/[\s,]+/).filter((word) => word !== "");
+  // Word processors turn the hyphen of a range into a dash.
+  return words.replaceAll(/\s?[-\u2010-\u2014]\s?/g, "-").split(/[\s,;]+/).filter((word) =>
+    word !== ""
+  );
 }
 
 function parseWord(word: string, hosts: readonly SshConfigHost[]): UnnamedNode[] {
@@ -86,7 +89,7 @@ function namedNode(
   addresses: string,
   hosts: readonly SshConfigHost[],
 ): UnnamedNode {
-  const [privateIP = "", publicIP] = addresses.split("/");
+  const [privateIP = "", publicIP] = addresses.replaceAll(/\/\d+(?=\/|$)/g, "").split("/");
   return {
     nodeName: toNodeName(name),
     privateIP,
@@ -117,8 +120,8 @@ function unknownHostError(word: string): UsageError {
 
 /** `10.2.0.10-12`, `10.2.0.254-10.2.1.3`, `fd00::10-12`, or one address. */
 function parseRange(word: string): string[] {
-  const [first = "", end] = word.split("-", 2);
-  if (end === undefined) return [first];
+  const [, first = "", end] = /^([^-]*)-(.*)$/.exec(word) ?? [];
+  if (end === undefined) return [word];
   const last = isAddress(end) ? end : first.replace(/[^.:]+$/, end);
   if (!isAddress(first) || !isAddress(last)) {
     throw new UsageError(`"${word}" is not an address range`, ["write for example 10.2.0.10-12"]);

@@ -59,3 +59,18 @@ Deno.test("haveNames() returns false if any node has no name", () => {
   assert.equal(haveNames("a=10.2.0.10 Big_One", hosts), true);
   assert.equal(haveNames("a=10.2.0.10 10.2.0.11", hosts), false);
 });
+
+Deno.test("parseNodes() accepts lists as people paste them, but no range with two ends", () => {
+  const parse = (words: string) => parseNodes(words, "m0", []);
+  for (
+    const words of [
+      "10.2.0.10\u201311",
+      "10.2.0.10 - 11",
+      "10.2.0.10;10.2.0.11",
+      "m0=10.2.0.10/24 m1=10.2.0.11/24",
+    ]
+  ) {
+    assert.deepEqual(parse(words), parse("10.2.0.10-11"), words);
+  }
+  assert.throws(() => parse("10.2.0.10-12-14"), /"10\.2\.0\.10-12-14" is not an address range/);
+});

@@ -39,7 +39,7 @@ export async function readToolOutput(
   return Buffer.concat(chunks);
 }
 
-/** Looking for comments is slow, and nobody writes them into a larger file. */
+/** Looking for comments is slow, and users do not write them into a larger file. */
 const maxEditedLength = 1024 * 1024;
 
 /** The value of a text, or why it has none. */
@@ -65,6 +65,7 @@ function whyInvalid(text: string, isComplete: boolean): string {
     return /^\{\r?$/m.test(text) ? "it has other text before the JSON" : "it is not JSON";
   }
   if (!isComplete) return "the JSON is incomplete";
+  if (/,\s*[\]}]/.test(text)) return "it has a comma before a closing bracket";
   return /^\}\r?\n\s{0,9}\S/m.test(text)
     ? "it has other text after the JSON"
     : "the JSON is invalid";

@@ -34,6 +34,7 @@ Deno.test("parseToolOutput() says why a text is not JSON", () => {
     [`${output}\n${output}`]: "it has other text after the JSON",
     [output.slice(0, -1)]: "the JSON is incomplete",
     [output.slice(0, output.indexOf("0.5"))]: "the JSON is incomplete",
+    [output.replace("]", ",]")]: "it has a comma before a closing bracket",
     [output.replace(":", "=")]: "the JSON is invalid",
   };
   for (const [text, reason] of Object.entries(reasons)) {

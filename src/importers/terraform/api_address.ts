@@ -14,7 +14,7 @@ export interface ApiAddress {
 
 /**
  * Finds the output with the address of the load balancer.
- * @throws UsageError when several fit and nobody can be asked; InterruptedError
+ * @throws UsageError when several fit and there is no terminal; InterruptedError
  */
 export async function findApiAddress(
   outputs: readonly Output[],

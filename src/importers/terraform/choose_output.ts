@@ -22,7 +22,7 @@ export interface ChoiceContext {
  * Returns the only reading, or asks which one is right.
  * @param subject what the outputs could be, such as "the masters"
  * @param hint names the option that chooses
- * @throws UsageError when there are several and nobody to ask; InterruptedError
+ * @throws UsageError when there are several and no terminal; InterruptedError
  */
 export async function chooseReading<Value>(
   readings: readonly Reading<Value>[],

@@ -20,7 +20,7 @@ export const nodeFormHint = 'write each node as an address, or as an object with
 
 /**
  * Finds the outputs with the nodes of a role, by their names.
- * @throws UsageError when several fit and nobody can be asked; InterruptedError
+ * @throws UsageError when several fit and there is no terminal; InterruptedError
  */
 export async function findLists(
   all: readonly NodeList[],

@@ -37,7 +37,9 @@ export async function initialDraft(init: ImportContext): Promise<Draft> {
   const { options, context: { ports, readInput }, checker, prompter } = init;
   const { terraform, inventory, mastersOutput: masters, workersOutput: workers } = options;
   if (terraform === undefined && (masters ?? workers) !== undefined) {
-    throw new UsageError("--masters-output and --workers-output need --terraform");
+    throw new UsageError("--masters-output and --workers-output need --terraform", [
+      "to read the outputs: terraform output -json >outputs.json, then add --terraform outputs.json",
+    ]);
   }
   const path = terraform ?? inventory;
   if (path === undefined) return {};
