@@ -48,6 +48,11 @@ export interface Files {
   makeDirectory(path: string, mode: number): Promise<void>;
   /** Creates or replaces a file: writes a temporary file next to it with this mode, syncs it and renames it. */
   writeAtomically(path: string, bytes: Uint8Array, mode: number): Promise<void>;
+  /**
+   * Writes into a file that belongs to the user, so it keeps its owner, its mode and its links. This is not atomic.
+   * @param mode if the file does not exist
+   */
+  overwrite(path: string, bytes: Uint8Array, mode: number): Promise<void>;
   /** Makes changes in a directory durable, so that they survive a power failure. */
   syncDirectory(path: string): Promise<void>;
   /** Like {@link writeAtomically}, but never replaces a file. @returns false if the path exists */

@@ -26,7 +26,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { definition: ["src/definition/"] },
   { plan: ["src/plan/"] },
   { assets: ["src/assets/"] },
-  { ssh: ["src/ssh/"], runs: ["src/runs/"] },
+  { kubeconfig: ["src/kubeconfig/"], ssh: ["src/ssh/"], runs: ["src/runs/"] },
   { preflight: ["src/preflight/"], cluster: ["src/cluster/"] },
   { importers: ["src/importers/"] },
   { operations: ["src/operations/"] },

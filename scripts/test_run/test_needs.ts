@@ -225,6 +225,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/kubeadm_fields_test.ts": ["go", "kubeadm"],
   "tests/integration/kubeadm_images_test.ts": ["kubeadm"],
   "tests/integration/kubeconfig_merge_test.ts": ["kubectl"],
+  "tests/integration/kubeconfig_property_test.ts": ["kubectl"],
   "tests/integration/kubernetes_names_test.ts": [
     "curl",
     "kube-apiserver",

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { AssetsError } from "../errors.ts";
 import {
   type FileAppender,
@@ -27,6 +27,8 @@ export const denoFiles: Files = {
     withReadableErrors("write", path, async () => {
       await publish(path, true, (temporary) => writeNew(temporary, bytes, mode));
     }),
+  overwrite: (path, bytes, mode) =>
+    withReadableErrors("write", path, () => overwrite(path, bytes, mode)),
   syncDirectory: (path) => withReadableErrors("write", path, () => syncDirectory(path)),
   createNew: (path, bytes, mode) =>
     withReadableErrors(
@@ -159,6 +161,27 @@ async function writeNew(path: string, bytes: Uint8Array, mode: number): Promise<
   if (((given ?? mode) & 0o7777) !== mode) await Deno.chmod(path, mode);
   for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
   await sync(file);
+}
+
+async function overwrite(path: string, bytes: Uint8Array, mode: number): Promise<void> {
+  const oldMode = ((await absentAs(undefined, Deno.stat(path)))?.mode ?? mode) & 0o7777;
+  // People make a file with secrets private with `chmod 400`.
+  const isReadOnly = (oldMode & 0o200) === 0;
+  if (isReadOnly) await Deno.chmod(path, oldMode | 0o200);
+  try {
+    using file = await Deno.open(await followLinks(path), { write: true, create: true, mode });
+    for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
+    file.truncateSync(bytes.length);
+    await sync(file);
+  } finally {
+    if (isReadOnly) await Deno.chmod(path, oldMode);
+  }
+}
+
+/** Deno does not create a file through a symbolic link. */
+async function followLinks(path: string): Promise<string> {
+  if (!(await absentAs(undefined, Deno.lstat(path)))?.isSymlink) return path;
+  return await followLinks(resolve(await Deno.realPath(dirname(path)), await Deno.readLink(path)));
 }
 
 /** The size of a read, and how much is written between syncs: a full disk should be reported early. */

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { stringify } from "yaml";
 import type { Ports } from "../ports.ts";
 import type { CheckedAssets } from "./check_assets.ts";
+import { validity } from "./pki/certificate_facts.ts";
 import { issueCertificate } from "./pki/x509_certificates.ts";
 import { readKubernetesCA } from "./kubernetes_ca.ts";
 
@@ -35,6 +36,8 @@ export interface KubeconfigDocument {
 /** A kubeconfig with its own client certificate. It contains a private key. */
 export interface Kubeconfig {
   readonly document: KubeconfigDocument;
+  /** When the certificate expires. */
+  readonly expires: Date;
   /** When the CA expires, if that is before the requested time. The certificate expires then, too. */
   readonly expiresEarly: Date | undefined;
 }
@@ -75,6 +78,7 @@ export async function createKubeconfig(
   const requestedEnd = ports.clock.now().getTime() + options.ttlHours * 3_600_000;
   return {
     document: kubeconfigDocument(options, user, caPem, issued),
+    expires: validity(ports.clock.now(), options.ttlHours, notAfter).notAfter,
     expiresEarly: requestedEnd > notAfter.getTime() ? notAfter : undefined,
   };
 }

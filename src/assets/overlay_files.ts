@@ -53,6 +53,10 @@ export class OverlayFiles implements Files {
     return Promise.resolve();
   }
 
+  overwrite(path: string): Promise<void> {
+    return Promise.reject(new Error(`${path}: owners and links are not supported in memory`));
+  }
+
   syncDirectory(): Promise<void> {
     return Promise.resolve();
   }

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
 
 const kubeconfig = ["kubeconfig", "/site/cluster.json", "--assets-dir", "/site/assets"];
+
+const details = "  server https://10.88.0.9:6443, valid until 2026-11-24 12:00 UTC\n";
 
 async function renderedSite(masterLoadBalancerAddress = "10.88.0.9"): Promise<ProgramFiles> {
   const files = new ProgramFiles();
@@ -37,11 +40,15 @@ Deno.test("kubeconfig --output writes YAML even with --json, and prints the path
   const args = [...kubeconfig, "--output", "/site/kubeconfig", "--json"];
   const { code, stdout, stderr } = await runInProcess(args, { files });
   assert.deepEqual([code, stderr], [0, ""]);
+  const [{ user }] = parse(files.text("/site/kubeconfig")).users;
+  const { validToDate } = new X509Certificate(atob(user["client-certificate-data"]));
   assert.deepEqual(JSON.parse(stdout), {
     apiVersion: "hakube/v1",
     kind: "KubeconfigWritten",
     path: "/site/kubeconfig",
     context: "hakube-admin@lab",
+    server: "https://10.88.0.9:6443",
+    expires: validToDate.toISOString(),
   });
   assert.match(files.text("/site/kubeconfig"), /^apiVersion: v1\nkind: Config\n/);
 });
@@ -75,7 +82,7 @@ Deno.test("kubeconfig --output shows how to use the file", async () => {
   assert.deepEqual([code, stdout], [0, ""]);
   assert.equal(
     stderr,
-    "wrote /site/my config\nNext: kubectl --kubeconfig '/site/my config' get nodes\n",
+    `wrote /site/my config\n${details}Next: kubectl --kubeconfig '/site/my config' get nodes\n`,
   );
 });
 
@@ -111,7 +118,7 @@ Deno.test("kubeconfig --merge creates ~/.kube/config, and switches to the cluste
   assert.deepEqual([code, stdout], [0, ""]);
   assert.equal(
     stderr,
-    `switched to context "hakube-admin@lab" in ${home}\nNext: kubectl get nodes\n`,
+    `switched to context "hakube-admin@lab" in ${home}\n${details}Next: kubectl get nodes\n`,
   );
   assert.equal((await files.stat(home))?.mode, 0o600);
   assert.equal((await files.stat("/home/me/.kube"))?.mode, 0o700);
@@ -154,7 +161,7 @@ Deno.test("kubeconfig --merge replaces the cluster's old certificate and keeps i
 
 Deno.test("kubeconfig --merge does not change a file that it cannot read", async () => {
   const files = await renderedSite();
-  const texts = ["clusters: [", "just a text", "clusters: {}", "- a list", "a: 1\na: 2", "a: \xff"];
+  const texts = ["clusters: [", "just a text", "clusters: {}", "- a list", "kind: Pod", "a: \xff"];
   for (const text of texts) {
     const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
     files.files.set(home, { bytes, mode: 0o644 });
@@ -231,4 +238,33 @@ Deno.test("kubeconfig --merge refuses a file that another program is changing", 
   assert.equal(code, 2);
   assert.match(stderr, /^error: another program is changing "\/home\/me\/.kube\/config"\n/);
   assert.deepEqual([files.text(home), files.text(`${home}.lock`)], [other, ""]);
+});
+
+Deno.test("kubeconfig --merge keeps a private copy and the mode, and warns about an open file", async () => {
+  const files = await renderedSite();
+  files.edit(home, other);
+  const { stderr } = await runInProcess(merge, { files });
+  const backup = `${home}.hakube-backup`;
+  assert.ok(stderr.includes(`  copy of the old file: ${backup}\nwarning: other users`), stderr);
+  assert.equal(files.text(backup), other);
+  assert.deepEqual([files.files.get(home)?.mode, files.files.get(backup)?.mode], [0o644, 0o600]);
+  await files.setMode(home, 0o600);
+  assert.doesNotMatch((await runInProcess(merge, { files })).stderr, /warning/);
+});
+
+Deno.test("kubeconfig --merge looks for the name in every file of KUBECONFIG", async () => {
+  const files = await renderedSite();
+  const environment = { KUBECONFIG: "/site/none:/site/a:/dev/null:/site/b" };
+  files.edit("/site/a", "current-context: work\n");
+  files.edit("/site/b", other.replaceAll(": work", ": lab"));
+  const before = files.snapshot();
+  const { code, stderr } = await runInProcess(merge, { files, environment });
+  assert.deepEqual([code, files.snapshot()], [2, before]);
+  assert.match(stderr, /^error: "\/site\/b" already has another cluster with the name "lab"/);
+
+  const same = "clusters: [{name: lab, cluster: {server: 'https://10.88.0.9:6443', proxy-url: x}}]";
+  files.edit("/site/b", same);
+  assert.equal((await runInProcess(merge, { files, environment })).code, 0);
+  assert.equal(parse(files.text("/site/a")).clusters[0].cluster["proxy-url"], "x");
+  assert.equal(files.text("/site/b"), same);
 });

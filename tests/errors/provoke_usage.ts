@@ -22,6 +22,7 @@ function site(overrides: Record<string, unknown> = {}): () => Promise<{ files: P
     files.edit("/site/kubeconfig", "kept");
     files.edit("/site/others", "clusters: [{ name: lab, cluster: {} }]");
     files.edit("/site/locked.lock", "");
+    files.edit("/site/anchor", "users:\n- name: hakube-admin@lab\n  user: &a {}\n- user: *a\n");
     secretFile(files, "/site/open", "secret\n", 0o644);
     secretFile(files, "/site/long", "x".repeat(2000));
     secretFile(files, "/site/lines", "one\ntwo\n");
@@ -129,6 +130,18 @@ export const usageErrors: readonly Provocation[] = [
   byCommand("--merge with another cluster of the same name", [
     ...[...kubeconfig, "--merge", "--output", "/site/others"],
   ], site()),
+  byCommand("--merge with an entry that others refer to", [
+    ...[...kubeconfig, "--merge", "--output", "/site/anchor"],
+  ], site()),
+  byCommand(
+    "--merge with a huge file",
+    [...kubeconfig, "--merge", "--output", "/site/huge"],
+    async () => {
+      const { files } = await site()();
+      files.edit("/site/huge", "#".repeat(9 * 2 ** 20));
+      return { files };
+    },
+  ),
   byCommand("--merge while another program changes the file", [
     ...[...kubeconfig, "--merge", "--output", "/site/locked"],
   ], site()),

@@ -26,4 +26,7 @@ export const kubeconfigWrittenDocument = jsonDocument("KubeconfigWritten", {
 }, {
   path: z.string().describe("The file."),
   context: z.string().describe("Name of the context for `kubectl --context`."),
+  server: z.string().describe("URL of the Kubernetes API."),
+  expires: z.iso.datetime().describe("When the certificate expires."),
+  backup: z.string().optional().describe("With `--merge`: a copy of the file as it was."),
 });

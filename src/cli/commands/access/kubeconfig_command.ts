@@ -2,8 +2,10 @@ import type { Kubeconfig } from "../../../assets/kubeconfig.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { apiServerPort, formatEndpoint } from "../../../definition/endpoint.ts";
 import { UsageError } from "../../../errors.ts";
+import type { MergeResult } from "../../../kubeconfig/kubeconfig_files.ts";
+import { kubeconfigLimits } from "../../../kubeconfig/kubeconfig_limits.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
-import { safe, safeDocument, safeJson } from "../../../safe_text.ts";
+import { safe, safeDocument, safeJson, safeLines } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -18,7 +20,10 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
     .summary("create a kubeconfig with a new client certificate")
     .description(
       "Create a kubeconfig with a new client certificate. It uses the address of the load balancer, or " +
-        "of a master if each node has its own load balancer.",
+        "of a master if each node has its own load balancer.\n\n" +
+        "--merge keeps all other entries, and saves the old file as FILE.hakube-backup. Each file may " +
+        `have ${kubeconfigLimits.mebibytes} MiB, ${kubeconfigLimits.tokens} YAML tokens, and ` +
+        `${kubeconfigLimits.aliases} aliases of one value.`,
     )
     .option("--merge", "add it to ~/.kube/config (or KUBECONFIG), and make it the current context")
     .option("-o, --output <file>", "write to this file, with mode 0600; with --merge: add it there")
@@ -89,27 +94,56 @@ async function saveKubeconfig(
   context: CommandContext,
 ): Promise<void> {
   const { ports: { files }, terminal } = context;
-  const [{ kubeconfigText }, { defaultKubeconfigPath, mergeIntoFile }] = await Promise.all([
-    import("../../../assets/kubeconfig.ts"),
-    import("./merge_kubeconfig.ts"),
-  ]);
+  const { kubeconfigText } = await import("../../../assets/kubeconfig.ts");
   const { document } = kubeconfig;
   const text = kubeconfigText(kubeconfig);
-  const path = merge ? output ?? await defaultKubeconfigPath(context) : output;
+  const merged = merge ? await mergeInto(output, kubeconfig, force, context) : undefined;
+  const path = merged?.path ?? output;
   // JSON is a kubeconfig too; it keeps the apiVersion and kind that kubectl reads.
   if (path === undefined) return terminal.out(json ? safeJson(document) : safeDocument(text));
-  if (merge) await mergeIntoFile(path, document, force, files);
-  else await writeOutput(files, path, text, { mode: 0o600, force });
+  if (!merge) await writeOutput(files, path, text, { mode: 0o600, force });
 
   const name = document["current-context"];
+  const { server } = document.clusters[0].cluster;
+  const expires = kubeconfig.expires.toISOString();
+  const { backup, isShared } = merged ?? {};
   if (json) {
-    const written = { kind: "KubeconfigWritten", path, context: name } as const;
-    printDocument<typeof kubeconfigWrittenDocument>(terminal, written);
+    const written = { path, context: name, server, expires, backup };
+    printDocument<typeof kubeconfigWrittenDocument>(terminal, {
+      kind: "KubeconfigWritten",
+      ...written,
+    });
   } else if (!quiet) {
-    const done = merge ? safe`switched to context "${name}" in ${path}` : safe`wrote ${path}`;
     const option = output === undefined ? "" : ` --kubeconfig ${quoteForShell(output)}`;
-    terminal.err(safe`${done}\nNext: kubectl${option} get nodes\n`);
+    terminal.err(safeLines([
+      merge ? `switched to context "${name}" in ${path}` : `wrote ${path}`,
+      `  server ${server}, valid until ${expires.slice(0, 16).replace("T", " ")} UTC`,
+      ...(backup === undefined ? [] : [`  copy of the old file: ${backup}`]),
+      ...(isShared
+        ? [`warning: other users may read your key; run: chmod 600 ${quoteForShell(path)}`]
+        : []),
+      `Next: kubectl${option} get nodes`,
+    ]));
   }
+}
+
+/** @param output default: the files that kubectl uses */
+async function mergeInto(
+  output: string | undefined,
+  { document }: Kubeconfig,
+  force: boolean,
+  context: CommandContext,
+): Promise<MergeResult> {
+  const { listedKubeconfigs, mergeIntoFile } = await import(
+    "../../../kubeconfig/kubeconfig_files.ts"
+  );
+  const { homeDirectory } = await import("../../session/prepare_login.ts");
+  const { ports: { files }, environment } = context;
+  const listed = output === undefined
+    ? await listedKubeconfigs(environment("KUBECONFIG") ?? "", files)
+    : [output] as const;
+  const paths = listed ?? [join(homeDirectory(context), ".kube/config")];
+  return await mergeIntoFile(paths, document, force, files);
 }
 
 function warnAboutEarlyExpiry({ expiresEarly }: Kubeconfig, ttl: string, terminal: Terminal): void {

@@ -1,0 +1,130 @@
+import { isDeepStrictEqual } from "node:util";
+import { isMap, isScalar, isSeq } from "yaml";
+import type { KubeconfigDocument } from "../assets/kubeconfig.ts";
+import { quote } from "../definition/quote.ts";
+import { UsageError } from "../errors.ts";
+import {
+  entryKeys,
+  type KubeconfigData,
+  type KubeconfigEntry,
+  type ListName,
+  listNames,
+  otherFileHint,
+  type ParsedKubeconfig,
+  parseKubeconfig,
+} from "./parse_kubeconfig.ts";
+import { YamlEdits } from "./yaml_edits.ts";
+
+/** Other ways to trust a server or to log in. kubectl refuses most of them next to the keys that hakube writes. */
+const excludedKeys: Readonly<Record<ListName, readonly string[]>> = {
+  clusters: ["certificate-authority", "insecure-skip-tls-verify"],
+  users: [
+    ...["client-certificate", "client-key", "token", "tokenFile"],
+    ...["username", "password", "auth-provider", "exec"],
+  ],
+  contexts: [],
+};
+
+/**
+ * Adds the entries of `added` to the first file, and makes its context the current one. kubectl takes each name from
+ * the first file that has it, so they replace the entries of the same name in all files.
+ * @param force replace another cluster of the same name, and drop what the user has added, such as a namespace
+ * @returns the new text of the first file
+ * @throws UsageError
+ */
+export function mergeKubeconfig(
+  files: readonly [ParsedKubeconfig, ...ParsedKubeconfig[]],
+  added: KubeconfigDocument,
+  force: boolean,
+): string {
+  if (!force) assertSameCluster(files, added);
+  const [target] = files;
+  const isNew = Object.keys(target.data).length === 0;
+  const wanted: KubeconfigData = isNew ? { apiVersion: "v1", kind: "Config" } : { ...target.data };
+  for (const list of listNames) {
+    const own: KubeconfigEntry = added[list][0] as KubeconfigEntry;
+    const key = entryKeys[list];
+    const known = force ? undefined : findEntry(files, list, own.name)?.entry;
+    const kept = Object.entries(known?.[key] ?? {})
+      .filter(([name]) => !excludedKeys[list].includes(name));
+    const entry = { ...known, ...own, [key]: { ...Object.fromEntries(kept), ...own[key] } };
+    const entries = target.data[list] ?? [];
+    const index = entries.findIndex((other) => other?.name === own.name);
+    wanted[list] = index < 0 ? [...entries, entry] : entries.with(index, entry);
+  }
+  wanted["current-context"] = added["current-context"];
+  const text = editText(target, wanted);
+  if (hasData(text, wanted)) return text;
+  throw new UsageError(
+    `cannot add the cluster to ${quote(target.path)} without changing other entries`,
+    [
+      `check whether they use an anchor (&) of ${
+        quote(added.clusters[0].name)
+      }, or of its user or context`,
+      `or ${otherFileHint}`,
+    ],
+  );
+}
+
+function findEntry(
+  files: readonly ParsedKubeconfig[],
+  list: ListName,
+  name: KubeconfigEntry["name"],
+): { readonly path: string; readonly entry: KubeconfigEntry } | undefined {
+  return files.flatMap(({ path, data }) => {
+    const entry = data[list]?.find((entry) => entry?.name === name);
+    return entry ? [{ path, entry }] : [];
+  })[0];
+}
+
+function assertSameCluster(files: readonly ParsedKubeconfig[], added: KubeconfigDocument): void {
+  const [{ name, cluster }] = added.clusters;
+  const known = findEntry(files, "clusters", name);
+  // The CA changes when you replace it, and the address when you replace the load balancer.
+  const isSame = (["server", "certificate-authority-data"] as const)
+    .some((key) => known?.entry.cluster?.[key] === cluster[key]);
+  if (known === undefined || isSame) return;
+  throw new UsageError(
+    `${quote(known.path)} already has another cluster with the name ${quote(name)}`,
+    [
+      `to keep both, ${otherFileHint}`,
+      "to replace the other cluster: hakube kubeconfig DEFINITION --merge --force",
+    ],
+  );
+}
+
+/** Writes only the keys and the entries that differ. */
+function editText({ text, document, data }: ParsedKubeconfig, wanted: KubeconfigData): string {
+  const edits = new YamlEdits(text);
+  const root = document?.contents;
+  if (!isMap(root)) {
+    edits.fill(root, wanted);
+    return edits.apply();
+  }
+  const missing: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(wanted)) {
+    const old = data[key];
+    if (isDeepStrictEqual(old, value)) continue;
+    const pair = root.items.findLast((pair) => isScalar(pair.key) && pair.key.value === key);
+    const list = pair?.value;
+    if (pair === undefined) missing[key] = value;
+    else if (isSeq(list) && list.items.length > 0 && Array.isArray(value) && Array.isArray(old)) {
+      const index = value.findIndex((entry, index) => entry !== old[index]);
+      const item = list.items[index];
+      if (item === undefined) edits.append(list, value[index]);
+      else edits.replace(list, item, value[index]);
+    } else edits.replace(root, pair, { [key]: value });
+  }
+  if (Object.keys(missing).length > 0) edits.append(root, missing);
+  return edits.apply();
+}
+
+/** With anchors, a change in one place can change other places too. */
+function hasData(text: string, wanted: KubeconfigData): boolean {
+  try {
+    return isDeepStrictEqual(parseKubeconfig(text, "").data, wanted);
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+}
