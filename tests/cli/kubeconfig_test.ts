@@ -41,14 +41,14 @@ Deno.test("kubeconfig --output writes YAML even with --json, and prints the path
   const { code, stdout, stderr } = await runInProcess(args, { files });
   assert.deepEqual([code, stderr], [0, ""]);
   const [{ user }] = parse(files.text("/site/kubeconfig")).users;
-  const { validToDate } = new X509Certificate(atob(user["client-certificate-data"]));
+  const { validTo } = new X509Certificate(atob(user["client-certificate-data"]));
   assert.deepEqual(JSON.parse(stdout), {
     apiVersion: "hakube/v1",
     kind: "KubeconfigWritten",
     path: "/site/kubeconfig",
     context: "hakube-admin@lab",
     server: "https://10.88.0.9:6443",
-    expires: validToDate.toISOString(),
+    expires: new Date(validTo).toISOString(),
   });
   assert.match(files.text("/site/kubeconfig"), /^apiVersion: v1\nkind: Config\n/);
 });

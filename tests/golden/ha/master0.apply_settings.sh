@@ -651,16 +651,20 @@ new_manifest() { find $bundle/manifests -name "$1.yaml"; } # PROGRAM
 # Whether the program was started with its current manifest, and is ready. It is asked directly, because its pod is
 # Ready only up to 20 seconds later. The pod counts for a program that listens on another address.
 program_is_ready() { # PROGRAM
-  runs_since "$1" "$(stat --format=%Y "$manifests/$1.yaml")"
+  runs_with_manifest "$1"
   case $1 in
-    kube-apiserver) admin_has_access ;;
+    kube-apiserver) admin_has_access >/dev/null ;;
     kube-controller-manager) is_healthy_at 10257 || pod_is_ready "$1" ;;
     kube-scheduler) is_healthy_at 10259 || pod_is_ready "$1" ;;
   esac
 }
 
+runs_with_manifest() { runs_since "$1" "$(stat --format=%Y "$manifests/$1.yaml")"; } # PROGRAM
+
 # These programs sign their own certificates.
-is_healthy_at() { curl --silent --fail --insecure --noproxy '*' --max-time 5 "https://127.0.0.1:$1/healthz"; } # PORT
+is_healthy_at() { # PORT
+  curl --silent --fail --insecure --noproxy '*' --max-time 5 --output /dev/null "https://127.0.0.1:$1/healthz"
+}
 
 pod_is_ready() { # PROGRAM
   local ready started
@@ -696,7 +700,8 @@ replace_manifest() { # PROGRAM
     if cmp --silent "$(new_manifest "$1")" "$manifests/$1.yaml"; then return 0; fi
   fi
   if cmp --silent "$(new_manifest "$1")" "$manifests/$1.yaml"; then
-    restart_static_pod "$1" || true
+    # A program that has lost its lease while the API server was away is starting by itself.
+    may_fail /bin/bash "$script" runs_with_manifest "$1" || restart_static_pod "$1" || true
   else
     echo "changed settings of $1:"
     diff --unified=0 "$manifests/$1.yaml" "$(new_manifest "$1")" || true

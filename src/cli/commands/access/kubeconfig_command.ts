@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import type { Kubeconfig } from "../../../assets/kubeconfig.ts";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { apiServerPort, formatEndpoint } from "../../../definition/endpoint.ts";
