@@ -14,7 +14,7 @@ import { prepareRender, type RenderFlags } from "./prepare_render.ts";
 export interface PendingRender {
   readonly changes: readonly PreviewedFile[];
   readonly warnings: readonly string[];
-  /** Renders the same definition again, into the assets directory. It refuses if that has changed meanwhile. */
+  /** Renders the same definition again, into the assets directory. It refuses if that has changed since. */
   readonly write: () => Promise<unknown>;
 }
 
