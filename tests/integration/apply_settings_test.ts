@@ -11,7 +11,7 @@ async function masterWithManifests(): Promise<ScriptedNode> {
   await master.addProgram("kubeadm", `exec ${await labProgram("kubeadm")} "$@"`);
   await master.addProgram("kubectl", "");
   await master.addProgram("curl", "");
-  await master.addProgram("pidof", "echo 1");
+  await master.addProgram("pidof", `[ -e ${manifests}/$1.yaml ] && echo 1`);
   await master.addProgram("ps", "echo 0");
   const { stdout } = await master.call("eval", "echo $kubernetes_version");
   await master.write(
@@ -75,6 +75,22 @@ Deno.test("a program that keeps exiting gets its old settings back", async () =>
   assert.match(stdout, /^- {4}- --event-ttl=3h$/m);
   assert.match(stderr, /unknown flag\n[^]*kube-apiserver did not start with its new settings/);
   assert.equal((await master.node.shell(`cat ${manifests}/kube-apiserver.yaml`)).stdout, old);
+});
+
+Deno.test("while the API server has no manifest, a boot or the end of the script gives it one", async () => {
+  await using master = await masterWithManifests();
+  const manifest = `${manifests}/kube-apiserver.yaml`;
+  await master.write("/var/lib/hakube/manifests/kube-apiserver.yaml", "old\n");
+  await master.write("/run/new", "new\n");
+  const { stdout } = await master.call(
+    "eval",
+    `wait_for() { test ! -e ${manifest}; cat /etc/tmpfiles.d/hakube-*; kill $BASHPID; sleep 5; }
+    stop_and_put_manifest /run/new kube-apiserver || cat ${manifest} /etc/tmpfiles.d/hakube-*`,
+  );
+  assert.equal(
+    stdout,
+    `C ${manifest} - - - - /var/lib/hakube/manifests/kube-apiserver.yaml\nnew\n`,
+  );
 });
 
 Deno.test("a wrong setting is also undone after a power cut", async () => {

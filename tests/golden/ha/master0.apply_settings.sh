@@ -694,10 +694,12 @@ replace_manifests() {
 
 # If the program does not start with its new settings, it gets the old ones back.
 replace_manifest() { # PROGRAM
+  local put=put_manifest
   if may_fail /bin/bash "$script" program_is_ready "$1"; then
     # It works with these settings, so they are the ones to go back to, also after a power cut.
     install -D --mode=0600 --preserve-timestamps "$manifests/$1.yaml" "$old_manifests/$1.yaml"
     if cmp --silent "$(new_manifest "$1")" "$manifests/$1.yaml"; then return 0; fi
+    if [ "$1" = kube-apiserver ]; then put=stop_and_put_manifest; fi
   fi
   if cmp --silent "$(new_manifest "$1")" "$manifests/$1.yaml"; then
     # A program that has lost its lease while the API server was away is starting by itself.
@@ -705,7 +707,7 @@ replace_manifest() { # PROGRAM
   else
     echo "changed settings of $1:"
     diff --unified=0 "$manifests/$1.yaml" "$(new_manifest "$1")" || true
-    put_manifest "$(new_manifest "$1")" "$1"
+    $put "$(new_manifest "$1")" "$1"
   fi
   if wait_for_program "$1"; then return 0; fi
   print_last_messages "$1" >&2 || true
@@ -720,6 +722,22 @@ put_manifest() { # FILE PROGRAM
   install --mode=0600 "$1" "/etc/kubernetes/hakube-$2"
   mv "/etc/kubernetes/hakube-$2" "$manifests/$2.yaml"
 }
+
+# The kubelet starts the new pod only if the old one is gone, and checks that only every 10 to 15 seconds. An API server
+# stops too slowly for the first check. So its pod is removed first. After a power cut, systemd puts the old one back.
+stop_and_put_manifest() ( # FILE PROGRAM
+  new=$1 program=$2 put_back=/etc/tmpfiles.d/hakube-manifest.conf
+  install -D --mode=0644 <(echo "C $manifests/$program.yaml - - - - $old_manifests/$program.yaml") $put_back
+  sync $put_back "$old_manifests/$program.yaml"
+  trap 'put_manifest "$new" "$program" && sync "$manifests/$program.yaml" && rm $put_back' EXIT
+  rm "$manifests/$program.yaml"
+  wait_for 40 "$program to stop" has_no_process "$program" || true
+  wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
+)
+
+has_no_process() { ! host_process "$1"; } # PROGRAM
+
+has_no_pod() { ! compgen -G "/var/lib/kubelet/pods/*/containers/$1"; } # PROGRAM
 
 wait_for_program() { # PROGRAM
   wait_for 240 "$1 to be ready" /bin/bash "$script" program_has_settled "$1"
