@@ -40,7 +40,7 @@ export function parseYaml(original: string): SyntaxTree {
   if (error !== undefined) {
     const { code, message, pos: [offset] } = error;
     const known = parserMessages[code] ?? message.charAt(0).toLowerCase() + message.slice(1);
-    return failed(offset, known, addressHint(text, offset));
+    return failed(offset, known, lineHint(text, offset));
   }
   if (second !== undefined) return failed(second.range[0], severalDocuments);
   return document?.contents ? convertYaml(document.contents) : failed(0, "the definition is empty");
@@ -52,10 +52,15 @@ function isEmpty({ contents, errors, warnings }: Document.Parsed): boolean {
     (contents === null || (isScalar(contents) && contents.source === ""));
 }
 
-/** Without quotes, `[fd00::9]:6443` starts a list, and `fd00::` is a key. */
-function addressHint(text: string, offset: number): string | undefined {
+/** Finds the usual causes in the line of an error. */
+function lineHint(text: string, offset: number): string | undefined {
   const start = text.lastIndexOf("\n", offset - 1) + 1;
   const [line = ""] = text.slice(start, start + 300).split("\n");
+  const [, marker] = /^\s*([–—−•])/.exec(line) ?? [];
+  if (marker !== undefined) return `replace "${marker}" with a hyphen: "-"`;
+  const [, key] = /^\s*([A-Za-z]{5,}):[^\s/]/.exec(line) ?? [];
+  if (key !== undefined) return `add a space after "${key}:"`;
+  // Without quotes, `[fd00::9]:6443` starts a list, and `fd00::` is a key.
   const [address] = /(?<=[\s,[])(?:\[[\da-f]*:[\da-f:]+\]:\d+|[\da-f:]+::(?=\s|$))/i.exec(line) ??
     [];
   return address && `put the address in quotes: "${address}"`;

@@ -152,6 +152,7 @@ function keysHint(path: JsonPath, expected: string, input: unknown): string | un
 /** YAML needs no brackets around a single text, so users forget them. */
 function listHint(expected: string, input: unknown): string | undefined {
   if (expected !== typeNames["array"] || typeof input !== "string") return undefined;
+  if (/^[-–—]/.test(input)) return 'start each entry with a hyphen and a space: "- "';
   const items = input.slice(0, 300).split(/[\s,]+/).filter((item) => item !== "");
   return input.length > 300 || items.length === 0 ? undefined : `write [${quoteAll(items)}]`;
 }

@@ -78,8 +78,10 @@ function findEntry(
 }
 
 function assertSameCluster(files: readonly ParsedKubeconfig[], added: KubeconfigDocument): void {
-  const [{ name, cluster }] = added.clusters;
-  const known = findEntry(files, "clusters", name);
+  const [{ name: clusterName, cluster }] = added.clusters;
+  const ofName = findEntry(files, "clusters", clusterName);
+  const known = ofName ?? findClusterOfLogin(files, added);
+  const name = ofName === undefined ? added.contexts[0].name : clusterName;
   // The CA changes when you replace it, and the address when you replace the load balancer.
   const isSame = (["server", "certificate-authority-data"] as const)
     .some((key) => known?.entry.cluster?.[key] === cluster[key]);
@@ -91,6 +93,17 @@ function assertSameCluster(files: readonly ParsedKubeconfig[], added: Kubeconfig
       "to replace the other cluster: hakube kubeconfig DEFINITION --merge --force",
     ],
   );
+}
+
+/** Finds the cluster of a context or user with hakube's name. A merge would replace its login. */
+function findClusterOfLogin(
+  files: readonly ParsedKubeconfig[],
+  { contexts: [{ name }], users: [{ name: user }] }: KubeconfigDocument,
+): ReturnType<typeof findEntry> {
+  const cluster = files.flatMap(({ data }) => data.contexts ?? [])
+    .find((entry) => entry?.name === name || entry?.context?.["user"] === user)?.context
+    ?.["cluster"];
+  return typeof cluster === "string" ? findEntry(files, "clusters", cluster) : undefined;
 }
 
 /** Writes only the keys and the entries that differ. */

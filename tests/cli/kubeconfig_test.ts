@@ -201,6 +201,16 @@ Deno.test("kubeconfig --merge replaces another cluster of the same name only wit
   assert.notEqual(second.text(home), first);
 });
 
+Deno.test("kubeconfig --merge keeps the login of another cluster that has the name of its user", async () => {
+  const files = await renderedSite();
+  const text = "clusters: [{name: old, cluster: {server: 'https://old'}}]\n" +
+    "contexts: [{name: old, context: {cluster: old, user: hakube-admin@lab}}]\n";
+  files.edit(home, text);
+  const { code, stderr } = await runInProcess(merge, { files });
+  assert.deepEqual([code, files.text(home)], [2, text]);
+  assert.match(stderr, /another cluster with the name "hakube-admin@lab"/);
+});
+
 Deno.test("kubeconfig --merge accepts a new CA, or a new address of the API", async () => {
   const files = await renderedSite();
   await runInProcess(merge, { files });

@@ -47,7 +47,11 @@ export function importInventory(
     })),
     workers: nodes.slice(masters.length).map(node),
   };
-  const settings = [...nodeSettings(inventory, nodes), ...ofCluster, ...jumpHostSetting(inventory)];
+  const settings = [
+    ...nodeSettings(inventory, nodes),
+    ...ofCluster,
+    ...jumpHostSetting(inventory, master),
+  ];
   const ofHosts = hostDifferences(inventory, hosts);
   const rest = describeUnused(inventory, nodes);
   const warnings = [

@@ -436,3 +436,27 @@ Deno.test("init --inventory rejects other files, and writes nothing", async (t) 
   assert.deepEqual([both.code, both.added], [2, []]);
   assert.match(both.stderr, /--inventory <file>' cannot be used with option '--terraform <file>'/);
 });
+
+Deno.test("importInventory() names a jump host, a key and a port that it cannot take over", () => {
+  const said = (bastion: Variables) => {
+    const virtualIp = {
+      kube_vip_enabled: true,
+      kube_vip_controlplane_enabled: true,
+      kube_vip_address: "10.3.0.100",
+    };
+    const parsed = JSON.parse(inventory(virtualIp));
+    parsed._meta.hostvars.bastion = bastion;
+    const { settings, warnings } = importInventory(JSON.stringify(parsed), "x.json", new Set());
+    return [...settings.map(({ key }) => key), ...warnings.map(({ message }) => message)].join(
+      "\n",
+    );
+  };
+  const unknown = said({ ansible_host: "{{ lookup('env', 'B') }}" });
+  assert.doesNotMatch(unknown, /sshJumpHost/);
+  assert.match(unknown, /bastion not used: .*add --jump-host/);
+  assert.match(unknown, /port 6443, not 8443/);
+  assert.match(
+    said({ ansible_private_key_file: "jump.pem" }),
+    /sshJumpHost[^]*key of the bastion not used/,
+  );
+});

@@ -5,7 +5,13 @@ import type { Draft } from "../draft.ts";
 import { ownDefault, type RangeKey } from "../free_ranges.ts";
 import { type ImportedSetting, setting } from "../imported_cluster.ts";
 import type { Inventory } from "./inventory.ts";
-import { hostVariables, portVariables, type Stack, userVariables } from "./inventory_nodes.ts";
+import {
+  hostVariables,
+  keyVariables,
+  portVariables,
+  type Stack,
+  userVariables,
+} from "./inventory_nodes.ts";
 
 export interface SettingsContext {
   readonly inventory: Inventory;
@@ -66,7 +72,12 @@ function apiSettings(context: SettingsContext): ImportedSetting[] {
   const address = textOf(valueAt(balancer, ["address"]));
   const names = certificateNames(domainVariable, context);
   const virtualIp = findVirtualIp(context, address);
-  if (virtualIp !== undefined) return [...virtualIpSettings(virtualIp, context), ...names];
+  if (virtualIp !== undefined) {
+    const port = textOf(valueAt(balancer, ["port"])) ?? "6443";
+    const reason = `a virtual IP has the port 6443, not ${port}`;
+    if (port !== "6443") inventory.reject("loadbalancer_apiserver", reason);
+    return [...virtualIpSettings(virtualIp, context), ...names];
+  }
   if (balancer === undefined) {
     const endpoint = inventory.text(master, "kube_apiserver_endpoint")?.replace(
       /^https:\/\/|\/$/g,
@@ -160,12 +171,21 @@ function proxySettings({ inventory, master }: SettingsContext): ImportedSetting[
 }
 
 /** Like Kubespray, hakube uses the first host of the group `bastion`. */
-export function jumpHostSetting(inventory: Inventory): ImportedSetting[] {
+export function jumpHostSetting(inventory: Inventory, master: string): ImportedSetting[] {
   const [host] = inventory.hostsIn("bastion");
   if (host === undefined) return [];
   const user = inventory.text(host, ...userVariables);
   const port = inventory.text(host, ...portVariables);
-  const address = urlHost(inventory.text(host, ...hostVariables) ?? host);
+  const given = inventory.text(host, ...hostVariables);
+  if (given === undefined && inventory.setVariables([host], hostVariables).length > 0) {
+    inventory.reject("bastion", "its address is not known; add --jump-host");
+    return [];
+  }
+  const key = inventory.text(host, ...keyVariables);
+  if (key !== undefined && key !== inventory.text(master, ...keyVariables)) {
+    inventory.reject("the SSH key of the bastion", "set it as IdentityFile in ~/.ssh/config");
+  }
+  const address = urlHost(given ?? host);
   const jumpHost = `${user === undefined ? "" : `${user}@`}${address}${
     port === undefined ? "" : `:${port}`
   }`;

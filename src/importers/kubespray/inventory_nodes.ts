@@ -22,6 +22,7 @@ export type Stack = "ipv4" | "ipv6" | "dual";
 export const hostVariables = ["ansible_host", "ansible_ssh_host"];
 export const userVariables = ["ansible_user", "ansible_ssh_user"];
 export const portVariables = ["ansible_port", "ansible_ssh_port"];
+export const keyVariables = ["ansible_ssh_private_key_file", "ansible_private_key_file"];
 
 /** Reads the name and the addresses of a host. @throws UsageError */
 export function parseNode(
@@ -80,7 +81,7 @@ export function nodeSettings(inventory: Inventory, hosts: readonly string[]): Im
   return [
     ...forNodes("sshLoginUser", userVariables),
     ...forNodes("sshPort", portVariables, (host) => toPort(inventory.text(host, ...portVariables))),
-    ...forNodes("sshLoginKey", ["ansible_ssh_private_key_file", "ansible_private_key_file"]),
+    ...forNodes("sshLoginKey", keyVariables),
     ...forNodes("labels", ["node_labels"], (host) => parseLabels(inventory, host)),
     ...forNodes("taints", ["node_taints"], (host) => {
       const taints = inventory.list(host, "node_taints");

@@ -3,7 +3,7 @@ import { formatEndpoint, parseEndpoint } from "../../definition/endpoint.ts";
 import { isLocalAddress, machineAddress } from "../find_addresses.ts";
 import type { DraftNode } from "../node_names.ts";
 import { type ChoiceContext, chooseReading } from "./choose_output.ts";
-import { namesControlPlane } from "./output_names.ts";
+import { namesControlPlane, namesKubernetes } from "./output_names.ts";
 import type { Output } from "./outputs.ts";
 
 export interface ApiAddress {
@@ -48,9 +48,12 @@ const preferences: readonly ((found: ApiAddress) => boolean)[] = [
   ({ output }) => output.meaning.scope !== "public",
 ];
 
-function isAboutApi({ meaning }: Output): boolean {
+function isAboutApi({ meaning, value }: Output): boolean {
   if (meaning.topic !== "api") return false;
   if (namesControlPlane(meaning)) return true;
+  // Without a port, `api_url` is that of a web application.
+  const isWebsite = typeof value === "string" && /^\s*https?:\/\/[\w.-]+\/?\s*$/.test(value);
+  if (isWebsite && !namesKubernetes(meaning)) return false;
   const isBare = meaning.words.length === 1 && meaning.words[0] === "endpoint";
   const isOwn = meaning.scope !== "public" || meaning.words.includes("api");
   return meaning.family === "" && isOwn && !isBare;

@@ -30,19 +30,33 @@ export async function findLists(
   const paired = withoutRepetitions(pairAddresses(listsOfRole(all, role)));
   // Next to private addresses, other public ones may belong to the same machines.
   const inner = paired.filter(({ isPublic }) => !isPublic);
-  const lists = inner.length > 0 ? inner : paired;
+  const usable = inner.length > 0 ? inner : paired;
+  const main = usable.filter(({ meaning }) => meaning.pool === "");
+  const lists = usable.filter((list) => !mayBeSecondAddresses(list, main));
+  const arePools = (family: readonly NodeList[]): boolean =>
+    new Set(family.map(poolKey)).size === family.length &&
+    !family.some((list) => mayBeSecondAddresses(list, family));
   const families = Map.groupBy(lists, ({ meaning }) => meaning.family);
   const plain = families.get("");
   const readings = (plain === undefined ? [...families.values()] : [plain]).flatMap((family) =>
-    new Set(family.map(poolKey)).size === family.length ? [family] : family.map((list) => [list])
+    arePools(family) ? [family] : family.map((list) => [list])
   ).map((value) => ({
     name: value.map(({ origins }) => origins[0]).join(","),
     addresses: value.flatMap(addressesOf),
     value,
   }));
-  const example = quoteForShell(readings.at(-1)?.name ?? "");
+  const areSingle = readings.every(({ addresses }) => addresses.length === 1);
+  const example = quoteForShell(
+    readings.slice(areSingle ? 0 : -1).map(({ name }) => name).join(","),
+  );
   const hint = `name one, or several with commas: --${role}-output ${example}`;
   return await chooseReading(readings, `the ${role}`, hint, context) ?? [];
+}
+
+/** `secondary` can be a pool of machines, or a second interface of the machines in a list of the same length. */
+function mayBeSecondAddresses(list: NodeList, others: readonly NodeList[]): boolean {
+  return list.meaning.words.includes("secondary") &&
+    others.some((other) => other !== list && other.machines.length === list.machines.length);
 }
 
 /**

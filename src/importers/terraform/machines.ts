@@ -1,6 +1,7 @@
 import { isIpv4 } from "../../definition/address.ts";
 import { isObject } from "../../json.ts";
 import { isGlobalAddress, isLocalAddress, machineAddress } from "../find_addresses.ts";
+import { maxNodes } from "../input_limits.ts";
 import { meaningOf, type NameMeaning, type Role } from "./output_names.ts";
 
 /** An entry in the value of an output. */
@@ -18,7 +19,7 @@ export interface Machine {
 /** Reads a text with addresses, a list, an object by name, or one machine. */
 export function machinesIn(value: unknown): Machine[] {
   if (typeof value === "string") {
-    return value.split(/[\s,]+/).filter((word) => word !== "").map((word) => readMachine(word));
+    return wordsIn(value).map((word) => readMachine(word));
   }
   if (isObject(value)) {
     if (isMachine(value)) return [readMachine(value)];
@@ -30,6 +31,11 @@ export function machinesIn(value: unknown): Machine[] {
   const [only] = value;
   if (value.length === 1 && Array.isArray(only) && !isOneMachine(only)) return machinesIn(only);
   return value.flatMap((item: unknown) => readEntry(item, undefined));
+}
+
+/** Splits a list of nodes that is one long text. More words than nodes would only cost time. */
+export function wordsIn(text: string): string[] {
+  return text.split(/[\s,]+/, maxNodes + 2).filter((word) => word !== "");
 }
 
 function readEntry(item: unknown, name: string | undefined): Machine[] {

@@ -76,3 +76,9 @@ export function meaningOf(name: string): NameMeaning {
 export function namesControlPlane({ words }: NameMeaning): boolean {
   return words.some((word) => vocabulary.masters.has(word) || word === "apiserver");
 }
+
+/** Whether a name says that its value belongs to the cluster, and not to an application. */
+export function namesKubernetes(meaning: NameMeaning): boolean {
+  return namesControlPlane(meaning) ||
+    meaning.words.some((word) => /^(?:k[38]s|kube|kubernetes|cluster)$/.test(word));
+}

@@ -13,9 +13,11 @@ import { hasAddresses, listsOfRole, type NodeList, toNodeList } from "./node_lis
 import type { Role } from "./output_names.ts";
 import {
   describeRest,
+  doubtfulWorkerWarnings,
   emptyListWarnings,
-  publicAddressWarning,
-  virtualIpWarning,
+  loadBalancerWarning,
+  publicAddressWarnings,
+  unusedFieldWarnings,
 } from "./output_warnings.ts";
 import { type Output, parseOutputs, partsOf } from "./outputs.ts";
 
@@ -53,7 +55,8 @@ function parseDefinitionOutput(value: unknown, source: string): Draft {
   const definition = parsed?.problems.length === 0 ? parsed.value : value;
   if (!isObject(definition)) {
     const message = `the output "cluster_definition" in ${source} is not a cluster definition`;
-    throw new UsageError(message, ["it must be an object, or a text in JSON or YAML"]);
+    const causes = parsed?.problems.slice(0, 1).map((problem) => problem.message) ?? [];
+    throw new UsageError(message, [...causes, "it must be an object, or a text in JSON or YAML"]);
   }
   // A node can be just its address, but the questions need objects.
   const expanded = expandDefinition(definition);
@@ -85,6 +88,7 @@ async function importOutputs(
   const workers = toNodes(workerLists, "workers", source, masters);
   const draft = { ...(masters.length > 0 && { masters }), ...(workers.length > 0 && { workers }) };
   const origins = lists.flatMap((list) => list.origins);
+  const used = new Set(origins);
   const api = givenKeys.has("masterLoadBalancerAddress")
     ? undefined
     : await findApiAddress(outputs, masters, options);
@@ -97,8 +101,10 @@ async function importOutputs(
     warnings: [
       ...rest.warnings,
       ...emptyListWarnings(all, workers.length > 0 || givenKeys.has("workers")),
-      ...lists.filter(({ isPublic }) => isPublic).map(publicAddressWarning),
-      ...(givenKeys.has("loadBalancer") ? [] : virtualIpWarning(api)),
+      ...publicAddressWarnings(lists),
+      ...(named.workers === undefined ? doubtfulWorkerWarnings(masterLists, workerLists) : []),
+      ...unusedFieldWarnings(outputs.filter(({ name }) => used.has(name))),
+      ...(givenKeys.has("loadBalancer") ? [] : loadBalancerWarning(api)),
     ],
     unused: rest.unused,
   };

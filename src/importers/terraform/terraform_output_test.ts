@@ -46,13 +46,57 @@ const publicMasters = "master0=5/5 master1=6/6 master2=7/7";
 /** Without a pattern, there must be no warning. */
 const forms: readonly (readonly [name: string, values: Values, cluster: string, said?: RegExp])[] =
   [
-    ["lists and objects", {
-      vpc_id: "vpc-1",
-      vpc_cidr: "10.0.0.0/16",
-      master_private_ips: three,
-      workers: { w1: { private_ip: "10.0.0.8", public_ip: "203.0.113.8" }, w2: "10.0.0.9" },
-      load_balancer_dns: "api.example.com",
-    }, `${masters} | w1=8/8 w2=9 | api.example.com`],
+    [
+      "second addresses of the workers",
+      {
+        master_ips: three,
+        worker_ips: ["10.0.0.8"],
+        worker_secondary_ips: ["10.9.0.8"],
+      },
+      `${masters} | worker0=8`,
+      /"worker_secondary_ips" are not used/,
+    ],
+    [
+      "the URL of an application",
+      { master_ips: three, api_url: "https://shop.example.com" },
+      masters,
+    ],
+    [
+      "fields that a definition has keys for",
+      { masters: [{ ip: "10.0.0.5", user: "ops", labels: {} }] },
+      "master0=5",
+      /not used: user, labels/,
+    ],
+    [
+      "machines without a role",
+      { nodes: { cp1: "10.0.0.5", nfs: "10.0.0.6" } },
+      "cp1=5 | nfs=6",
+      /count as workers: nfs/,
+    ],
+    [
+      "workers of another family",
+      { prod_master_ips: three, test_worker_ips: ["10.0.0.8"] },
+      `${masters} | worker0=8`,
+      /"test_worker_ips" is not named like/,
+    ],
+    [
+      "workers that are still starting",
+      { talos_master_ips: three, talos_worker_ips: [null] },
+      masters,
+      /"talos_worker_ips" contains no addresses/,
+    ],
+    [
+      "lists and objects",
+      {
+        vpc_id: "vpc-1",
+        vpc_cidr: "10.0.0.0/16",
+        master_private_ips: three,
+        workers: { w1: { private_ip: "10.0.0.8", public_ip: "203.0.113.8" }, w2: "10.0.0.9" },
+        load_balancer_dns: "api.example.com",
+      },
+      `${masters} | w1=8/8 w2=9 | api.example.com`,
+      /^hakube expects your own load balancer at the output "load_balancer_dns"$/,
+    ],
     [
       "lines of text",
       {
@@ -335,4 +379,9 @@ Deno.test("init --terraform imports more nodes than the default range for pods h
   );
   const { stdout } = await runInProcess(["show", "--json"], { files });
   assert.equal(JSON.parse(stdout).workers[5000].nodeName, "worker5000");
+});
+
+Deno.test("importTerraformOutput() does not guess whether secondary addresses are more masters", async () => {
+  const values = { master_primary_ips: three, master_secondary_ips: three.map((ip) => `${ip}0`) };
+  await assert.rejects(read(values), /the masters/);
 });
