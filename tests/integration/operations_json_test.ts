@@ -14,7 +14,8 @@ import { sshTest } from "./sshd.ts";
 const table: readonly (readonly [kind: string, code: number, ...args: string[]])[] = [
   ["ResetPlan", 0, "reset", "cluster.json", "--all", "--confirm", "NAME", "--dry-run"],
   ["RestorePlan", 0, "etcd", "restore", "cluster.json", "lab.db", "--dry-run"],
-  ["ApplyPlan", 0, "apply", "cluster.json", "--dry-run"],
+  // A dry run makes the checks of the real one, which refuses masters that have lost all data.
+  ["Error", 7, "apply", "cluster.json", "--dry-run"],
   ["ClusterStatus", 7, "status", "cluster.json"],
   ["CertificateList", 0, "certs", "list", "cluster.json"],
   ["Error", 7, "certs", "renew", "cluster.json", "--dry-run"],
