@@ -66,8 +66,11 @@ Deno.test("kubeconfig writes a file that only its owner can read, and does not o
     await runHakube(["render", "cluster.json", "--quiet"], { cwd });
     const write = ["kubeconfig", "cluster.json", "--output", "kubeconfig"];
     const made = await runHakube(write, { cwd });
-    const stderr = "wrote kubeconfig\nNext: kubectl --kubeconfig kubeconfig get nodes\n";
-    assert.deepEqual(made, { code: 0, stdout: "", stderr });
+    assert.deepEqual([made.code, made.stdout], [0, ""]);
+    assert.equal(
+      made.stderr.replace(/until .* UTC/, "until TIME"),
+      "wrote kubeconfig\n  server https://10.20.0.9:6443, valid until TIME\nNext: kubectl --kubeconfig kubeconfig get nodes\n",
+    );
     const text = await Deno.readTextFile(`${cwd}/kubeconfig`);
     assert.match(text, /server: https:\/\/10\.20\.0\.9:6443/);
     assert.equal(((await Deno.stat(`${cwd}/kubeconfig`)).mode ?? 0) & 0o777, 0o600);

@@ -135,7 +135,7 @@ function typesOf({ type }: JsonSchema): string[] {
 
 /** The ways in which the source names the rule of a problem. */
 const rulePatterns = [
-  /\b(?:error|warning)At(?:Key)?\(\s*(?:\[[^\]]*\]|[^,]+),\s*"([a-z0-9-]+)"/g,
+  /\b(?:errorAt|warningAt|mustBe)(?:Key)?\(\s*(?:\[[^\]]*\]|[^,]+),\s*"([a-z0-9-]+)"/g,
   /(?:\b(?:problem|note|report)\(|\brule:)\s*"([a-z0-9-]+)"/g,
   // A row of a table: the rule, then a sentence.
   /: \[\s*"(etcd-[a-z-]+)",\s*"[A-Z]/g,
