@@ -1,4 +1,5 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { cpuUsage } from "node:process";
 import { definitionFacts } from "../../tests/fakes/definition_facts.ts";
 import { textProblems } from "../../tests/fakes/definition_problems.ts";
 import { validDefinition, validHostKey } from "../../tests/fakes/valid_definition.ts";
@@ -190,7 +191,8 @@ Deno.test("checkDefinition() counts the problems after the first hundred", () =>
 });
 
 Deno.test("checkDefinition() reports millions of problems within seconds", () => {
-  const started = performance.now();
+  // Time on the clock would depend on the other tests.
+  const started = cpuUsage();
   for (
     const text of [
       "$%^ {]".repeat(1_700_000),
@@ -201,7 +203,8 @@ Deno.test("checkDefinition() reports millions of problems within seconds", () =>
       `{"clusterName": "${"a".repeat(8_000_000)}"}`,
     ]
   ) ok(textProblems(text).length > 0);
-  ok(performance.now() - started < 20_000);
+  const { user, system } = cpuUsage(started);
+  ok(user > 0 && user + system < 20_000_000, `${user} and ${system} microseconds`);
 });
 
 Deno.test("checkDefinition() suggests corrections", () => {
