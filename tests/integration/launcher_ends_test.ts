@@ -34,6 +34,10 @@ Deno.test("the launcher reports a run that was interrupted by a restart as not e
   await node.shell("mkfifo /run/go");
   await using launcher = await LauncherProcess.open(node);
   await launcher.start("run-1", "printf 'half a li'; read -r _ <>/run/go");
+  // "started" comes before the script's first line, and half a line cannot be read as a line.
+  await node.shell(
+    "timeout 60 sh -c 'until [ -s /var/log/hakube/run-1.log ]; do sleep 0.05; done'",
+  );
   await node.restart();
   assert.deepEqual(await lastRun(node), { runId: "run-1", ended: false });
   await using reader = await LauncherProcess.open(node);
