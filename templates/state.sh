@@ -4,7 +4,10 @@
 # The protocol on standard input and output, one message per line:
 #   node       {"hakube":"state","protocol":1}
 #   installer  etcd                         the etcd members and their health
-#              status LB:PORT HOST:PORT...  the same, plus `master` and `cluster` below; HOST:PORT is an API server
+#              master LB:PORT HOST:PORT...  the health of this master; HOST:PORT is an API server
+#              status LB:PORT HOST:PORT...  both, and the nodes and pods of the cluster
+#              in_effect PATTERN...         the services and settings of this node, and the checksums of these files
+#              stored                       the settings that the cluster stores
 #              certificates                 the cluster's certificates on this node
 #              versions                     the versions that an upgrade depends on
 #              settings                     the settings that kubeadm stores, and those that differ on this master
@@ -16,10 +19,16 @@
 set -uo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
+# Only the cluster's CAs count here. Loading those of the system takes most of the time of openssl.
+export SSL_CERT_FILE=/dev/null
 
 # output_of COMMAND...: prints its standard output as a JSON string. Even a program that fails may print
 # something useful.
-output_of() { printf '"%s"' "$("$@" 2>/dev/null </dev/null | base64 --wrap=0)"; }
+output_of() {
+  printf '"'
+  "$@" 2>/dev/null </dev/null | base64 --wrap=0
+  printf '"'
+}
 
 # answer NAME COMMAND... [-- NAME COMMAND...]...: prints a line of JSON with the output of each command. A
 # dead machine takes seconds to time out, so all commands run at once.
@@ -35,7 +44,8 @@ answer() {
   done
   for index in "${!files[@]}"; do
     file=${files[index]}
-    printf '%s"%s":%s' "$separator" "${names[index]}" "$(cat <&"$file")"
+    printf '%s"%s":' "$separator" "${names[index]}"
+    cat <&"$file"
     exec {file}<&-
     separator=,
   done
@@ -43,7 +53,7 @@ answer() {
 }
 
 status() { # LB:PORT HOST:PORT...
-  local etcd master cluster
+  local etcd master cluster measure=etcd_waits
   exec {etcd}< <(etcd) {master}< <(master "$@") {cluster}< <(cluster)
   printf '{"etcd":%s,"master":%s,"cluster":%s}\n' "$(cat <&"$etcd")" "$(cat <&"$master")" "$(cat <&"$cluster")"
   exec {etcd}<&- {master}<&- {cluster}<&-
@@ -93,23 +103,17 @@ listening_endpoints() { # ENDPOINTS
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# master: its services, certificates and kubelet configuration, and how it reaches the API servers
+# master: its programs and certificates, and how it reaches the API servers
 
 master() { # LB:PORT HOST:PORT...
-  answer units unit_states -- etcdWaits etcd_waits -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
-    -- kubelet cat /var/lib/kubelet/config.yaml -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
-    -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests \
-    -- controlPlane control_plane_manifests -- userKubeconfigs user_kubeconfigs
+  answer etcdWaits "${measure:-true}" -- versions program_versions -- certificates certificate_ends -- restore pending_restore \
+    -- apiServers check_api_servers "$@" -- answers answering_certificates "$1" -- virtualAddress own_virtual_address "${1%:*}" \
+    -- snapshots snapshot_state -- etcdQuota etcd_quota -- sharedKeys shared_key_digests -- userKubeconfigs user_kubeconfigs
 }
 
 # Prints the size in bytes at which etcd refuses changes. Before 3.6.6, etcdctl does not know it.
 etcd_quota() {
   curl --fail --silent --max-time 3 --noproxy '*' http://127.0.0.1:2381/metrics | sed -n 's/^etcd_server_quota_backend_bytes //p'
-}
-
-unit_states() {
-  local unit
-  for unit in etcd kubelet containerd; do echo "$unit $(systemctl is-active $unit)"; done
 }
 
 # Shows why etcd is slow: prints its counters before and after it answers a read.
@@ -148,9 +152,11 @@ pending_restore() { systemctl show --property=ActiveState --value hakube-restore
 certificate_ends() {
   local file
   while read -r file; do
-    # The kubelet's kubeconfig only refers to the file with its certificate.
-    if [ -z "$(certificate_in "$file")" ]; then continue; fi
-    printf '%s\t%s\n' "$file" "$(certificate_in "$file" | openssl x509 -noout -enddate)"
+    if [[ $file != *.conf ]]; then
+      printf '%s\t%s\n' "$file" "$(openssl x509 -in "$file" -noout -enddate)"
+    elif grep --quiet client-certificate-data: "$file"; then # the kubelet's kubeconfig only names its certificate
+      printf '%s\t%s\n' "$file" "$(certificate_in "$file" | openssl x509 -noout -enddate)"
+    fi
   done < <(certificate_files)
 }
 
@@ -247,8 +253,7 @@ pod_refusals() {
 }
 
 cluster() {
-  answer nodes nodes -- pods pods -- podRefusals pod_refusals \
-    -- kubelet kubectl_admin --namespace=kube-system get configmap kubelet-config --output='jsonpath={.data.kubelet}'
+  answer nodes nodes -- pods pods -- podRefusals pod_refusals
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -287,8 +292,10 @@ api_server_version() { sed -n 's/^ *image: .*kube-apiserver:v//p' /etc/kubernete
 versions() {
   printf '{"apiServer":%s,"nodes":%s' "$(output_of api_server_version)" "$(output_of nodes)"
   printf ',"etcdFiles":%s' "$(output_of sha256sum /etc/etcd/etcd.env /etc/systemd/system/etcd.service)"
-  printf ',"upgrading":%s}\n' "$(output_of etcd_client $own_member get --print-value-only /hakube/upgrading)"
+  printf ',"upgrading":%s}\n' "$(output_of unfinished_upgrade)"
 }
+
+unfinished_upgrade() { etcd_client $own_member get --print-value-only /hakube/upgrading; }
 
 # ---------------------------------------------------------------------------------------------------------
 # settings of Kubernetes
@@ -319,12 +326,79 @@ control_plane_manifests() {
 manifest_changes() {
   local version
   version=v$(api_server_version)
-  if [ "$(kubeadm version --output=short)" = "$version" ]; then kubeadm upgrade diff "$version" --context-lines=0 || return; fi
+  if [ "$(kubeadm version --output=short)" = "$version" ]; then
+    timeout 20 kubeadm upgrade diff "$version" --context-lines=0 || return
+  fi
   echo compared
 }
 
 stored_settings() { # CONFIGMAP KEY
   kubectl_admin --namespace=kube-system get configmap "$1" --output="jsonpath={.data.$2}"
+}
+
+stored() { answer objects stored_objects -- upgrading unfinished_upgrade; }
+
+# Prints nothing unless the API server has said of each object whether it exists.
+stored_objects() {
+  local list
+  list=$(kubectl_admin --namespace=kube-system get --ignore-not-found --output=json \
+    configmap/{kubeadm-config,kubelet-config,kube-proxy} deployment/coredns daemonset/kube-proxy) && echo "$list"
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# what is in effect on this node
+
+in_effect() { # PATTERN...
+  local on_master=(true)
+  if [ -e /etc/kubernetes/admin.conf ]; then on_master=(); fi
+  answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml -- sysctls wrong_sysctls \
+    -- kubeletCertificate openssl x509 -in /var/lib/kubelet/pki/kubelet.crt -noout -enddate \
+    -- running "${on_master[@]}" running_control_plane -- controlPlane "${on_master[@]}" control_plane_manifests \
+    -- manifests "${on_master[@]}" manifest_changes -- keepalived "${on_master[@]}" expected_keepalived \
+    -- given "${on_master[@]}" cat /etc/hakube/kubeadm-init.yaml -- network "${on_master[@]}" last_network
+}
+
+unit_states() {
+  TZ=UTC systemctl show --property=Id,LoadState,ActiveState,UnitFileState,StateChangeTimestamp \
+    containerd kubelet etcd keepalived hakube-{api-proxy,api-failover,autoscaling,snapshot.timer}
+}
+
+# Prints the checksum of each file, and then its mode, its owner and when it was written.
+describe_files() { # PATTERN...
+  local file files=()
+  # shellcheck disable=SC2048 # the shell has to expand the patterns
+  for file in $*; do
+    if [ -f "$file" ]; then files+=("$file"); fi
+  done
+  if [ ${#files[@]} = 0 ]; then return; fi
+  sha256sum -- "${files[@]}"
+  stat --dereference --format='%04a %U %Y  %n' -- "${files[@]}"
+}
+
+# Prints each of hakube's kernel settings that has another value, and this value.
+wrong_sysctls() {
+  local key wanted value
+  while IFS=' =' read -r key wanted; do
+    case $key in '#'* | '') continue ;; esac
+    key=${key#-} value=none
+    read -r value <"/proc/sys/${key//.//}"
+    if [ "$value" != "$wanted" ]; then echo "$key $value"; fi
+  done </etc/sysctl.d/90-hakube.conf
+}
+
+# Prints the command line of each program, after the character 0x1e. Other pods may run the same programs, but not in
+# the network of this machine.
+running_control_plane() {
+  local pid
+  for pid in $(pidof kube-apiserver kube-controller-manager kube-scheduler); do
+    if [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ]; then printf '\036' && cat "/proc/$pid/cmdline"; fi
+  done
+}
+
+# Prints the checksum that keepalived's configuration should have. It depends on the interfaces of this machine.
+expected_keepalived() {
+  local script=/var/lib/hakube/script.sh text
+  if [ -e /etc/keepalived/keepalived.conf ] && text=$(bash $script keepalived_configuration); then sha256sum <<<"$text"; fi
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -357,7 +431,7 @@ main() {
   # After two minutes without a request, the installer is gone.
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
-      etcd | status | certificates | versions | settings | adoption | keys | ready) "${words[@]}" ;;
+      etcd | master | status | in_effect | stored | certificates | versions | settings | adoption | keys | ready) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -157,6 +157,7 @@ function nodeData(plan: ClusterPlan, { node, files, secrets }: NodePlan): object
     clusterPaths: clusterPaths(files),
     apiServerNames: apiServerNames(plan.definition, node).map(expandAddress),
     filesOf: (step: string): PlannedFile[] => files.filter((file) => file.step === step),
+    hasDnsRules: files.some(({ path }) => path === nodePaths.coreDNSPatch),
     patchDirectory: patchDirectory(plan.definition, node),
     snapshotTurns: snapshotTurns(plan.definition, node.nodeName),
     otherEtcdEndpoints: plan.definition.masters

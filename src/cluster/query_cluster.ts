@@ -43,8 +43,13 @@ export async function queryUpgradeState(cluster: LiveCluster): Promise<UpgradeSt
     queryCluster(cluster, "versions"),
     queryEtcdMembers(cluster),
   ]);
-  const facts = factsOf(runs);
-  return buildUpgradeState(plan, { facts, versions, etcdMembers, failures: runs.failures });
+  return buildUpgradeState(plan, {
+    facts: factsOf(runs),
+    masters: versions.answers,
+    listed: listedNodes(versions),
+    etcdMembers,
+    failures: new Map([...versions.failures, ...runs.failures]),
+  });
 }
 
 /** Names of the masters whose own API server is ready. */

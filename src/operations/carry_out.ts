@@ -67,7 +67,12 @@ export async function carryOut(
     return { outcomes: total.outcomes, finished: index, error };
   }
   total.add(...change.leftOut ?? []);
-  return { outcomes: total.outcomes, finished: stages.length };
+  const error: unknown = await change.verify?.().catch((thrown: unknown) => thrown);
+  if (error !== undefined) {
+    const message = "not finished: the cluster is not as planned";
+    total.add(...total.outcomes.map(({ node }) => skippedOutcome(node, message)));
+  }
+  return { outcomes: total.outcomes, finished: stages.length, error };
 }
 
 async function runsFor({ plan }: Stage, { runs, ports }: LiveCluster): Promise<ScriptRuns> {

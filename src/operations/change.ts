@@ -51,6 +51,8 @@ export interface Change {
   readonly confirmation: Confirmation;
   /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
   readonly correctRecord?: () => Promise<void>;
+  /** Runs after the last stage. @throws unless the cluster is as it should be */
+  readonly verify?: () => Promise<void>;
   /** What the user can do after a success, in the form of {@link hints}. */
   readonly nextSteps?: () => readonly string[];
 }

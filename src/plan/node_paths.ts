@@ -4,6 +4,10 @@ export const nodePaths = {
   kubeadmJoin: "/etc/hakube/kubeadm-join.yaml",
   kubeadmUpgrade: "/etc/hakube/kubeadm-upgrade.yaml",
   kubeadmPatches: "/etc/hakube/patches",
+  kubeletKubeconfig: "/etc/kubernetes/kubelet.conf",
+  kubeletConfiguration: "/var/lib/kubelet/config.yaml",
+  kubeletCertificate: "/var/lib/kubelet/pki/kubelet.crt",
+  lastScript: "/var/lib/hakube/script.sh",
   coreDNSPatch: "/etc/hakube/coredns-patch.yaml",
   network: "/etc/hakube/network",
   cloud: "/etc/hakube/cloud",
@@ -31,6 +35,7 @@ export const nodePaths = {
     apt: "/usr/local/share/ca-certificates",
     dnf: "/etc/pki/ca-trust/source/anchors",
   },
+  keepalived: "/etc/keepalived/keepalived.conf",
   keepalivedCheck: {
     apt: "/etc/keepalived/hakube-check",
     // SELinux lets keepalived run scripts in this directory without restrictions.

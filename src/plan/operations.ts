@@ -34,6 +34,8 @@ const operations = {
   load_balancer: noSecrets,
   api_address: noSecrets,
   apply_settings: sharedKeys,
+  undo_settings: noSecrets,
+  start_services: noSecrets,
   renew: isCertificateFile,
   renew_kubelet: ownCertificates,
   remove_old_cas: noSecrets,

@@ -107,6 +107,7 @@ etcd_version() { if [ -x /usr/local/bin/etcd ]; then printf %s "$(/usr/local/bin
 # machine.
 facts() {
   local packages
+  local -x SSL_CERT_FILE=/dev/null # loading the system's CAs takes most of the time of openssl
   packages=$(packages)
   printf '"protocol":1,"run":' && current_run
   printf ',"lastRun":' && last_run

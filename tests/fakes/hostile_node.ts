@@ -7,6 +7,7 @@ import type { LoginKey, Ssh, SshChannel, SshConnection } from "../../src/ports.t
 import { parseFacts } from "../../src/runs/launcher.ts";
 import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
+import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { healthyAnswer } from "./observed_masters.ts";
 
 /** What an attacker does who has root on all nodes of a running cluster. */
@@ -133,6 +134,11 @@ class HostileNode implements SshConnection {
     const { plan, pem, words, replaces, versions } = this.#attack;
     const { etcd, master, cluster } = healthyAnswer(plan, this.#nodeName);
     const known = { apiServer: "1.37.2", nodes: cluster.nodes, etcdFiles: "", upgrading: "" };
+    const inEffect = inEffectAnswer(this.#nodeName, {
+      installed: plan,
+      script: "",
+      kubernetesVersion: "1.37.2",
+    });
     const manual = `\n-    - --oidc-issuer-url=${words}`;
     const answers: Readonly<Record<string, object>> = {
       etcd,
@@ -143,10 +149,13 @@ class HostileNode implements SshConnection {
         network: "",
         manifests: `compared${replaces() ? manual : ""}`,
         cluster: "",
-        kubelet: cluster.kubelet,
+        kubelet: inEffect.kubelet,
         kubeProxy: "",
       },
+      master,
       status: { etcd, master, cluster },
+      stored: storedAnswer(plan),
+      in_effect: { ...inEffect, manifests: `compared${replaces() ? manual : ""}` },
       ready: { apiServers: master.apiServers },
     };
     const certificates = { files: [{ path: btoa("/etc/etcd/pki/server.crt"), pem: btoa(pem) }] };

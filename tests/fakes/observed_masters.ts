@@ -1,28 +1,21 @@
-import { type ClusterSettings, clusterSettings } from "../../src/assets/cluster_settings.ts";
+import type { ClusterSettings } from "../../src/assets/cluster_settings.ts";
 import { configuredFlags } from "../../src/cluster/settings/settings_in_effect.ts";
 import { Buffer } from "node:buffer";
-import { stringify } from "yaml";
 import { allNodes } from "../../src/definition/cluster_definition.ts";
 import { parseClusterState, parseMasterState } from "../../src/cluster/state/cluster_state.ts";
 import { parseEtcdMembers } from "../../src/cluster/state/etcd_members.ts";
 import type { MasterObservation } from "../../src/cluster/state/observe_masters.ts";
 import { type StateAnswer, stateAnswers } from "../../src/cluster/state/state_protocol.ts";
-import { initDocuments } from "../../src/plan/kubeadm_documents.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 
 type Answer = StateAnswer<"status">;
 
 /** The answer of `templates/state.sh` on a master of a healthy cluster. */
 export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
-  const { definition, release } = plan;
+  const { definition } = plan;
   const { masters, kubernetesVersion, etcdVersion, containerdVersion } = definition;
   const { host, port } = definition.masterLoadBalancerAddress;
   const own = masters.findIndex((master) => master.nodeName === nodeName);
-  const [first] = masters;
-  if (first === undefined) throw new Error("a cluster has a master");
-  const kubelet = stringify(
-    initDocuments(definition, release, first).find(({ kind }) => kind === "KubeletConfiguration"),
-  );
   const client = (index: number) => `https://${masters[index]?.privateIP}:2379`;
   const tainted = '[{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane"}]';
   const created = "2026-11-01T00:00:00Z";
@@ -53,23 +46,20 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
       }))),
     },
     master: {
-      units: "etcd active\nkubelet active\ncontainerd active\n",
       etcdWaits: "100.5 2.50 1000 3.000\n100.6 2.51 1002 3.001\n",
       versions: `etcd ${etcdVersion}\ncontainerd ${containerdVersion}\n`,
       certificates: "/etc/etcd/pki/server.crt\tnotAfter=Nov  1 00:00:00 2027 GMT\n" +
         "/var/lib/kubelet/pki/kubelet-client-current.pem\tnotAfter=Jan 10 00:00:00 2027 GMT\n",
       restore: "inactive\n",
-      kubelet,
       apiServers: [`${host}:${port}`, ...masters.map(({ privateIP }) => `${privateIP}:6443`)]
         .map((address) => `${address} 200\n`).join(""),
       answers: `own sha256 Fingerprint=A${own}\n` +
         masters.map((_, index) => `seen sha256 Fingerprint=A${index}\n`).join(""),
-      virtualAddress: "",
+      virtualAddress: definition.loadBalancer.type === "keepalived" && own === 0 ? host : "",
       etcdQuota: "2.147483648e+09\n",
       sharedKeys: "",
       userKubeconfigs: "",
       snapshots: "",
-      controlPlane: controlPlaneManifests(clusterSettings(plan)),
     },
     cluster: {
       nodes: allNodes(definition).map(({ nodeName, role, privateIP }) =>
@@ -93,7 +83,6 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
           `coredns-${nodeName}\t${nodeName}\t\tkube-dns\t0\t{"status":"True"}\n`
         ).join(""),
       podRefusals: "",
-      kubelet,
     },
   };
 }
@@ -134,9 +123,10 @@ export function observedMasters(
 }
 
 /** The manifests of a control plane with these settings, as a master reports them. */
-export function controlPlaneManifests(settings: ClusterSettings): string {
+export function controlPlaneManifests(settings: ClusterSettings, version = ""): string {
   return Object.values(configuredFlags(settings)).map((flags) => {
     const command = ["program", ...flags.map(({ name, value }) => `--${name}=${value}`)];
-    return `\x1e${JSON.stringify({ spec: { containers: [{ command }] } })}\n`;
+    const image = version && `# image: registry.k8s.io/kube-apiserver:v${version}\n`;
+    return `\x1e${image}${JSON.stringify({ spec: { containers: [{ command }] } })}\n`;
   }).join("");
 }

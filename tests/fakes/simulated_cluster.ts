@@ -3,6 +3,7 @@ import { ConnectionError } from "../../src/errors.ts";
 import { Readable } from "node:stream";
 import { extract } from "tar-stream";
 import { Buffer } from "node:buffer";
+import { OutdatedAssetsError } from "../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../src/assets/cluster_record.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { sha256 } from "../../src/assets/digest.ts";
@@ -31,6 +32,7 @@ import {
 import { FixedClock } from "./fixed_clock.ts";
 import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
+import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { healthyAnswer } from "./observed_masters.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
 import { SeededRandom } from "./seeded_random.ts";
@@ -43,12 +45,25 @@ const apiCertificate = "/etc/kubernetes/pki/apiserver.crt";
 interface SimulatedNode {
   readonly definition: NodeDefinition;
   kubernetesVersion: string;
-  /** Of the boot script that ran last. */
-  scriptSha256: string;
+  /** The boot script that ran last, and its plan. */
+  script: string;
+  installed: ClusterPlan;
+  /** The plan whose settings it has. */
+  settings: ClusterPlan;
   /** Whether its machine was lost, although the cluster still knows it. */
   isLost: boolean;
   /** PEM, by path. */
   readonly certificates: Map<string, string>;
+}
+
+/** A change by hand, as the answers of the nodes show it. */
+export interface Damage {
+  /** Without it, the change is in what the cluster stores. */
+  readonly node?: string;
+  readonly from: string | RegExp;
+  readonly to: string;
+  /** The run that repairs it, such as `m0 apply_settings`. */
+  readonly repairedBy?: string;
 }
 
 /** A script of hakube on a node. */
@@ -81,10 +96,16 @@ export class SimulatedCluster {
   machines: Partial<MachineFacts> = {};
   /** Other answers to requests about the state of the cluster. */
   answers: Readonly<Record<string, object>> = {};
+  /** What people have changed by hand. */
+  readonly damages = new Set<Damage>();
   readonly files: ProgramFiles;
+  /** The plan whose settings the cluster stores. */
+  #stored!: ClusterPlan;
   readonly #random = new SeededRandom();
   readonly #kubeadmHours: number;
   #loaded!: LoadedCluster;
+  /** Whether the definition has changed since it was loaded. */
+  #isEdited = false;
 
   private constructor(files: ProgramFiles, kubeadmHours: number) {
     this.files = files;
@@ -113,6 +134,7 @@ export class SimulatedCluster {
     const cluster = new SimulatedCluster(files, hours ?? 8760);
     await cluster.#load();
     const { plan } = cluster.#loaded;
+    cluster.#stored = plan;
     await replaceSettings(cluster.#ports, assetsDir, { settings: clusterSettings(plan) });
     for (const { node } of plan.nodes) await cluster.#installNode(node.nodeName);
     return cluster;
@@ -139,6 +161,7 @@ export class SimulatedCluster {
   async define(changes: object): Promise<void> {
     const changed = { ...JSON.parse(await this.definition()), ...changes };
     this.files.edit(definitionPath, JSON.stringify(changed));
+    this.#isEdited = true;
   }
 
   /** Changes keys of the definition, and renders it. */
@@ -183,6 +206,7 @@ export class SimulatedCluster {
   async #load(): Promise<void> {
     const context = { ports: this.#ports } as unknown as Parameters<typeof loadCluster>[2];
     this.#loaded = await loadCluster(definitionPath, { assetsDir, allowEdited: false }, context);
+    this.#isEdited = false;
   }
 
   #node(name: string): SimulatedNode {
@@ -201,7 +225,9 @@ export class SimulatedCluster {
     this.nodes.set(name, {
       definition: getNodePlan(plan, name).node,
       kubernetesVersion,
-      scriptSha256: sha256(await assets.script(name)),
+      script: await assets.script(name),
+      installed: plan,
+      settings: this.#stored,
       isLost: false,
       certificates: new Map(),
     });
@@ -246,13 +272,25 @@ export class SimulatedCluster {
 
   /** @returns whether it has succeeded */
   async #runScript(name: string, bundle: ReadonlyMap<string, string>): Promise<boolean> {
-    const { phase, force, days, leaving } = JSON.parse(bundle.get("run.json") ?? "");
+    const { phase, force, days, leaving, first } = JSON.parse(bundle.get("run.json") ?? "");
     this.runs.push(`${name} ${phase}`);
     if (this.runs.at(-1) === this.failing) return false;
+    // The command itself may have rendered it.
+    if (this.#isEdited) {
+      await this.#load().catch((error) => assert.ok(error instanceof OutdatedAssetsError));
+    }
     if (phase === "node" && !this.#isInstalled(name)) await this.#installNode(name);
     if (phase === "forget") this.nodes.delete(leaving);
     const node = this.#node(name);
-    if (phase === "node") node.scriptSha256 = sha256(bundle.get("script.sh") ?? "");
+    const { plan } = this.#loaded;
+    if (phase === "node") Object.assign(node, { script: bundle.get("script.sh"), installed: plan });
+    if (phase === "apply_settings") node.settings = plan;
+    if (phase === "restore_settings" || phase === "apply_settings" && first === "yes") {
+      this.#stored = plan;
+    }
+    for (const damage of this.damages) {
+      if (damage.repairedBy === this.runs.at(-1)) this.damages.delete(damage);
+    }
     const isDue = (path: string, minDays: string | undefined) =>
       force === "yes" || this.#daysLeft(node.certificates.get(path)) < Number(minDays);
     if (phase === "upgrade_node") {
@@ -306,7 +344,7 @@ export class SimulatedCluster {
   async #facts(name: string): Promise<NodeFacts> {
     if (!this.#isInstalled(name)) return nodeFacts();
     const { plan: { definition } } = this.#loaded;
-    const { kubernetesVersion, scriptSha256 } = this.#node(name);
+    const { kubernetesVersion, script } = this.#node(name);
     const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
     return nodeFacts({
       ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
@@ -315,7 +353,7 @@ export class SimulatedCluster {
       kubeadmVersion: kubernetesVersion,
       kubeletVersion: kubernetesVersion,
       containerdVersion: definition.containerdVersion,
-      scriptSha256,
+      scriptSha256: sha256(script),
       clock: this.clock.monotonicSeconds(),
     });
   }
@@ -371,6 +409,24 @@ export class SimulatedCluster {
     return { ...answer, etcd: { ...answer.etcd, health }, cluster: { ...answer.cluster, nodes } };
   }
 
+  #inEffect(name: string): object {
+    const { plan } = this.#loaded;
+    const node = this.nodes.get(name);
+    const answer = inEffectAnswer(name, node ?? { installed: plan, script: "" });
+    const pem = node?.certificates.get(kubeletCertificate);
+    return this.#damaged({ ...answer, kubeletCertificate: pem ? notAfter(pem) : "" }, name);
+  }
+
+  #damaged(answer: Readonly<Record<string, string>>, name?: string): object {
+    const own = [...this.damages].filter(({ node }) => node === name);
+    return Object.fromEntries(
+      Object.entries(answer).map(([key, text]) => [
+        key,
+        own.reduce((changed, { from, to }) => changed.replace(from, to), text),
+      ]),
+    );
+  }
+
   #state(name: string): Program {
     const { plan } = this.#loaded;
     const isEmpty = !this.#isInstalled(name);
@@ -380,8 +436,14 @@ export class SimulatedCluster {
     const { etcd, master, cluster } = this.#members(name);
     const etcdFiles = getNodePlan(plan, name).files
       .map(({ path, content }) => `${sha256(content)}  ${path}\n`).join("");
+    master.certificates = [...certificates].filter(([, pem]) => pem !== "")
+      .map(([path, pem]) => `${path}\t${notAfter(pem)}\n`).join("");
     const answers: Readonly<Record<string, object>> = {
       etcd,
+      master,
+      status: { etcd, master, cluster },
+      stored: this.#damaged(storedAnswer(this.#stored)),
+      in_effect: this.#inEffect(name),
       ready: { apiServers: master.apiServers },
       versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles, upgrading: "" },
       settings: {
@@ -398,13 +460,19 @@ export class SimulatedCluster {
     };
     const answer = (bytes: Uint8Array) => {
       const encode = (_: string, value: unknown) =>
-        typeof value === "string" ? btoa(isEmpty ? "" : value) : value;
+        typeof value === "string" ? Buffer.from(isEmpty ? "" : value).toString("base64") : value;
       return Promise.resolve({
         pieces: [`${JSON.stringify(answers[requestIn(bytes)], encode)}\n`],
       });
     };
     return { greeting: { hakube: "state", protocol: 1 }, answer };
   }
+}
+
+/** As openssl prints it. */
+function notAfter(pem: string): string {
+  const [, day, month, year, time] = certificateFacts(pem).notAfter.toUTCString().split(" ");
+  return `notAfter=${month} ${day} ${time} ${year} GMT`;
 }
 
 function requestIn(bytes: Uint8Array): string {

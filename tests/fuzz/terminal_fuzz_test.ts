@@ -177,7 +177,7 @@ const texts: Readonly<Record<string, (words: string) => SafeText>> = {
           members: answer.etcd.members.replace('"m0"', () => JSON.stringify(words))
             .replace("10.88.0.10:2380", "10.88.0.99:2380"),
         },
-        master: { ...answer.master, units: `kubelet ${words}\n`, versions: `etcd ${words}\n` },
+        master: { ...answer.master, versions: `etcd ${words}\n` },
         cluster: {
           ...answer.cluster,
           nodes: answer.cluster.nodes.replaceAll(

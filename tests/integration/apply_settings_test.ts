@@ -115,7 +115,8 @@ Deno.test("the kubelet gets its old settings back if it does not keep running", 
   const settings = "/var/lib/kubelet/config.yaml";
   await worker.write(settings, "maxPods: 110\n");
   await worker.addProgram("kubeadm", `echo maxPods: -1 >${settings}`);
-  await worker.addProgram("systemctl", "touch /run/restarted");
+  await worker.addProgram("systemctl", "touch /run/restarted; [ $1 = restart ]");
+  for (const name of ["kubectl", "curl"]) await worker.addProgram(name, "");
   await worker.addProgram("journalctl", "echo invalid maxPods");
   await worker.addProgram("pidof", "echo 1");
   await worker.addProgram("ps", "[ -e /run/restarted ] && echo 0 || echo 100");
@@ -125,7 +126,7 @@ Deno.test("the kubelet gets its old settings back if it does not keep running", 
     'in_seconds() { echo "$1"; }; has_passed() { true; }; configure_kubelet',
   );
   assert.equal(code, 1);
-  assert.match(stderr, /invalid maxPods\n[^]*the kubelet did not run with its new settings/);
+  assert.match(stderr, /invalid maxPods\n[^]*did not work with the new settings of the kubelet/);
   assert.equal((await worker.node.shell(`cat ${settings}`)).stdout, "maxPods: 110\n");
 });
 

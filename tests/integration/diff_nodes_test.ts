@@ -48,7 +48,10 @@ sshTest(
     }
     const unchanged = await site.run(...diff, "--accept-new-host-keys", "cluster.json");
     assert.deepEqual([unchanged.code, unchanged.stdout], [0, ""], unchanged.stderr);
-    assert.match(unchanged.stderr, /no changes: the nodes have run the current scripts\n$/);
+    assert.match(
+      unchanged.stderr,
+      /no changes: the nodes have run the current scripts, and have their settings\n$/,
+    );
 
     const directory = site.node("w0").directory;
     await Deno.writeTextFile(`${directory}/var/lib/hakube/script.sh`, "echo older\n");

@@ -95,7 +95,7 @@ Deno.test("a worker cannot report the state of another node, and a webhook that 
     assert.equal(nodes[1]?.version, kubeletVersion.slice(1));
     assert.equal(await Deno.readTextFile(`${directory}/before`), "");
     const refusals = await Deno.readTextFile(`${directory}/after`);
-    const output = { nodes: stdout, pods: "", kubelet: "", podRefusals: refusals };
+    const output = { nodes: stdout, pods: "", podRefusals: refusals };
     assert.deepEqual(parseClusterState(output)?.failedWebhooks, ["check.policy.example"], refusals);
   } finally {
     await Deno.remove(directory, { recursive: true });

@@ -26,7 +26,6 @@ Deno.test("observeConnectedMaster() returns quickly if no part of a cluster is r
   assert.equal(observation.cluster, undefined);
   const hosts = ["10.88.0.10:6443", "10.88.0.11:6443", "10.88.0.12:6443", "10.88.0.9:6443"];
   assert.deepEqual([...observation.master.readyz].toSorted(), hosts.map((host) => [host, 0]));
-  assert.deepEqual(Object.keys(observation.master.units), ["etcd", "kubelet", "containerd"]);
   assert.ok(performance.now() - start < 15_000);
 });
 

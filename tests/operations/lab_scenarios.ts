@@ -1,6 +1,7 @@
 import { adoptScenarios } from "./adopt_scenarios.ts";
 import { applyScenarios } from "./apply_scenarios.ts";
 import { compatibilityScenarios } from "./compatibility_scenarios.ts";
+import { differenceScenarios } from "./difference_scenarios.ts";
 import { dnfScenarios } from "./dnf_scenarios.ts";
 import { drillScenarios } from "./drill_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
@@ -38,6 +39,7 @@ export const labScenarios: readonly Scenario[] = [
   ...recoveryScenarios,
   ...adoptScenarios,
   ...applyScenarios,
+  ...differenceScenarios,
   ...upgradeScenarios,
   ...compatibilityScenarios,
   ...renewalScenarios,

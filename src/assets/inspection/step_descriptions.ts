@@ -118,6 +118,7 @@ export const clusterStepDescriptions: Readonly<Record<string, StepDescription>> 
     does: "Sets the nodes' labels. A kubelet is not allowed to set every label on its own node.",
   },
   cloud: { does: "Waits until the cloud-controller-manager has initialized every node." },
+  "dns-rules": { does: "Gives CoreDNS the rules that keep its pods on different nodes." },
   dns: { does: "Spreads CoreDNS over several nodes, so that DNS survives the loss of one." },
   "join-tokens": {
     does: "Removes the permissions of kubeadm's join tokens. With such a token, a node could " +

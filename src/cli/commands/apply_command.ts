@@ -9,7 +9,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .summary("change the cluster to match the definition")
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
-        "Then it installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
+        "Then it repairs services and files, installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
         "boot scripts, and renews certificates after half of their life.\n\n" +
         "If the definition has changed since the last render, the plan starts with the changed scripts. " +
         "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +
@@ -22,6 +22,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     )
     .addOption(ignorePreflightOption())
     .option("--remove-nodes", "remove nodes from the cluster that are not in the definition")
+    .option("--remove-settings", "remove settings that were added to the cluster by hand")
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .option("--allow-edited", "allow boot scripts that were edited by hand")
@@ -32,6 +33,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
         const { parseIgnoredChecks } = await import("../../preflight/preflight_report.ts");
         return apply({
           removesNodes: options.removeNodes ?? false,
+          removesSettings: options.removeSettings ?? false,
           maxUnavailable: options.maxUnavailable,
           drainSeconds: options.drainTimeout,
           ignored: parseIgnoredChecks(options.ignorePreflight),

@@ -1,6 +1,7 @@
 import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch } from "diff";
 import { z } from "zod";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
+import { differenceSchema } from "../../cluster/compare/difference.ts";
 import { listNames } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
@@ -34,6 +35,8 @@ export const diffDocument = jsonDocument("Diff", {
   ),
   different: z.boolean().describe("Whether there are differences."),
   files: z.array(differenceShape).describe("Files that differ, sorted by path."),
+  differences: z.array(differenceSchema).optional()
+    .describe("With `--against nodes`: settings, services and files that differ, as in `status`."),
   unreachable: z.array(unreachableNodeShape).optional()
     .describe("With `--against nodes`: nodes that could not be compared."),
 });
@@ -153,12 +156,13 @@ export function diffFields(
   files: readonly FileDifference[],
   unreachable: readonly z.infer<typeof unreachableNodeShape>[],
   onlyScripts: boolean,
+  inEffect: readonly z.infer<typeof differenceSchema>[] = [],
 ): DocumentFields<typeof diffDocument> {
   return {
     kind: "Diff",
     against,
     onlyScripts: onlyScripts || against === "nodes",
-    different: files.length > 0,
+    different: files.length + inEffect.length > 0,
     files: files.map(({ path, change, text, isSecret, patch }) => ({
       path,
       change,
@@ -166,6 +170,7 @@ export function diffFields(
       secret: isSecret,
       diff: patch === undefined ? undefined : patchText(patch),
     })),
+    differences: against === "nodes" ? inEffect : undefined,
     unreachable: against === "nodes" ? unreachable : undefined,
   };
 }

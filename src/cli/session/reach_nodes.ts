@@ -1,9 +1,11 @@
 import { readAssetsUnverified, type UnverifiedAssets } from "../../assets/check_assets.ts";
-import { readTemplates } from "../../assets/templates.ts";
+import { readStateScript, readTemplates } from "../../assets/templates.ts";
+import { observeCluster, type ObservedState } from "../../cluster/state/observe_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import type { Ports } from "../../ports.ts";
 import type { ConnectOptions } from "../../runs/connect_nodes.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -39,6 +41,23 @@ export async function reachNodes(
     onEvent: () => {},
     [Symbol.asyncDispose]: () => Promise.resolve(login[Symbol.asyncDispose]()),
   };
+}
+
+/** Reads what is in effect on all masters and on these workers, with one short login to each. */
+export async function observeReached(
+  plan: ClusterPlan,
+  workers: readonly NodeDefinition[],
+  { connect, concurrency }: ReachedNodes,
+  { files }: Pick<Ports, "files">,
+): Promise<ObservedState> {
+  return await observeCluster(plan, workers, {
+    concurrency,
+    program: await readStateScript(files),
+    async withConnection(node, use) {
+      await using connection = await connect(node);
+      await use(connection);
+    },
+  });
 }
 
 /** What nodes have answered. One that fails does not stop the others. */

@@ -77,14 +77,15 @@ export async function runChange(
     ? await findOutsideFiles(plan.definition, path, context)
     : [];
   printPlan({ change, plan, definition, render, outsideFiles }, options, terminal);
-  if (options.dryRun) return 0;
+  const idleCode = change.stages.length === 0 ? exitCodeOfOutcomes(change.leftOut ?? []) : 0;
+  if (options.dryRun) return idleCode;
   if (change.stages.length > 0 || render !== undefined) {
     const confirmation = render ? ask("Render the assets, and apply them?") : change.confirmation;
     await confirmChange(confirmation, plan.definition.clusterName, options, ports.prompter);
   }
   await render?.write();
   await change.correctRecord?.();
-  return change.stages.length === 0 ? 0 : await watch(change, cluster, login, context);
+  return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
 }
 
 async function load(

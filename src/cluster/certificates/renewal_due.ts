@@ -4,7 +4,7 @@ import type { ListedCertificate } from "./list_certificates.ts";
 
 /** Whether a certificate has passed half of its life, and a new one would last longer. */
 export function isRenewalDue(
-  certificates: readonly ListedCertificate[],
+  certificates: readonly Pick<ListedCertificate, "purpose" | "renewal" | "daysLeft">[],
   definition: Pick<ClusterDefinition, "kubeadm">,
 ): boolean {
   // No certificate outlives its CA.

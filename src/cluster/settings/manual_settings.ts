@@ -6,7 +6,7 @@ import { PreconditionError } from "../../errors.ts";
 import { isObject } from "../../json.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
-import { isSameValue } from "../status/check_nodes.ts";
+import { isSameValue } from "./compare_fields.ts";
 import { givenSettings } from "./given_settings.ts";
 import { hasPatches, storedDocuments } from "./settings_in_effect.ts";
 
@@ -74,15 +74,17 @@ export function controlPlaneSettings(configuration: Readonly<Record<string, unkn
 }
 
 /** Returns the arguments and volumes that a diff removes, and does not add in another place. */
-function removedSettings(diff: string): string[] {
-  const changes = diff.split("\n").flatMap((line) => {
-    const [, sign, setting] = /^([-+]) +(?:- )?["']?(--[^"']*|mountPath: .*?)["']?$/.exec(line) ??
-      [];
-    return sign === undefined || setting === undefined ? [] : [{ sign, setting }];
-  });
-  const added = new Set(changes.filter(({ sign }) => sign === "+").map(({ setting }) => setting));
-  return changes.filter(({ sign, setting }) => sign === "-" && !added.has(setting))
-    .map(({ setting }) => setting);
+export function removedSettings(diff: string): string[] {
+  return changedLines(diff, "-").filter((line) => /^(?:--|mountPath: )/.test(line));
+}
+
+/** Returns the lines of YAML that a diff only removes or only adds, without indentation, list marks and outer quotes. */
+export function changedLines(diff: string, sign: "-" | "+"): string[] {
+  const lines = (wanted: string): string[] =>
+    [...diff.matchAll(/^([-+]) +(?:- )?(["']?)(.*?)\2$/gm)]
+      .flatMap(([, found, , text = ""]) => found === wanted ? [text] : []);
+  const moved = new Set(lines(sign === "-" ? "+" : "-"));
+  return lines(sign).filter((line) => !moved.has(line));
 }
 
 /** What kubeadm itself adds to the documents of the kubelet and of kube-proxy. */

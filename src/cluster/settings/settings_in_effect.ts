@@ -18,7 +18,7 @@ import {
 } from "../state/control_plane_flags.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
-import { kubeletDifferences } from "../status/check_nodes.ts";
+import { differentFields } from "./compare_fields.ts";
 import { givenSettings } from "./given_settings.ts";
 
 /** What each master answered, by name. */
@@ -146,7 +146,7 @@ function withFieldsOf(stored: unknown, assumed: JsonValue = {}): JsonValue {
   if (!isObject(stored) || !isObject(assumed)) return assumed;
   return Object.fromEntries(
     Object.entries(assumed).map(([key, value]) =>
-      [key, kubeletDifferences(value, stored[key]).length === 0 ? value : stored[key]] as const
+      [key, differentFields(value, stored[key]).length === 0 ? value : stored[key]] as const
     ).filter(([, value]) => value !== undefined),
   ) as JsonObject;
 }

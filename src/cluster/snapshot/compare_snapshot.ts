@@ -9,7 +9,7 @@ import { apiServerSettings } from "../../plan/merged_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { controlPlaneSettings, unknownFields } from "../settings/manual_settings.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
-import { kubeletDifferences } from "../status/check_nodes.ts";
+import { differentFields } from "../settings/compare_fields.ts";
 import type { SnapshotContents } from "./snapshot_contents.ts";
 
 /** The cluster that a snapshot would return to. */
@@ -130,7 +130,7 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
     ...flags,
     ...documents.flatMap((name) =>
       [
-        ...kubeletDifferences(wanted[name], stored[name]),
+        ...differentFields(wanted[name], stored[name]).map(({ path }) => path),
         ...unknownFields(stored[name], [wanted[name]]),
       ].map((field) => `${name}.${field}`)
     ),

@@ -1,15 +1,11 @@
 import { z } from "zod";
 import { parseJson } from "../../json.ts";
-import { type ControlPlaneFlags, parseControlPlaneFlags } from "./control_plane_flags.ts";
-import { parseYaml } from "./parse_yaml.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 /** The cluster's state, as one API server reports it. */
 export interface ClusterState {
   readonly nodes: readonly KubernetesNode[];
   readonly pods: readonly SystemPod[];
-  /** The kubelet configuration that joining nodes receive; undefined when it cannot be read. */
-  readonly kubelet: unknown;
   /** Names of admission webhooks that do not answer, so that the API server refuses new pods. */
   readonly failedWebhooks: readonly string[];
 }
@@ -98,7 +94,6 @@ export function parseClusterState(
   return {
     nodes,
     pods: parseRows(answer.pods).map(systemPod),
-    kubelet: parseYaml(answer.kubelet),
     failedWebhooks: [
       ...new Set(
         [...answer.podRefusals.matchAll(/failed calling webhook "([a-z0-9.-]{1,253})"/g)]
@@ -173,9 +168,7 @@ function systemPod(fields: readonly string[]): SystemPod {
 
 /** The state of a master, and what it can reach. */
 export interface MasterState {
-  /** State of each systemd service: `active`, `failed`, … */
-  readonly units: Readonly<Record<string, string>>;
-  /** undefined: etcd does not run here. */
+  /** undefined: etcd does not run here, or all is well. */
   readonly etcdWaits: EtcdWaits | undefined;
   /** The size in bytes at which its etcd refuses changes. 0: unknown. */
   readonly etcdQuota: number;
@@ -186,9 +179,6 @@ export interface MasterState {
   readonly certificates: readonly NodeCertificate[];
   /** Whether `hakube drill` stopped this master, and the timer that starts it again is still running. */
   readonly restorePending: boolean;
-  /** The kubelet's configuration; undefined when it cannot be read. */
-  readonly kubelet: unknown;
-  readonly flags: ControlPlaneFlags;
   /** HTTP status of `/readyz` by `HOST:PORT`; 0: no answer. */
   readonly readyz: ReadonlyMap<string, number>;
   /** Fingerprint of this API server's certificate; empty when it has none. */
@@ -233,7 +223,6 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
     answers.filter(([key]) => key === which).map(([, text]) => text.split("=")[1] ?? "")
       .filter((text) => text !== "");
   return {
-    units: Object.fromEntries(parsePairs(answer.units, " ")),
     etcdWaits: parseEtcdWaits(answer.etcdWaits),
     etcdQuota: Number(answer.etcdQuota) || 0,
     sharedKeys: answer.sharedKeys,
@@ -243,8 +232,6 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
       notAfter: parseNotAfter(text),
     })),
     restorePending: answer.restore.trim() === "active",
-    kubelet: parseYaml(answer.kubelet),
-    flags: parseControlPlaneFlags(answer.controlPlane),
     readyz: parseReadyz(answer),
     ownFingerprint: fingerprints("own")[0] ?? "",
     seenFingerprints: fingerprints("seen"),
@@ -282,7 +269,7 @@ function parseEtcdWaits(text: string): EtcdWaits | undefined {
 }
 
 /** Splits each line at the first separator. */
-function parsePairs(text: string, separator: string): [string, string][] {
+export function parsePairs(text: string, separator: string): [string, string][] {
   return text.split("\n").flatMap((line): [string, string][] => {
     const at = line.indexOf(separator);
     return at > 0 ? [[line.slice(0, at), line.slice(at + 1).trim()]] : [];
@@ -290,7 +277,7 @@ function parsePairs(text: string, separator: string): [string, string][] {
 }
 
 /** @param text as openssl writes it: `notAfter=Nov 27 10:00:00 2027 GMT` */
-function parseNotAfter(text: string): Date | undefined {
+export function parseNotAfter(text: string): Date | undefined {
   const match = /^notAfter=([A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d \d{4} GMT)$/.exec(text);
   const date = new Date(match?.[1] ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? undefined : date;

@@ -9,7 +9,7 @@ export type ControlPlaneProgram = typeof controlPlanePrograms[number];
 /** An argument of a program, without the dashes. */
 export type Flag = Readonly<{ name: string; value: string }>;
 
-/** The flags in the manifests of one master. A program is absent if its manifest cannot be read. */
+/** The flags of one master. A program is absent if its manifest cannot be read, or if it does not run. */
 export type ControlPlaneFlags = Readonly<Partial<Record<ControlPlaneProgram, readonly Flag[]>>>;
 
 const pod = z.object({
@@ -23,6 +23,22 @@ export function parseControlPlaneFlags(text: string): ControlPlaneFlags {
     const [container] = pod.safeParse(parseYaml(manifests[index] ?? "")).data?.spec.containers ??
       [];
     return container === undefined ? [] : [[program, container.command.flatMap(parseFlag)]];
+  }));
+}
+
+/** The name of each program's file, and of its pod. */
+export const programNames: Readonly<Record<ControlPlaneProgram, string>> = {
+  apiServer: "kube-apiserver",
+  controllerManager: "kube-controller-manager",
+  scheduler: "kube-scheduler",
+};
+
+/** @param text as `running_control_plane` in `state.sh` prints it */
+export function parseRunningFlags(text: string): ControlPlaneFlags {
+  const commands = text.split("\x1e").map((command) => command.split("\0"));
+  return Object.fromEntries(controlPlanePrograms.flatMap((program) => {
+    const words = commands.find(([name]) => name === programNames[program]);
+    return words === undefined ? [] : [[program, words.flatMap(parseFlag)]];
   }));
 }
 

@@ -4,44 +4,28 @@ import { ConnectionError } from "../../errors.ts";
 import type { SshConnection } from "../../ports.ts";
 import {
   type ClusterState,
+  type KubernetesNode,
   type MasterState,
   parseClusterState,
   parseMasterState,
 } from "./cluster_state.ts";
 import { type EtcdMember, parseEtcdMembers } from "./etcd_members.ts";
-import { openStateSession } from "./state_protocol.ts";
+import { openStateSession, type StateSession } from "./state_protocol.ts";
 
 /** The state of a master, and of the cluster as this master sees it. */
 export interface ReachedMaster {
   readonly node: NodeDefinition;
   readonly failure: undefined;
   readonly master: MasterState;
-  /** The etcd members that its own member lists; undefined when etcd does not answer there. */
+  /** The etcd members that its own member lists; undefined when etcd does not answer there, or was not asked. */
   readonly etcd: readonly EtcdMember[] | undefined;
-  /** undefined: its API server does not answer. */
+  /** undefined: its API server does not answer, or was not asked. */
   readonly cluster: ClusterState | undefined;
 }
 
 export type MasterObservation =
   | ReachedMaster
   | { readonly node: NodeDefinition; readonly failure: ConnectionError };
-
-export interface ObserveOptions {
-  readonly connect: (node: NodeDefinition) => Promise<SshConnection>;
-  /** Text of `templates/state.sh`. */
-  readonly program: string;
-}
-
-/** Connects to all masters at the same time and reads their state. */
-export async function observeMasters(
-  definition: ClusterDefinition,
-  options: ObserveOptions,
-): Promise<MasterObservation[]> {
-  return await observeEach(definition, async (node) => {
-    await using connection = await options.connect(node);
-    return await observeConnectedMaster(connection, node, definition, options.program);
-  });
-}
 
 /**
  * Observes all masters at the same time.
@@ -69,15 +53,25 @@ export async function observeEach(
 export async function observeConnectedMaster(
   connection: SshConnection,
   node: NodeDefinition,
-  { masters, masterLoadBalancerAddress }: ClusterDefinition,
+  definition: ClusterDefinition,
   program: string,
 ): Promise<ReachedMaster> {
   await using session = await openStateSession(connection, program, node.nodeName);
-  const { etcd, master, cluster } = await session.ask(
-    "status",
-    formatEndpoint(masterLoadBalancerAddress),
-    ...masters.map(apiServerAddress),
-  );
+  return await askMaster(session, node, definition);
+}
+
+/** The load balancer and all API servers, as `HOST:PORT`. */
+export function apiAddresses({ masters, masterLoadBalancerAddress }: ClusterDefinition): string[] {
+  return [formatEndpoint(masterLoadBalancerAddress), ...masters.map(apiServerAddress)];
+}
+
+/** Reads the state of a master in an open session. @throws ConnectionError */
+export async function askMaster(
+  session: StateSession,
+  node: NodeDefinition,
+  definition: ClusterDefinition,
+): Promise<ReachedMaster> {
+  const { etcd, master, cluster } = await session.ask("status", ...apiAddresses(definition));
   return {
     node,
     failure: undefined,
@@ -85,4 +79,14 @@ export async function observeConnectedMaster(
     etcd: parseEtcdMembers(etcd),
     cluster: parseClusterState(cluster),
   };
+}
+
+/** The nodes that the first API server with an answer lists. */
+export function observedNodes(masters: readonly MasterObservation[]): readonly KubernetesNode[] {
+  return reachedMasters(masters).find(({ cluster }) => cluster !== undefined)?.cluster?.nodes ?? [];
+}
+
+/** The masters that answered. */
+export function reachedMasters(masters: readonly MasterObservation[]): ReachedMaster[] {
+  return masters.filter((one): one is ReachedMaster => one.failure === undefined);
 }

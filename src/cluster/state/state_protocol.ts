@@ -28,9 +28,7 @@ const etcd = z.object({
 });
 
 const master = z.object({
-  /** `UNIT STATE`, one per line. */
-  units: output,
-  /** What etcd has waited for, before and after it answered a read. See `etcd_waits` in `state.sh`. */
+  /** What etcd has waited for, before and after it answered a read. Only in `status`; see `etcd_waits` in `state.sh`. */
   etcdWaits: output,
   etcdQuota: output,
   /** See `shared_keys.sh`. */
@@ -41,8 +39,6 @@ const master = z.object({
   certificates: output,
   /** State of the timer that `hakube drill` sets. */
   restore: output,
-  /** `/var/lib/kubelet/config.yaml`. */
-  kubelet: output,
   /** `HOST:PORT STATUS` of `/readyz`, one per line, including the load balancer. */
   apiServers: output,
   /** `own FINGERPRINT` of this API server's certificate, `seen FINGERPRINT` for each one behind the load balancer. */
@@ -51,8 +47,6 @@ const master = z.object({
   virtualAddress: output,
   /** `newest NAME` and `error MESSAGE`, if the master backs up etcd. See `snapshot_state` in `state.sh`. */
   snapshots: output,
-  /** The manifests of the API server, the controller manager and the scheduler, each after the character 0x1e. */
-  controlPlane: output,
   /** `USER`, a tab, and `notAfter=DATE` if the certificate is valid, one per line. */
   userKubeconfigs: output,
 });
@@ -64,14 +58,50 @@ const cluster = z.object({
   pods: output,
   /** The API server's messages if it refuses new pods. */
   podRefusals: output,
-  /** The KubeletConfiguration that the cluster gives to joining nodes. */
-  kubelet: output,
+});
+
+/** A worker may be compromised, and hakube keeps the answers of all nodes. Real ones have a few KiB. */
+const shortOutput = z.string().max(2 ** 18).pipe(output);
+
+/** The settings on a master. All are empty on a worker. */
+const ownSettings = z.object({
+  /** Output of `kubeadm upgrade diff`: what kubeadm would change in the manifests of this master. */
+  manifests: shortOutput,
+  /** The manifests of the API server, the controller manager and the scheduler, each after the character 0x1e. */
+  controlPlane: shortOutput,
+  /** The documents that hakube has given to kubeadm on this master. */
+  given: shortOutput,
+  /** See `last_network` in `state.sh`. */
+  network: shortOutput,
 });
 
 /** The answer to each request. */
 export const stateAnswers = {
   etcd,
+  master,
   status: z.object({ etcd, master, cluster }),
+  in_effect: ownSettings.extend({
+    /** Output of `systemctl show`. */
+    units: shortOutput,
+    /** See `describe_files` in `state.sh`. */
+    files: shortOutput,
+    /** `/var/lib/kubelet/config.yaml`. */
+    kubelet: shortOutput,
+    /** `KEY VALUE` for each of hakube's kernel settings that has another value, one per line. */
+    sysctls: shortOutput,
+    /** `notAfter=DATE` of the certificate that the kubelet shows to API servers. */
+    kubeletCertificate: shortOutput,
+    /** See `running_control_plane` in `state.sh`. */
+    running: shortOutput,
+    /** `sha256sum` of what the last boot script would write for keepalived. */
+    keepalived: shortOutput,
+  }),
+  stored: z.object({
+    /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */
+    objects: output,
+    /** As in `versions`. */
+    upgrading: output,
+  }),
   versions: z.object({
     /** Version in the API server's manifest on this node; empty on workers. */
     apiServer: output,
@@ -90,15 +120,7 @@ export const stateAnswers = {
       pem: output,
     })).max(1000),
   }),
-  settings: z.object({
-    /** Output of `kubeadm upgrade diff`: what kubeadm would change in the manifests of this master. */
-    manifests: output,
-    /** As in `status`. */
-    controlPlane: output,
-    /** The documents that hakube has given to kubeadm on this master. */
-    given: output,
-    /** See `last_network` in `state.sh`. */
-    network: output,
+  settings: ownSettings.extend({
     /** The ClusterConfiguration, KubeletConfiguration and KubeProxyConfiguration in the cluster. */
     cluster: output,
     kubelet: output,

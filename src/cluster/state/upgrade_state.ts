@@ -75,7 +75,10 @@ export interface TargetVersions {
 /** The answers of all nodes. */
 export interface UpgradeFacts {
   readonly facts: ReadonlyMap<string, NodeFacts>;
-  readonly versions: QueryResults<"versions">;
+  /** What each master has answered, by name. */
+  readonly masters: ReadonlyMap<string, Omit<StateAnswer<"versions">, "nodes">>;
+  /** The nodes of the cluster. */
+  readonly listed: readonly KubernetesNode[];
   readonly etcdMembers: readonly EtcdMember[] | undefined;
   /** Why nodes are unreachable, by name. */
   readonly failures: ReadonlyMap<string, Error>;
@@ -84,10 +87,9 @@ export interface UpgradeFacts {
 /** Combines the answers of all nodes. */
 export function buildUpgradeState(
   plan: ClusterPlan,
-  { facts, versions, etcdMembers, failures }: UpgradeFacts,
+  { facts, masters, listed, etcdMembers, failures }: UpgradeFacts,
 ): UpgradeState {
-  const answers = [...versions.answers.values()];
-  const listed = listedNodes(versions);
+  const answers = [...masters.values()];
   const inCluster = nodesInCluster(listed);
   const defined = new Set(namesOf(allNodes(plan.definition)));
   return {
@@ -97,8 +99,8 @@ export function buildUpgradeState(
     nodes: allNodes(plan.definition).map((node): NodeState => {
       const { nodeName } = node;
       const known = facts.get(nodeName);
-      const answer = versions.answers.get(nodeName);
-      const failure = failures.get(nodeName) ?? versions.failures.get(nodeName);
+      const answer = masters.get(nodeName);
+      const failure = failures.get(nodeName);
       return {
         node,
         failure: failure?.message,
@@ -144,7 +146,7 @@ function runningEtcdVersion(
 export function hasEtcdSettings(
   plan: ClusterPlan,
   nodeName: string,
-  answer: StateAnswer<"versions"> | undefined,
+  answer: Pick<StateAnswer<"versions">, "etcdFiles"> | undefined,
 ): boolean {
   const files = getNodePlan(plan, nodeName).files.filter(({ step }) => step === "etcd");
   const lines = new Set(answer?.etcdFiles.split("\n"));

@@ -8,8 +8,6 @@ import { computeQuorum, type Quorum, quorumProblem } from "../quorum.ts";
 import { type EtcdMember, fullMessage, isFull, isSpaceAlarm } from "../state/etcd_members.ts";
 import type { MasterObservation, ReachedMaster } from "../state/observe_masters.ts";
 import {
-  checkKnownMasters,
-  checkKubelet,
   checkNodes,
   checkPods,
   checkWebhooks,
@@ -17,7 +15,7 @@ import {
   nodeStatuses,
   versionProblem,
 } from "./check_nodes.ts";
-import { checkDefaults } from "./check_defaults.ts";
+import { checkDefaultVersions } from "./check_default_versions.ts";
 import { checkKeys, checkRepairs, type KnownAssets } from "./check_keys.ts";
 import { checkSnapshots, newestSnapshot } from "./check_snapshots.ts";
 import { checkUserKubeconfigs } from "./check_user_kubeconfigs.ts";
@@ -37,17 +35,19 @@ import { quoteForShell } from "../../quote_for_shell.ts";
 /**
  * Checks the health of a cluster.
  * @param observations of all masters of the definition, in its order
+ * @param others findings from the comparison with the definition
  */
 export function checkCluster(
   plan: ClusterPlan,
   observations: readonly MasterObservation[],
   now: Date,
   assets: KnownAssets = {},
+  others: readonly StatusFinding[] = [],
 ): ClusterStatus {
   const observed = combineObservations(plan, observations, now);
   const { definition } = plan;
   const address = formatEndpoint(definition.masterLoadBalancerAddress);
-  const findings = runChecks(observed, assets).toSorted((one, other) =>
+  const findings = [...runChecks(observed, assets), ...others].toSorted((one, other) =>
     Number(one.severity === "note") - Number(other.severity === "note")
   );
   const mastersWhere = (ready: boolean) =>
@@ -60,7 +60,14 @@ export function checkCluster(
     nodes: nodeStatuses(observed),
     masters: definition.masters.map((node) => masterStatus(node, observed)),
     etcd: etcdStatus(observed),
-    loadBalancer: { address, readyFrom: mastersWhere(true), notReadyFrom: mastersWhere(false) },
+    loadBalancer: {
+      address,
+      readyFrom: mastersWhere(true),
+      notReadyFrom: mastersWhere(false),
+      heldBy: definition.loadBalancer.type === "keepalived"
+        ? virtualAddressHolders(observed)
+        : undefined,
+    },
     certificates: certificateStatuses(observed),
     newestSnapshot: newestSnapshot(observed),
   };
@@ -73,12 +80,10 @@ function runChecks(observed: ObservedCluster, assets: KnownAssets): StatusFindin
     ...checkApiServers(observed),
     ...checkLoadBalancer(observed),
     ...checkVirtualAddress(observed),
-    ...checkKnownMasters(observed),
     ...checkNodes(observed),
     ...checkPods(observed),
     ...checkWebhooks(observed),
-    ...checkKubelet(observed),
-    ...checkDefaults(observed),
+    ...checkDefaultVersions(observed.plan),
     ...checkCertificates(observed),
     ...checkKeys(observed, assets),
     ...checkRepairs(assets),
@@ -310,17 +315,26 @@ function checkLoadBalancer(observed: ObservedCluster): StatusFinding[] {
 }
 
 /** keepalived moves a virtual IP between the masters. Without contact to the others, each master takes it. */
-function checkVirtualAddress(
-  { reached, plan: { definition: { loadBalancer, masterLoadBalancerAddress } } }: ObservedCluster,
-): StatusFinding[] {
-  const holders = reached.filter(({ master }) => master.hasVirtualAddress);
-  if (loadBalancer.type !== "keepalived" || holders.length < 2) return [];
+function checkVirtualAddress(observed: ObservedCluster): StatusFinding[] {
+  const { loadBalancer, masterLoadBalancerAddress, masters } = observed.plan.definition;
+  if (loadBalancer.type !== "keepalived") return [];
+  const holders = virtualAddressHolders(observed);
+  if (holders.length === 0 && observed.reached.length === masters.length) {
+    const message =
+      `no master of the definition has the virtual IP ${masterLoadBalancerAddress.host}`;
+    return [problem("virtual-address-missing", message)];
+  }
+  if (holders.length < 2) return [];
   return [problem(
     "virtual-address-split",
-    `${holders.map(({ node }) => node.nodeName).join(" and ")} have the virtual IP ` +
+    `${holders.join(" and ")} have the virtual IP ` +
       `${masterLoadBalancerAddress.host} at the same time, because VRRP does not reach all masters; ` +
       "allow IP protocol 112 between them in all firewalls",
   )];
+}
+
+function virtualAddressHolders({ reached }: ObservedCluster): string[] {
+  return reached.filter(({ master }) => master.hasVirtualAddress).map(({ node }) => node.nodeName);
 }
 
 /** Checks that only masters' certificates are presented there. */
@@ -363,29 +377,22 @@ function balancedFingerprints(reached: readonly ReachedMaster[]): ReadonlySet<st
   return new Set(reached.flatMap(({ master }) => master.seenFingerprints));
 }
 
-/** Checks that hakube can log in to the masters, and that their services run. */
+/** Checks that hakube can log in to the masters, and what runs there. */
 function checkMasters({ observations, reached, plan }: ObservedCluster): StatusFinding[] {
   return [
     ...observations.flatMap(({ node, failure }) =>
       failure === undefined ? [] : [problem("unreachable", failure.message, node.nodeName)]
     ),
     ...reached.flatMap((master) => [
-      ...checkServices(master),
+      ...checkDrill(master),
       ...checkContainerd(master, plan.definition.containerdVersion),
     ]),
   ];
 }
 
-function checkServices({ node: { nodeName }, master }: ReachedMaster): StatusFinding[] {
-  const stopped = Object.entries(master.units).filter(([, state]) => state !== "active");
-  const findings = stopped.map(([unit, state]) =>
-    problem("service", `its service ${unit} is ${state || "missing"}`, nodeName)
-  );
-  if (master.restorePending) {
-    const message = "was stopped by hakube drill, and will start again automatically";
-    findings.push(problem("restore-pending", message, nodeName));
-  }
-  return findings;
+function checkDrill({ node: { nodeName }, master }: ReachedMaster): StatusFinding[] {
+  const message = "was stopped by hakube drill, and will start again automatically";
+  return master.restorePending ? [problem("restore-pending", message, nodeName)] : [];
 }
 
 function checkContainerd(

@@ -110,9 +110,6 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     "dns-on-one-node (note)",
   ]],
   ["no DNS", replacing("cluster", /^(coredns.*)True/gm, "$1False"), ["dns"]],
-  ["a stopped service", replacing("master", "kubelet active", "kubelet failed", "m1"), [
-    "m1 service",
-  ]],
   [
     "another containerd version",
     replacing("master", "containerd 2.3.7", "containerd 1.7.0", "m1"),
@@ -252,11 +249,6 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     replacing("etcd", '"raftTerm"', '"errors":["memberID:1 alarm:CORRUPT"],"raftTerm"'),
     ["m0 etcd-error", "m1 etcd-error", "m2 etcd-error"],
   ],
-  [
-    "other kubelet settings on one master",
-    replacing("master", "cgroupDriver: systemd", "cgroupDriver: cgroupfs", "m1"),
-    ["m1 kubelet-configuration"],
-  ],
 ];
 
 for (const [title, change, expected] of rules) {
@@ -264,33 +256,6 @@ for (const [title, change, expected] of rules) {
     assert.deepEqual(findings(change).toSorted(), expected.toSorted());
   });
 }
-
-Deno.test("checkCluster() finds load balancers on nodes with an old list of masters", () => {
-  const local = resolvedDefinition({ loadBalancer: { type: "local" } });
-  const old = (from: string | RegExp, to: string) =>
-    findings(replacing("cluster", from, to), { definition: local });
-  assert.deepEqual(old("", ""), []);
-  assert.deepEqual(old(/^(w1.*10\.88\.0\.11),10\.88\.0\.12/gm, "$1"), ["w1 old-masters"]);
-  assert.deepEqual(old(/^(w0.*10\.88\.0\.11),/gm, "$1,10.88.0.99,"), ["w0 old-masters"]);
-  // A master that has left the cluster, but not the definition, may be in the lists or not.
-  const left = old(/^m2\t.*\n|,10\.88\.0\.12(?=")/gm, "");
-  assert.deepEqual(left, ["m2 node-missing"]);
-  // With keepalived, workers have no load balancer.
-  const loadBalancer = { type: "keepalived", interface: undefined, virtualRouterId: 51 } as const;
-  const shared = resolvedDefinition({ loadBalancer });
-  const none = replacing("cluster", /"hakube\/masters"/g, '"other"');
-  assert.deepEqual(findings(none, { definition: shared }), [
-    "m0 old-masters",
-    "m1 old-masters",
-    "m2 old-masters",
-  ]);
-});
-
-Deno.test("checkCluster() reports kubelet settings that changed after the cluster was created", () => {
-  const kubeadm = { ...plan.definition.kubeadm, kubeletConfiguration: { maxPods: 200 } };
-  const definition = { ...plan.definition, kubeadm };
-  assert.deepEqual(findings((answer) => answer, { definition }), ["kubelet-configuration"]);
-});
 
 Deno.test("checkCluster() reports masters that have the virtual IP at the same time", () => {
   const definition = {
@@ -303,6 +268,7 @@ Deno.test("checkCluster() reports masters that have the virtual IP at the same t
       master: { ...answer.master, virtualAddress: masters.includes(name) ? "2: eth0 inet …" : "" },
     }), { definition });
   assert.deepEqual(held("m1"), []);
+  assert.deepEqual(held(), ["virtual-address-missing"]);
   assert.deepEqual(held("m0", "m2"), ["virtual-address-split"]);
 });
 

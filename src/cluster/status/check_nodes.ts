@@ -1,12 +1,6 @@
-import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
-import { allNodes, type JsonValue } from "../../definition/cluster_definition.ts";
-import { valueAt } from "../../definition/json_path.ts";
-import { isObject } from "../../json.ts";
+import { allNodes } from "../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
-import { initDocuments } from "../../plan/kubeadm_documents.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ClusterState, KubernetesNode, SystemPod } from "../state/cluster_state.ts";
 import {
   type NodeStatus,
@@ -120,23 +114,6 @@ function checkNode(
   return findings;
 }
 
-/** Finds load balancers on nodes that do not know all masters of the cluster, or know former ones. */
-export function checkKnownMasters(
-  { cluster, plan: { definition } }: ObservedCluster,
-): StatusFinding[] {
-  if (cluster === undefined) return [];
-  const joined = definition.masters.filter(({ nodeName }) =>
-    cluster.nodes.some(({ name }) => name === nodeName)
-  );
-  return nodesWithOldMasters(definition, cluster.nodes, joined).map(({ nodeName }) =>
-    problem(
-      "old-masters",
-      "its load balancer has an old list of masters; to update it: hakube apply DEFINITION",
-      nodeName,
-    )
-  );
-}
-
 /** The node runs another version than the definition has. */
 export function versionProblem(
   program: string,
@@ -146,101 +123,6 @@ export function versionProblem(
 ): StatusFinding {
   const message = `runs ${program} ${running}, but the definition has ${defined}`;
   return problem("version", message, node);
-}
-
-/**
- * Checks that the kubelet configuration matches the definition. The cluster keeps one for joining nodes. Each master has
- * its own on disk.
- */
-export function checkKubelet({ plan, reached, cluster }: ObservedCluster): StatusFinding[] {
-  const { definition, release } = plan;
-  const [firstMaster] = definition.masters;
-  const planned = firstMaster === undefined
-    ? undefined
-    : initDocuments(definition, release, firstMaster).find(({ kind }) =>
-      kind === "KubeletConfiguration"
-    );
-  const findings: StatusFinding[] = [];
-  // `checkDefaults` reports the others.
-  const differences = (actual: unknown): string[] =>
-    kubeletDifferences(planned, actual).filter((key) => !isNewKubeletDefault(key, actual, plan));
-  const inCluster = cluster?.kubelet === undefined ? [] : differences(cluster.kubelet);
-  if (inCluster.length > 0) {
-    findings.push(problem(
-      "kubelet-configuration",
-      `the kubelet settings in the definition differ from the cluster's: ${
-        inCluster.join(", ")
-      }; ` +
-        "to change the cluster: hakube apply",
-    ));
-  }
-  for (const { node, master } of reached) {
-    if (master.kubelet === undefined) continue;
-    // Do not report the same difference again for every master.
-    const onMaster = differences(master.kubelet)
-      .filter((key) => !inCluster.includes(key));
-    if (onMaster.length > 0) {
-      findings.push(problem(
-        "kubelet-configuration",
-        `its kubelet settings differ from the cluster's: ${onMaster.join(", ")}`,
-        node.nodeName,
-      ));
-    }
-  }
-  return findings;
-}
-
-/** Whether a kubelet configuration has the default of an earlier hakube for this key, and the user has no own value. */
-export function isNewKubeletDefault(key: string, actual: unknown, plan: ClusterPlan): boolean {
-  const from = valueAt(actual, key.split(".")) as JsonValue | undefined;
-  return isNewDefault({ name: `kubelet.${key}`, from }, plan);
-}
-
-/**
- * Compares a kubelet configuration with the planned one. Only planned keys are compared, because kubeadm adds defaults
- * and drops empty values.
- * @param planned KubeletConfiguration of the definition
- * @param actual KubeletConfiguration of the cluster or of a node
- * @returns paths of the keys that differ, for example `evictionHard.memory.available`
- */
-export function kubeletDifferences(planned: unknown, actual: unknown, path = ""): string[] {
-  if (isObject(planned)) {
-    const fields = isObject(actual) ? actual : {};
-    return Object.entries(planned).flatMap(([key, value]) =>
-      kubeletDifferences(value, fields[key], path === "" ? key : `${path}.${key}`)
-    );
-  }
-  if (Array.isArray(planned) && Array.isArray(actual) && planned.length === actual.length) {
-    const differ = planned.some((item, index) =>
-      kubeletDifferences(item, actual[index]).length > 0
-    );
-    return differ ? [path] : [];
-  }
-  return isSameValue(planned, actual) ? [] : [path];
-}
-
-/** Whether Kubernetes treats both values alike. It writes some differently. */
-export function isSameValue(planned: unknown, actual: unknown): boolean {
-  if (planned === actual || (isEmpty(planned) && isEmpty(actual))) return true;
-  const seconds = parseDuration(planned);
-  return seconds !== undefined && seconds === parseDuration(actual);
-}
-
-function isEmpty(value: unknown): boolean {
-  return value === undefined || value === null || value === false || value === 0 || value === "" ||
-    value === "0" || value === "0s" || (Array.isArray(value) && value.length === 0);
-}
-
-const unitSeconds: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600 };
-
-/** Kubernetes writes `1h` as `1h0m0s`. @returns seconds; undefined when the value is not a duration */
-function parseDuration(value: unknown): number | undefined {
-  if (typeof value !== "string" || !/^(\d+(\.\d+)?(ms|h|m|s))+$/.test(value)) return undefined;
-  const parts = value.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g);
-  return parts.reduce(
-    (sum, [, number, unit = ""]) => sum + Number(number) * (unitSeconds[unit] ?? 0),
-    0,
-  );
 }
 
 /** The pods of a control plane, by kubeadm's names. */

@@ -4,7 +4,11 @@ import type { ClusterPlan } from "../../plan/plan.ts";
 import { quorumSchema } from "../quorum.ts";
 import type { ClusterState } from "../state/cluster_state.ts";
 import { type EtcdMember, etcdMemberSchema, mostCurrentMemberList } from "../state/etcd_members.ts";
-import type { MasterObservation, ReachedMaster } from "../state/observe_masters.ts";
+import {
+  type MasterObservation,
+  type ReachedMaster,
+  reachedMasters,
+} from "../state/observe_masters.ts";
 
 const finding = z.object({
   severity: z.enum(["problem", "note"]).describe("The cluster is unhealthy if there is a problem."),
@@ -67,6 +71,8 @@ const loadBalancer = z.object({
   readyFrom: z.array(z.string())
     .describe("Masters that reach a ready API server through the load balancer."),
   notReadyFrom: z.array(z.string()).describe("Masters that do not."),
+  heldBy: z.array(z.string()).optional()
+    .describe("With keepalived: the masters that have the virtual IP. It should be one."),
 });
 
 const certificate = z.object({
@@ -136,7 +142,7 @@ export function combineObservations(
   observations: readonly MasterObservation[],
   now: Date,
 ): ObservedCluster {
-  const reached = observations.filter((one): one is ReachedMaster => one.failure === undefined);
+  const reached = reachedMasters(observations);
   return {
     plan,
     observations,

@@ -43,7 +43,7 @@ function without(...gone: readonly number[]) {
           (line) => gone.some((index) => line.includes(`=A${index}`)) ? "" : line,
         ),
       },
-      cluster: hasLostQuorum ? { nodes: "", pods: "", podRefusals: "", kubelet: "" } : {
+      cluster: hasLostQuorum ? { nodes: "", pods: "", podRefusals: "" } : {
         ...answer.cluster,
         nodes: answer.cluster.nodes.replaceAll(/^(m2\t.*)True/gm, "$1Unknown"),
       },

@@ -71,7 +71,17 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     stages: [
       etcdStage(document.masters),
       bootScriptStage(cluster, title, nodes),
-      ...(hasOtherSettings(settings, plan) ? [settingsStage(cluster, settings, nodes, 1)] : []),
+      ...(hasOtherSettings(settings, plan)
+        ? [
+          settingsStage(cluster, {
+            record: settings,
+            differences: [],
+            nodes,
+            maxUnavailable: 1,
+            removesSettings: false,
+          }),
+        ]
+        : []),
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
     ],
     notes: [

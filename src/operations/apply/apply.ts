@@ -3,9 +3,16 @@ import { replaceSettings } from "../../assets/cluster_record.ts";
 import type { RecordedSettings } from "../../assets/cluster_settings.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
-import { queryCluster, queryUpgradeState } from "../../cluster/query_cluster.ts";
+import {
+  describeDifference,
+  type Difference,
+  differenceFields,
+  differenceSchema,
+  inSettings,
+} from "../../cluster/compare/difference.ts";
+import { type ClusterInEffect, observeLiveCluster } from "../../cluster/observe_live_cluster.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
-import { type UpgradeState, withoutNodes } from "../../cluster/state/upgrade_state.ts";
+import { withoutNodes } from "../../cluster/state/upgrade_state.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
@@ -21,15 +28,17 @@ import { planForNodes } from "../install/plan_bootstrap.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { planRemoval, removalStage } from "../reset/reset.ts";
 import {
+  assertNothingIsLost,
   assertSettingsCanChange,
   findCorrectedSettings,
-  type SettingsAnswers,
 } from "../settings/check_settings.ts";
 import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
 import { assertPackagesExist } from "../upgrade/check_packages.ts";
 import { isEmpty } from "../upgrade/plan_upgrade.ts";
 import { upgradeNotes, upgradeStage, upgradeStepFields } from "../upgrade/upgrade.ts";
 import { type Differences, findDifferences } from "./differences.ts";
+import { assertAllInEffect } from "./assert_in_effect.ts";
+import { servicesStage } from "./start_services.ts";
 import { orderParts, type Part } from "./order_parts.ts";
 
 export const applyPlanDocument = jsonDocument("ApplyPlan", {
@@ -43,8 +52,10 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
   install: z.array(z.string()).describe("Nodes that are not in the cluster yet."),
   repairs: z.array(z.string()).describe(repairsMeaning),
   settings: z.array(z.object(settingFields)).describe("Kubernetes settings that will change."),
+  differences: z.array(differenceSchema)
+    .describe("Settings, services and files that differ in the cluster, as in `status`."),
   upgrade: z.object(upgradeStepFields).describe("Versions that will change."),
-  update: z.array(z.string()).describe("Nodes whose boot script has changed, and will run again."),
+  update: z.array(z.string()).describe("Nodes whose boot script will run again."),
   remove: z.array(z.string())
     .describe(
       "Nodes of the cluster that are not in the definition. They stay without `--remove-nodes`.",
@@ -58,6 +69,8 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
 export interface ApplyRequest extends DrainLimits, PreflightChoices {
   /** Whether nodes that are not in the definition leave the cluster. */
   readonly removesNodes: boolean;
+  /** Whether settings that a person has added to the cluster are removed. */
+  readonly removesSettings: boolean;
 }
 
 /** Changes a running cluster to match its definition, with the stages of other operations. It also installs a new one. */
@@ -83,27 +96,30 @@ interface Situation {
   readonly request: ApplyRequest;
   /** The settings that the cluster has. */
   readonly settings: RecordedSettings;
+  readonly inEffect: ClusterInEffect;
   readonly differences: Differences;
-  /** The nodes that are in the cluster while its settings and versions change. */
+  /** The nodes that are in the cluster while its settings and versions change, except workers that can catch up later. */
   readonly present: readonly NodeDefinition[];
 }
 
 async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<Change> {
   const { plan, assets, ports } = cluster;
   await refreshFacts(cluster);
-  const [state, { answers }] = await Promise.all([
-    queryUpgradeState(cluster),
-    queryCluster(cluster, "settings"),
-  ]);
-  const corrected = findCorrectedSettings(cluster, answers);
+  const inEffect = await observeLiveCluster(cluster);
+  const corrected = findCorrectedSettings(cluster, inEffect.settings);
   const settings = corrected ?? assets.clusterRecord ?? {};
-  const differences = await findDifferences(cluster, state, settings, request.maxUnavailable);
+  const differences = await findDifferences(cluster, inEffect, settings, request.maxUnavailable);
   const parts = orderParts(differences, request.removesNodes);
   const later = namesIn(parts.slice(parts.findIndex(changesCluster) + 1), "install");
-  const present = allNodes(plan.definition).filter(({ nodeName }) => !later.includes(nodeName));
-  const situation = { cluster, request, settings, differences, present };
+  // A worker that misses a new address of the API could not return.
+  const canWait = isEmpty(differences.upgrade) && !differences.changesAddress;
+  const present = allNodes(plan.definition).filter(({ nodeName, role }) =>
+    !later.includes(nodeName) &&
+    !(canWait && role === "worker" && cluster.runs.failures.has(nodeName))
+  );
+  const situation = { cluster, request, settings, inEffect, differences, present };
 
-  await assertHealthy(situation, parts, state, answers);
+  await assertHealthy(situation, parts);
   const stages: Stage[] = [];
   for (const part of parts) stages.push(...await stagesOf(part, situation));
   const preflight = await checkBootScripts(situation);
@@ -113,6 +129,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     preflight,
     leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),
+    verify: () => assertAllInEffect(cluster),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
     },
@@ -129,24 +146,36 @@ function namesIn(parts: readonly Part[], kind: Part["kind"]): string[] {
 
 /** Checks the cluster without the nodes that it loses or gets first. The stages check the rest when they start. */
 async function assertHealthy(
-  { cluster, differences: { missing, needsRepairs, upgrade } }: Situation,
+  { cluster, request, inEffect, present, differences }: Situation,
   parts: readonly Part[],
-  state: UpgradeState,
-  answers: SettingsAnswers,
 ): Promise<void> {
+  const { missing, needsRepairs, upgrade, startsServices, damaged } = differences;
   const removed = namesIn(parts.slice(0, 1), "remove");
-  const rest = withoutNodes(state, [...missing, ...removed]);
-  const hasMaster = rest.nodes.some(({ node }) => node.role === "master");
+  const state = withoutNodes(inEffect.state, [...missing, ...removed]);
+  const hasMaster = state.nodes.some(({ node }) => node.role === "master");
   // New nodes may be the cure for a cluster that is not healthy. Restored data has old settings until its repair.
-  const isNeeded = missing.length === 0 || hasMaster && parts.some(changesCluster);
-  if (isNeeded && !needsRepairs) await assertSettingsCanChange(cluster, rest, answers);
+  const isNeeded = !needsRepairs &&
+    (missing.length === 0 || hasMaster && parts.some(changesCluster));
+  const isBroken = startsServices || damaged.length > 0;
+  if (isNeeded && !isBroken) {
+    assertSettingsCanChange(cluster, { ...inEffect, state }, namesOf(present));
+  }
+  if (isNeeded && !request.removesSettings) assertNothingIsLost(cluster, inEffect);
   await assertPackagesExist(cluster, upgrade);
 }
 
 async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
-  const { cluster, request, settings, differences, present } = situation;
+  const { cluster, request, settings, inEffect, differences, present } = situation;
   const { plan } = cluster;
   switch (part.kind) {
+    case "start":
+      return [
+        servicesStage(
+          inEffect.differences.filter(({ node }) => !differences.missing.includes(node ?? "")),
+        ),
+      ];
+    case "mend":
+      return [explainedScripts(situation, "repair with the boot script", part.names)];
     case "remove": {
       const { drainSeconds } = request;
       const removal = {
@@ -164,18 +193,34 @@ async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
       ];
     }
     case "update":
-      return [
-        bootScriptStage(cluster, "run the changed boot script", selectNodes(plan, part.names)),
-      ];
+      return [explainedScripts(situation, "run the changed boot script", part.names)];
     case "repair":
       return repairStages(cluster, { onlyIfReady: false });
     case "settings":
-      return [settingsStage(cluster, settings, present, request.maxUnavailable)];
+      return [settingsStage(cluster, {
+        ...request,
+        record: settings,
+        differences: inSettings(inEffect.differences),
+        nodes: present,
+      })];
     case "upgrade":
       return [upgradeStage(cluster, differences.upgrade, present, request)];
     case "renew":
       return [renewalStage(cluster, allNodes(plan.definition))];
   }
+}
+
+/** Runs boot scripts, and says what they will repair. */
+function explainedScripts(
+  { cluster, inEffect }: Situation,
+  title: string,
+  names: readonly string[],
+): Stage {
+  const stage = bootScriptStage(cluster, title, selectNodes(cluster.plan, names));
+  const isRepaired = ({ repair, node = "" }: Difference): boolean =>
+    repair === "dns" || repair === "boot-script" && names.includes(node);
+  const reasons = inEffect.differences.filter(isRepaired).map(describeDifference);
+  return { ...stage, details: [...reasons, ...stage.details] };
 }
 
 function joiningMasters({ cluster, differences }: Situation): string[] {
@@ -186,11 +231,12 @@ function joiningMasters({ cluster, differences }: Situation): string[] {
 
 /** Runs the checks of `hakube install` with the versions that the nodes will have by then. */
 async function checkBootScripts(
-  { cluster, request, differences: { missing, changedScripts, upgrade } }: Situation,
+  { cluster, request, differences: { missing, damaged, changedScripts, upgrade } }: Situation,
 ): Promise<PreflightReport | undefined> {
   const { plan, assets, runs } = cluster;
-  if (missing.length + changedScripts.length === 0) return undefined;
-  const nodes = selectNodes(plan, [...missing, ...changedScripts]);
+  const names = [...missing, ...damaged, ...changedScripts];
+  if (names.length === 0) return undefined;
+  const nodes = selectNodes(plan, names);
   const upgraded = [...upgrade.etcd, ...upgrade.masters, ...upgrade.workers.flat()]
     .map(({ node }) => node);
   const { kubernetesVersion: version, etcdVersion, containerdVersion } = plan.definition;
@@ -223,18 +269,25 @@ function describeApply(
     install: missing,
     repairs: assets.clusterRecord?.repairs ?? [],
     settings: describeChanges(settings, plan),
+    differences: situation.inEffect.differences.map(differenceFields),
     upgrade,
-    update: changedScripts,
+    update: [...differences.damaged, ...changedScripts],
     remove: extra,
     unreachable: [...runs.failures.keys()],
     renewsCertificates: !isEmpty(upgrade) || differences.isRenewalDue,
   };
   return {
     document,
-    heading: isDone ? "the cluster already matches the definition" : undefined,
+    heading: !isDone
+      ? undefined
+      : runs.failures.size === 0
+      ? "the cluster already matches the definition"
+      : "the nodes that answered match the definition",
     notes: [
       ...(isEmpty(upgrade) ? [] : upgradeNotes(upgrade, present)),
-      ...runs.failures.entries().map(([name, { message }]) => `${name} is left out: ${message}`),
+      ...runs.failures.entries().map(([name, { message }]) =>
+        `${name} is left out: ${message}; run hakube apply again when it is back`
+      ),
       ...loadBalancerNote(plan.definition, joiningMasters(situation)),
       ...(situation.request.removesNodes ? [] : extra).map((name) =>
         `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`

@@ -6,13 +6,18 @@ import {
 import { sha256 } from "../../assets/digest.ts";
 import { isRenewalDue } from "../../cluster/certificates/renewal_due.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { queryCertificates } from "../../cluster/query_cluster.ts";
-import { targetVersions, type UpgradeState } from "../../cluster/state/upgrade_state.ts";
+import { affectedNodes, inSettings } from "../../cluster/compare/difference.ts";
+import { type ClusterInEffect, observedCertificates } from "../../cluster/observe_live_cluster.ts";
+import {
+  type NodeState,
+  targetVersions,
+  type UpgradeState,
+} from "../../cluster/state/upgrade_state.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
-import { planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
+import { isEmpty, planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
 
 /** What differs between a running cluster and its definition. All lists have the names of nodes. */
 export interface Differences {
@@ -22,6 +27,10 @@ export interface Differences {
   readonly replaced: readonly string[];
   /** Nodes whose boot script has changed since its last run, or did not finish. */
   readonly changedScripts: readonly string[];
+  /** Whether services or timers are stopped. */
+  readonly startsServices: boolean;
+  /** Nodes on which something is broken that their boot script repairs, before anything else changes. */
+  readonly damaged: readonly string[];
   /** Nodes of the cluster that are not in the definition. */
   readonly extra: readonly ExtraNode[];
   /** Whether an earlier restore has to be finished. */
@@ -42,7 +51,7 @@ export interface ExtraNode {
 /** Compares the cluster with its definition. @param settings that the cluster has */
 export async function findDifferences(
   cluster: LiveCluster,
-  state: UpgradeState,
+  { state, observed, differences }: ClusterInEffect,
   settings: RecordedSettings,
   maxUnavailable: number,
 ): Promise<Differences> {
@@ -50,19 +59,27 @@ export async function findDifferences(
   const { definition } = plan;
   const connected = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? []);
   const missing = connected.filter(isMissing);
-  const changedScripts: string[] = [];
+  const changed: string[] = [];
   for (const { node: { nodeName }, facts } of connected.filter((node) => !isMissing(node))) {
     const isCurrent = facts.scriptSha256 === sha256(await assets.script(nodeName));
-    if (!isCurrent || facts.unfinished) changedScripts.push(nodeName);
+    if (!isCurrent || facts.unfinished) changed.push(nodeName);
   }
   const names = namesOf(missing.map(({ node }) => node));
   const working = state.nodes.filter(({ node, failure, inCluster }) =>
     failure === undefined && inCluster !== undefined && !names.includes(node.nodeName)
   );
+  const upgrade = planUpgrade(
+    { ...state, nodes: working.map(withEtcdStarted) },
+    targetVersions(definition),
+    maxUnavailable,
+  );
+  const changesAddress = oldAddresses(settings, plan).length > 0;
+  const own = differences.filter(({ node }) => !names.includes(node ?? ""));
   return {
     missing: names,
     replaced: namesOf(missing.filter((node) => isReplaced(node, state)).map(({ node }) => node)),
-    changedScripts,
+    startsServices: own.some(({ repair }) => repair === "start"),
+    ...orderBootScripts(cluster, own, changed, isEmpty(upgrade) && !changesAddress),
     extra: state.otherNodes.filter(({ name }) => !hasJoinedItself(definition, name))
       .map(({ name, ready }) => ({
         name,
@@ -70,11 +87,42 @@ export async function findDifferences(
         isReady: ready === "True",
       })),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
-    changesSettings: hasOtherSettings(settings, plan),
-    changesAddress: oldAddresses(settings, plan).length > 0,
-    upgrade: planUpgrade({ ...state, nodes: working }, targetVersions(definition), maxUnavailable),
-    isRenewalDue: isRenewalDue(await queryCertificates(cluster), definition),
+    changesSettings: hasOtherSettings(settings, plan) || inSettings(own).length > 0,
+    changesAddress,
+    upgrade,
+    isRenewalDue: isRenewalDue(await observedCertificates(cluster, observed), definition),
   };
+}
+
+/** A member that is stopped needs a start, and no upgrade. */
+function withEtcdStarted(node: NodeState): NodeState {
+  const { etcd } = node;
+  return { ...node, etcd: etcd && { ...etcd, running: etcd.running || etcd.installed } };
+}
+
+/**
+ * Decides which boot scripts run first, and which ones last.
+ * @param changed the nodes whose script has changed
+ * @param canRunFirst a boot script refuses other versions, and needs the new address of the API
+ */
+function orderBootScripts(
+  { masters }: LiveCluster,
+  differences: ClusterInEffect["differences"],
+  changed: readonly string[],
+  canRunFirst: boolean,
+): Pick<Differences, "damaged" | "changedScripts"> {
+  const broken = differences.filter(({ repair, isNote }) => repair === "boot-script" && !isNote);
+  // A list of masters changes together with the masters.
+  const urgent = broken.filter(({ rule }) => rule !== "old-masters");
+  const damaged = canRunFirst ? affectedNodes(urgent) : [];
+  // The steps for the whole cluster run after every boot script.
+  const forDns = differences.some(({ repair }) => repair === "dns") && changed.length === 0
+    ? masters.filter((master) => !isMissing(master)).slice(0, 1).map(({ node }) => node.nodeName)
+    : [];
+  const later = new Set([...changed, ...affectedNodes(broken), ...forDns]).difference(
+    new Set(damaged),
+  );
+  return { damaged, changedScripts: [...later] };
 }
 
 function isMissing({ node, facts }: ConnectedNode): boolean {

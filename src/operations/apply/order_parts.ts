@@ -3,8 +3,8 @@ import type { Differences, ExtraNode } from "./differences.ts";
 
 /** A part of `hakube apply`. Each becomes the stages of another operation. */
 export type Part =
-  | { readonly kind: "remove" | "install" | "update"; readonly names: readonly string[] }
-  | { readonly kind: "repair" | "settings" | "upgrade" | "renew" };
+  | { readonly kind: "remove" | "install" | "mend" | "update"; readonly names: readonly string[] }
+  | { readonly kind: "start" | "repair" | "settings" | "upgrade" | "renew" };
 
 /**
  * Decides what `hakube apply` does, and in which order.
@@ -28,6 +28,8 @@ export function orderParts(differences: Differences, removesNodes: boolean): Par
   // A renewal restarts etcd, so it waits for new masters. Otherwise it is the end of the upgrade.
   const renewsEarly = upgrades && missing.length === 0;
   return [
+    ...onlyIf("start", differences.startsServices),
+    ...forNodes("mend", differences.damaged),
     ...forNodes("remove", [...(installsLast ? replaced : []), ...names(leaving.filter(blocks))]),
     ...(installsLast ? [] : install),
     ...onlyIf("repair", differences.needsRepairs),
@@ -41,10 +43,16 @@ export function orderParts(differences: Differences, removesNodes: boolean): Par
   ];
 }
 
-function forNodes(kind: "remove" | "install" | "update", names: readonly string[]): Part[] {
+function forNodes(
+  kind: "remove" | "install" | "mend" | "update",
+  names: readonly string[],
+): Part[] {
   return names.length === 0 ? [] : [{ kind, names }];
 }
 
-function onlyIf(kind: "repair" | "settings" | "upgrade" | "renew", isNeeded: boolean): Part[] {
+function onlyIf(
+  kind: "start" | "repair" | "settings" | "upgrade" | "renew",
+  isNeeded: boolean,
+): Part[] {
   return isNeeded ? [{ kind }] : [];
 }

@@ -6,6 +6,8 @@ const same: Differences = {
   missing: [],
   replaced: [],
   changedScripts: [],
+  startsServices: false,
+  damaged: [],
   extra: [],
   needsRepairs: false,
   changesSettings: false,

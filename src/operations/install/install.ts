@@ -8,7 +8,9 @@ import { InterruptedError, UsageError } from "../../errors.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import { describeChanges } from "../settings/settings.ts";
 import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
+import { orderContainerdRestarts } from "./containerd_restarts.ts";
 import { assertNoUpdate, assertScriptsCanRun } from "./earlier_clusters.ts";
 import {
   comparisonHint,
@@ -16,6 +18,7 @@ import {
   firstSteps,
   installHeading,
   installPlanFields,
+  leftOutHint,
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
@@ -54,8 +57,9 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const planned = await planInstallation(cluster, nodes, request.allowPartial);
   const { bootstrap, changed, joiningMasters } = planned;
   const isFirst = assets.clusterRecord === undefined;
+  const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   return {
-    document: installPlanFields(plan, nodes, planned, assets.directory),
+    document: installPlanFields(plan, nodes, planned, assets.directory, leftOut),
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
@@ -64,10 +68,10 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...repairStages(cluster, { onlyIfReady: true }),
     ],
     notes: loadBalancerNote(plan.definition, joiningMasters),
-    hints: comparisonHint(changed.length, nodes.length),
+    hints: [...comparisonHint(changed.length, nodes.length), ...leftOutHint(leftOut)],
     preflight: await quickPreflight(cluster, nodes, request),
     confirmation: ask("Run these scripts as root on these machines?"),
-    nextSteps: () => isFirst ? firstSteps(assets.directory) : [],
+    nextSteps: () => isFirst ? firstSteps(assets.directory) : leftOutHint(leftOut),
   };
 }
 
@@ -106,7 +110,7 @@ export function bootScriptStage(
     document: async () => installPlanFields(plan, nodes, await current(), directory),
     async run(sequence) {
       const installation = await current();
-      sequence.add(...await installation.run());
+      sequence.add(...await installation.run(await orderContainerdRestarts(cluster, nodes)));
       if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
       throw new InterruptedError("stopped before the final steps, which configure the cluster", [
         "run the same command again to finish",

@@ -5,6 +5,7 @@ import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
+import { settingFields } from "../settings/settings.ts";
 import type { Installation } from "./installation.ts";
 import type { BootstrapPlan } from "./plan_bootstrap.ts";
 
@@ -25,7 +26,11 @@ export const installPlanDocument = jsonDocument("InstallPlan", {
   })).describe("The selected nodes."),
   joiningMasters: z.array(z.string())
     .describe("Masters that join a running cluster. Add them to an external load balancer."),
+  settingsLeftOut: z.array(z.object(settingFields))
+    .describe("Settings of the definition that `install` does not change. `apply` does."),
 });
+
+type LeftOut = DocumentFields<typeof installPlanDocument>["settingsLeftOut"];
 
 type InstallationSummary = Pick<
   Installation,
@@ -38,6 +43,7 @@ export function installPlanFields(
   nodes: readonly NodeDefinition[],
   { bootstrap, inProgress, changed, joiningMasters }: InstallationSummary,
   assetsDir: string,
+  settingsLeftOut: LeftOut = [],
 ): DocumentFields<typeof installPlanDocument> {
   const { initialized, etcd } = bootstrap;
   return {
@@ -52,7 +58,18 @@ export function installPlanFields(
       changed: changed.includes(nodeName),
     })),
     joiningMasters,
+    settingsLeftOut,
   };
+}
+
+/** Boot scripts do not change the settings of a running cluster. */
+export function leftOutHint(settings: LeftOut): string[] {
+  if (settings.length === 0) return [];
+  return [
+    "install leaves out these settings, so they are not in effect:",
+    ...settings.map(({ name, from = "no value", to = "no value" }) => `  ${name}: ${from} → ${to}`),
+    "to change them: hakube apply DEFINITION",
+  ];
 }
 
 /** One line per boot script. */

@@ -88,21 +88,40 @@ export class Installation {
       .filter((name) => runs.nodes.get(name)?.facts.controlPlane === false);
   }
 
-  /** Runs the boot scripts on all nodes in parallel. @returns one outcome per node, in the definition's order */
-  async run(): Promise<NodeOutcome[]> {
-    const { nodes, runs, onEvent } = this.#options;
+  /**
+   * Runs the boot scripts on all nodes in parallel.
+   * @param turns names of nodes that wait until those before them have succeeded
+   * @returns one outcome per node, in the definition's order
+   */
+  async run(turns: readonly (readonly string[])[] = []): Promise<NodeOutcome[]> {
+    const { nodes, runs } = this.#options;
     const { returning } = this.bootstrap;
     if (returning !== undefined) {
       const { master, names } = returning;
       const allowed = await runs.run(master, "allow_return", { nodes: names.join(" ") });
       if (allowed.state !== "ok") return this.#skipOthers(allowed);
     }
-    const outcomes = await Promise.all(nodes.map(async ({ nodeName }) => {
-      const outcome = await this.#runPhase(nodeName, "node");
-      onEvent({ kind: "run-ended", node: nodeName, outcome });
-      return outcome;
-    }));
+    const waiting = new Map<string, Promise<NodeOutcome>>();
+    let before: Promise<NodeOutcome[]> = Promise.resolve([]);
+    for (const names of turns) {
+      const started = names.map((name) => [name, this.#runAfter(before, name)] as const);
+      for (const [name, outcome] of started) waiting.set(name, outcome);
+      before = Promise.all(started.map(([, outcome]) => outcome));
+    }
+    const all = nodes.map(({ nodeName }) => waiting.get(nodeName) ?? this.#runAfter([], nodeName));
+    const [outcomes] = await Promise.all([Promise.all(all), before]);
     return await this.#finishCluster(outcomes);
+  }
+
+  async #runAfter(before: Promise<NodeOutcome[]> | [], node: string): Promise<NodeOutcome> {
+    const outcome = (await before).every(({ state }) => state === "ok")
+      ? await this.#runPhase(node, "node")
+      : skippedOutcome(
+        node,
+        "not started: it would restart containerd, and another node has failed",
+      );
+    this.#options.onEvent({ kind: "run-ended", node, outcome });
+    return outcome;
   }
 
   async #runPhase(nodeName: string, phase: "node" | "cluster"): Promise<NodeOutcome> {

@@ -1,16 +1,19 @@
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { type OperationSequence, splitIntoBatches } from "../sequence.ts";
 
 export interface SettingsRollout {
   /** Names of all masters. They change one after another. */
   readonly masters: readonly string[];
-  /** Names of the workers. Those of a batch change at the same time. */
-  readonly workers: readonly (readonly string[])[];
+  readonly workers: readonly string[];
+  /** How many workers change at the same time, after the first one. */
+  readonly maxUnavailable: number;
   /** Addresses at which nodes may reach the API, although the definition has another one. */
   readonly oldAddresses: readonly string[];
   /** Whether API servers may start to check the certificates of kubelets. Then hakube must have signed them. */
   readonly needsNodeCertificates: boolean;
-  /** Whether the settings of kube-proxy change. */
+  /** Whether the settings of all kubelets change, and those of kube-proxy. */
+  readonly changesKubelet: boolean;
   readonly changesKubeProxy: boolean;
   /** undefined: Secrets are encrypted already, or stay unencrypted. */
   readonly encryption: EncryptionStart | undefined;
@@ -30,9 +33,9 @@ export async function applySettings(
   sequence: OperationSequence,
   rollout: SettingsRollout,
 ): Promise<void> {
-  const { masters, workers, oldAddresses, changesKubeProxy, encryption } = rollout;
+  const { masters, workers, oldAddresses, changesKubelet, changesKubeProxy, encryption } = rollout;
   if (rollout.needsNodeCertificates) {
-    await sequence.runAll([...masters, ...workers.flat()], "renew_kubelet");
+    await sequence.runAll([...masters, ...workers], "renew_kubelet");
   }
   if (encryption !== undefined && encryption.stage === undefined) {
     await encryption.advance("accepted");
@@ -40,20 +43,42 @@ export async function applySettings(
   if (oldAddresses.length > 0) {
     // The new address must work everywhere before anything uses it.
     for (const name of masters) await sequence.run(name, "api_address");
-    await sequence.runAll(workers.flat(), "api_address");
+    await sequence.runAll(workers, "api_address");
   }
   const addresses = { oldAddresses: oldAddresses.join(" ") };
   for (const [index, name] of masters.entries()) {
     await sequence.run(name, "apply_settings", {
       first: index === 0 ? "yes" : "no",
       kubeProxy: changesKubeProxy || oldAddresses.length > 0 ? "yes" : "no",
+      ...(changesKubelet && { kubelet: "later" }),
       ...addresses,
     });
   }
   if (encryption !== undefined && sequence.failed === undefined) {
     await encryptSecrets(sequence, masters, encryption);
   }
-  for (const batch of workers) await sequence.runAll(batch, "apply_settings", addresses);
+  await changeKubelets(sequence, rollout, { first: "no", ...addresses });
+}
+
+/** The first node is watched for longer. It is a worker if there is one, because pods there feel a wrong setting. */
+async function changeKubelets(
+  sequence: OperationSequence,
+  { masters, workers, maxUnavailable, changesKubelet }: SettingsRollout,
+  inputs: ScriptInputs,
+): Promise<void> {
+  const [first, ...others] = changesKubelet ? [...workers, ...masters] : [];
+  if (first !== undefined && sequence.failed === undefined) {
+    await sequence.run(first, "apply_settings", { ...inputs, kubelet: "first" });
+    const [coordinator = ""] = masters;
+    if (sequence.outcomes.some(({ state }) => state === "failed")) {
+      sequence.add(await sequence.runs.run(coordinator, "undo_settings"));
+    }
+  }
+  const batches = [
+    ...others.filter((name) => masters.includes(name)).map((name) => [name]),
+    ...splitIntoBatches(workers.filter((name) => name !== first), maxUnavailable),
+  ];
+  for (const batch of batches) await sequence.runAll(batch, "apply_settings", inputs);
 }
 
 /** Now all masters can read encrypted Secrets, so they may write them. */

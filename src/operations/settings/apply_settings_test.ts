@@ -10,10 +10,13 @@ async function play(
   failing?: string,
   oldAddresses: readonly string[] = [],
   needsNodeCertificates = false,
+  changesKubelet = false,
 ): Promise<string[]> {
   const log: string[] = [];
   const run = (node: string, operation: string, inputs: ScriptInputs = {}) => {
-    const text = `${node} ${operation}${inputs.first === "yes" ? " first" : ""}`;
+    const text = `${node} ${operation}${inputs.first === "yes" ? " first" : ""}${
+      inputs.kubelet ? `, kubelet ${inputs.kubelet}` : ""
+    }`;
     log.push(text);
     const state = text === failing ? "failed" as const : "ok" as const;
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
@@ -21,9 +24,11 @@ async function play(
   const advance = (next: string) => Promise.resolve(void log.push(next));
   await applySettings(new OperationSequence({ run }), {
     masters: ["m0", "m1"],
-    workers: [["w0", "w1"], ["w2"]],
+    workers: ["w0", "w1", "w2"],
+    maxUnavailable: 2,
     oldAddresses,
     needsNodeCertificates,
+    changesKubelet,
     changesKubeProxy: false,
     encryption: stage === "off" ? undefined : { keyName: "key1", stage, advance },
   });
@@ -64,4 +69,14 @@ Deno.test("applySettings() encrypts nothing before all masters can read it", asy
   assert.deepEqual(await play(undefined, masters[1]), ["accepted", ...masters]);
   assert.deepEqual(await play("accepted"), all.slice(1));
   assert.deepEqual(await play("used"), [...masters, ...encryption, ...workers]);
+});
+
+Deno.test("applySettings() tries the settings of the kubelets on one worker, and undoes them if they fail", async () => {
+  const tried = [
+    ...masters.map((run) => `${run}, kubelet later`),
+    "w0 apply_settings, kubelet first",
+  ];
+  const others = ["m0", "m1", "w1", "w2"].map((name) => `${name} apply_settings`);
+  assert.deepEqual(await play("off", undefined, [], false, true), [...tried, ...others]);
+  assert.deepEqual(await play("off", tried[2], [], false, true), [...tried, "m0 undo_settings"]);
 });

@@ -1,16 +1,12 @@
 import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
-import {
-  appliedSettings,
-  assertFixedSettings,
-  type RecordedSettings,
-} from "../../assets/cluster_settings.ts";
+import { assertFixedSettings, type RecordedSettings } from "../../assets/cluster_settings.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertAllReady } from "../../cluster/preconditions.ts";
-import { findReadyMasters } from "../../cluster/query_cluster.ts";
-import { assertNoManualSettings } from "../../cluster/settings/manual_settings.ts";
-import { correctedSettings } from "../../cluster/settings/settings_in_effect.ts";
+import { affectedNodes, describeDifference, inSettings } from "../../cluster/compare/difference.ts";
+import type { ClusterInEffect } from "../../cluster/observe_live_cluster.ts";
+import { correctedSettings, hasPatches } from "../../cluster/settings/settings_in_effect.ts";
 import type { QueryResults } from "../../cluster/state/query_nodes.ts";
-import { targetVersions, type UpgradeState } from "../../cluster/state/upgrade_state.ts";
+import { targetVersions } from "../../cluster/state/upgrade_state.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -34,32 +30,60 @@ export function findCorrectedSettings(
 }
 
 /**
- * @param state of the nodes that will change
- * @throws PreconditionError if a node is not healthy, or if settings that a person has changed would be lost
+ * @param nodes that have to be healthy, unless their own settings may be the reason why they are not
+ * @throws PreconditionError otherwise
  */
-export async function assertSettingsCanChange(
-  cluster: LiveCluster,
-  state: UpgradeState,
-  answers: SettingsAnswers,
-): Promise<void> {
-  const { plan, assets: { clusterRecord } } = cluster;
+export function assertSettingsCanChange(
+  { plan, assets: { clusterRecord } }: LiveCluster,
+  { state, differences, readyMasters }: ClusterInEffect,
+  nodes: readonly string[],
+): void {
   const { definition } = plan;
-  assertUpgradable(definition.clusterName, state, targetVersions(definition));
-  const masters = namesOf(
-    state.nodes.map(({ node }) => node).filter(({ role }) => role === "master"),
+  const excused = new Set(affectedNodes(inSettings(differences).filter(({ isOwn }) => isOwn)));
+  // If these are all masters, no API server may be left to report on the other nodes.
+  if (
+    readyMasters.length === 0 && definition.masters.some(({ nodeName }) => excused.has(nodeName))
+  ) {
+    return;
+  }
+  const selected = new Set(nodes);
+  const own = state.nodes.filter(({ node }) => selected.has(node.nodeName)).map((one) =>
+    excused.has(one.node.nodeName) && one.inCluster
+      ? { ...one, inCluster: { ...one.inCluster, isReady: true } }
+      : one
   );
-  assertAllReady(masters, await findReadyMasters(cluster), "new settings");
+  assertUpgradable(definition.clusterName, { ...state, nodes: own }, targetVersions(definition));
+  const masters = namesOf(own.map(({ node }) => node).filter(({ role }) => role === "master"));
+  assertAllReady(masters, [...readyMasters, ...excused], "new settings");
   if (startsEncryption(plan, clusterRecord) && (state.etcdMembers ?? []).length > masters.length) {
     throw new PreconditionError(
       `"${definition.clusterName}" has a master that is not in the definition, and that could not read encrypted Secrets`,
       ["to find it: hakube status DEFINITION", "to remove it: hakube reset DEFINITION NODE"],
     );
   }
-  assertNoManualSettings(definition.clusterName, {
-    answers: new Map([...answers].filter(([name]) => masters.includes(name))),
-    plan,
-    applied: appliedSettings(clusterRecord ?? {}),
-  });
+}
+
+/** @throws PreconditionError if a person has added settings to the control plane or to ConfigMaps, or may have */
+export function assertNothingIsLost(
+  { plan }: LiveCluster,
+  { differences, settings, observed: { stored } }: ClusterInEffect,
+): void {
+  // Without its ConfigMap, kubeadm cannot compare.
+  const unknown = !stored?.cluster || hasPatches(plan) ? [] : [...settings]
+    .filter(([, { manifests, controlPlane }]) => manifests === "" && controlPlane !== "");
+  const found = [
+    ...inSettings(differences).filter(({ isManual }) => isManual).map(describeDifference),
+    ...unknown.map(([name]) => `${name}: unknown, because kubeadm upgrade diff failed`),
+  ];
+  if (found.length === 0) return;
+  throw new PreconditionError(
+    `"${plan.definition.clusterName}" has settings that are not in the definition, and would be lost`,
+    [
+      ...found,
+      "to keep them, add them to kubeadm in the definition, then run: hakube render DEFINITION",
+      "to remove them: hakube apply --remove-settings DEFINITION",
+    ],
+  );
 }
 
 /** Whether the encryption of Secrets has to be turned on, or is not complete. */

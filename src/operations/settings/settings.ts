@@ -15,7 +15,12 @@ import {
 import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
 import { parseEncryptionKeys } from "../../assets/encryption_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { queryCluster, queryUpgradeState } from "../../cluster/query_cluster.ts";
+import {
+  affectedNodes,
+  describeDifference,
+  type SettingDifference,
+} from "../../cluster/compare/difference.ts";
+import { observeLiveCluster } from "../../cluster/observe_live_cluster.ts";
 import { configuredFlags } from "../../cluster/settings/settings_in_effect.ts";
 import { controlPlanePrograms } from "../../cluster/state/control_plane_flags.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -23,9 +28,13 @@ import { parseEndpoint } from "../../definition/endpoint.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Stage } from "../change.ts";
-import { type OperationSequence, splitIntoBatches } from "../sequence.ts";
+import type { OperationSequence } from "../sequence.ts";
 import { applySettings } from "./apply_settings.ts";
-import { assertSettingsCanChange, startsEncryption } from "./check_settings.ts";
+import {
+  assertNothingIsLost,
+  assertSettingsCanChange,
+  startsEncryption,
+} from "./check_settings.ts";
 
 /** A setting that changes. */
 export const settingFields = {
@@ -48,41 +57,68 @@ export function describeChanges(
   }));
 }
 
-/**
- * Gives nodes the Kubernetes settings of the definition, and records them in the assets.
- * @param record the settings that the cluster has
- * @param nodes that are in the cluster by then
- */
-export function settingsStage(
-  cluster: LiveCluster,
-  record: RecordedSettings,
-  nodes: readonly NodeDefinition[],
-  maxUnavailable: number,
-): Stage {
+/** How the settings of a cluster change. */
+export interface SettingsRequest {
+  /** The settings that the cluster has. */
+  readonly record: RecordedSettings;
+  /** What else is not in effect. */
+  readonly differences: readonly SettingDifference[];
+  /** The nodes that are in the cluster by then. */
+  readonly nodes: readonly NodeDefinition[];
+  readonly maxUnavailable: number;
+  /** Whether settings that a person has added may be removed. */
+  readonly removesSettings: boolean;
+}
+
+/** Gives nodes the Kubernetes settings of the definition, and records them in the assets. */
+export function settingsStage(cluster: LiveCluster, request: SettingsRequest): Stage {
   const { plan } = cluster;
-  const changes = describeChanges(record, plan).map(({ name, from, to, isNewDefault }) =>
-    `${name}${isNewDefault ? " (new default)" : ""}: ${from ?? "no value"} → ${to ?? "no value"}`
+  const { record, differences, nodes } = request;
+  const affected = new Set(affectedNodes(differences));
+  const forAll = concernsWorkers(record, plan) || differsInCluster(differences, "kubelet");
+  const changed = nodes.filter(({ role, nodeName }) =>
+    role === "master" || forAll || affected.has(nodeName)
   );
-  const hasWorkers = concernsWorkers(record, plan);
-  const changed = nodes.filter(({ role }) => role === "master" || hasWorkers);
+  const hasWorkers = changed.some(({ role }) => role === "worker");
   return {
     title: `settings, one master after another${
       hasWorkers ? ", then the kubelets" : ""
-    }; pods keep running`,
-    details: changes.length > 0
-      ? changes
-      : ["check them on all nodes again, because an earlier change may be incomplete"],
+    }; a change that harms its first node is undone`,
+    details: describeSettings(plan, request),
     listsAll: true,
     nodes: namesOf(changed),
     plan: withOldNames(plan, oldAddresses(record, plan)),
     async check() {
-      const state = await queryUpgradeState(cluster);
-      const own = { ...state, nodes: state.nodes.filter(({ node }) => nodes.includes(node)) };
-      const { answers } = await queryCluster(cluster, "settings");
-      await assertSettingsCanChange(cluster, own, answers);
+      const inEffect = await observeLiveCluster(cluster);
+      assertSettingsCanChange(cluster, inEffect, namesOf(nodes));
+      if (!request.removesSettings) assertNothingIsLost(cluster, inEffect);
     },
-    run: (sequence) => changeSettings(sequence, cluster, changed, maxUnavailable),
+    run: (sequence) => changeSettings(sequence, cluster, { ...request, nodes: changed }),
   };
+}
+
+function describeSettings(plan: ClusterPlan, { record, differences }: SettingsRequest): string[] {
+  const changes = describeChanges(record, plan);
+  // What the cluster lacks because of these changes is not listed again.
+  const isCovered = ({ setting, isOwn, isManual }: SettingDifference): boolean =>
+    changes.length > 0 && !isOwn && !isManual &&
+    (setting === undefined || changes.some(({ name }) => name === setting));
+  const lines = [
+    ...changes.map(({ name, from, to, isNewDefault }) =>
+      `${name}${isNewDefault ? " (new default)" : ""}: ${from ?? "no value"} → ${to ?? "no value"}`
+    ),
+    ...differences.filter((one) => !isCovered(one)).map(describeDifference),
+  ];
+  return lines.length > 0
+    ? lines
+    : ["check them on all nodes again, because an earlier change may be incomplete"];
+}
+
+function differsInCluster(
+  differences: readonly SettingDifference[],
+  wanted: SettingDifference["program"],
+): boolean {
+  return differences.some(({ program, node }) => program === wanted && node === undefined);
 }
 
 /** Whether workers may have to change too, and not only the programs of the control plane. */
@@ -112,8 +148,7 @@ function withOldNames(plan: ClusterPlan, addresses: readonly string[]): ClusterP
 async function changeSettings(
   sequence: OperationSequence,
   { plan, assets, ports }: LiveCluster,
-  nodes: readonly NodeDefinition[],
-  maxUnavailable: number,
+  { nodes, differences, maxUnavailable }: SettingsRequest,
 ): Promise<void> {
   const before: RecordedSettings = assets.clusterRecord ?? {};
   const settings = clusterSettings(plan);
@@ -137,15 +172,23 @@ async function changeSettings(
     advance: (next: ClusterRecord["encryption"]) =>
       record({ ...current, encryptionAtRest: true }, next),
   };
-  const names = (wanted: string) => namesOf(nodes.filter(({ role }) => role === wanted));
+  // A node with wrong settings may be down. Then no other one should restart before it works again.
+  const own = new Set(affectedNodes(differences.filter(({ isOwn }) => isOwn)));
+  const { master = [], worker = [] } = Object.groupBy(
+    nodes.toSorted((one, other) => +own.has(other.nodeName) - +own.has(one.nodeName)),
+    ({ role }) => role,
+  );
+  const changes = (program: "kubelet" | "kubeProxy"): boolean =>
+    differsInCluster(differences, program) ||
+    applied.some((one) => !isDeepStrictEqual(one[program], settings[program]));
   await applySettings(sequence, {
-    masters: names("master"),
-    workers: splitIntoBatches(names("worker"), maxUnavailable),
+    masters: namesOf(master),
+    workers: namesOf(worker),
+    maxUnavailable,
     oldAddresses: oldAddresses(before, plan),
     needsNodeCertificates: startsCheckingKubelets(before, plan),
-    changesKubeProxy: applied.some(({ kubeProxy }) =>
-      !isDeepStrictEqual(kubeProxy, settings["kubeProxy"])
-    ),
+    changesKubelet: changes("kubelet"),
+    changesKubeProxy: changes("kubeProxy"),
     encryption,
   });
   if (sequence.failed === undefined) await replaceSettings(ports, assets.directory, { settings });

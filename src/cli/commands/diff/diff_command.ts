@@ -16,7 +16,7 @@ export function addDiffCommand(program: Program, context: CommandContext): void 
     .addOption(
       new Option(
         "--against <what>",
-        "compare with the assets, or with the scripts that last ran on the nodes",
+        "compare with the assets, or with the scripts, settings and services on the nodes",
       )
         .choices(["assets", "nodes"] as const).default("assets" as const),
     )

@@ -2,13 +2,21 @@ import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
 import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
+import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
+import {
+  describeDifference,
+  type Difference,
+  differenceFields,
+} from "../../../cluster/compare/difference.ts";
+import { nodePaths } from "../../../plan/node_paths.ts";
+import { exitCodeOf } from "../../output/error_report.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
+import { namesOf, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes } from "../../../errors.ts";
 import { type ClusterPlan, scriptPath, sshKeyPath } from "../../../plan/plan.ts";
-import type { LauncherSession } from "../../../runs/launcher.ts";
+import type { ObservedState } from "../../../cluster/state/observe_cluster.ts";
 import { readLastScript } from "../../../runs/read_log.ts";
-import { safe } from "../../../safe_text.ts";
+import { safe, safeLines } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { ScriptComparer } from "../../output/compare_scripts.ts";
 import {
@@ -24,6 +32,8 @@ import {
 import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
 import {
+  observeReached,
+  type ReachedNodes,
   reachNodes,
   type ReadOptions,
   visitNodes,
@@ -36,7 +46,8 @@ export type DiffOptions = ReadOptions & {
   readonly exitCode?: true | undefined;
 };
 
-type Differences = Visits<FileDifference>;
+/** The files that differ, and what else is not in effect on the nodes. */
+type Differences = Visits<FileDifference> & { readonly inEffect?: readonly Difference[] };
 
 /** `hakube diff`: load, preview a render, compare it with the assets or the nodes, report. */
 export async function runDiff(
@@ -58,7 +69,8 @@ export async function runDiff(
 
   const ownWords = wordsOfScripts(plan);
   printDifferences(preview, differences, { ...options, ownWords }, terminal);
-  const isDifferent = differences.results.length > 0 && options.exitCode;
+  const { results, inEffect = [] } = differences;
+  const isDifferent = results.length + inEffect.length > 0 && options.exitCode;
   context.setExitCode(differences.exitCode || (isDifferent ? exitCodes.different : 0));
 }
 
@@ -85,7 +97,7 @@ function assetsOfNode({ definition, nodes }: ClusterPlan, { nodeName }: NodeDefi
   ];
 }
 
-/** Compares the new scripts with those that last ran on the nodes. Unreachable nodes do not stop the comparison. */
+/** Compares the cluster with the definition. Unreachable nodes do not stop the comparison. */
 async function compareWithNodes(
   preview: RenderPreview,
   plan: ClusterPlan,
@@ -93,56 +105,82 @@ async function compareWithNodes(
   options: DiffOptions,
   context: CommandContext,
 ): Promise<Differences> {
+  const withMasters = [...new Set([...plan.definition.masters, ...nodes])];
+  await using access = await reachNodes(plan, withMasters, options, context);
+  const observed = await observeReached(plan, nodes, access, context.ports);
+  const names = new Set(namesOf(nodes));
+  const failures = [...observed.failures].filter(([name]) => names.has(name));
+  const scripts = await compareScripts(preview, plan, nodes, observed, access);
+  const codes = [scripts.exitCode, ...failures.map(([, error]) => exitCodeOf(error))].filter(
+    Boolean,
+  );
+  return {
+    results: scripts.results,
+    failed: [
+      ...failures.map(([node, { message }]) => ({ node, reason: message })),
+      ...scripts.failed,
+    ],
+    exitCode: codes.length === 0 ? 0 : Math.min(...codes),
+    inEffect: (await compareCluster(plan, observed, access.assets))
+      .filter(({ node, repair }) =>
+        repair !== "changed-script" && (node === undefined || names.has(node))
+      ),
+  };
+}
+
+/** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */
+async function compareScripts(
+  preview: RenderPreview,
+  { definition }: ClusterPlan,
+  nodes: readonly NodeDefinition[],
+  observed: ObservedState,
+  access: ReachedNodes,
+): Promise<Visits<FileDifference>> {
+  const changed: NodeDefinition[] = [];
+  for (const node of nodes) {
+    const files = observed.nodes.get(node.nodeName)?.files;
+    const last = files?.get(nodePaths.lastScript)?.sha256;
+    if (files && last !== sha256(await preview.script(node.nodeName))) changed.push(node);
+  }
   const comparer = new ScriptComparer();
-  await using access = await reachNodes(plan, nodes, options, context);
-  return await visitNodes(nodes, access, async (name, open) => {
-    const path = scriptPath(plan.definition, name);
-    const difference = await compareScript(
-      await open(),
-      path,
-      await preview.script(name),
-      comparer,
-    );
+  return await visitNodes(changed, access, async (name, open) => {
+    const session = await open();
+    const hasRun = session.facts.scriptSha256 !== "";
+    if (!hasRun) session.detach();
+    const last = hasRun ? await readLastScript(session) : undefined;
+    const path = scriptPath(definition, name);
+    const difference = scriptDifference(path, last, await preview.script(name), comparer);
     return difference === undefined ? [] : [difference];
   });
 }
 
-/** Downloads the node's last script only if its checksum differs, because most scripts are the same. */
-async function compareScript(
-  session: LauncherSession,
-  path: string,
-  script: string,
-  comparer: ScriptComparer,
-): Promise<FileDifference | undefined> {
-  const { scriptSha256 } = session.facts;
-  if (scriptSha256 !== "" && scriptSha256 !== sha256(script)) {
-    return scriptDifference(path, await readLastScript(session), script, comparer);
-  }
-  session.detach();
-  return scriptDifference(path, scriptSha256 === "" ? undefined : script, script);
-}
-
 function printDifferences(
   preview: RenderPreview,
-  { results: files, failed: unreachable }: Differences,
+  { results: files, failed: unreachable, inEffect = [] }: Differences,
   { against, json, quiet, verbose, ownWords }: DiffOptions & Pick<DiffTextOptions, "ownWords">,
   terminal: Terminal,
 ): void {
   if (json) {
-    const fields = diffFields(against, files, unreachable, preview.onlyScripts);
+    const fields = diffFields(
+      against,
+      files,
+      unreachable,
+      preview.onlyScripts,
+      inEffect.map(differenceFields),
+    );
     printDocument<typeof diffDocument>(terminal, fields);
     return;
   }
   const shown = { color: terminal.outColor, each: verbose ?? false, ownWords };
-  terminal.out(diffText(files, shown));
+  terminal.out(safe`${diffText(files, shown)}${safeLines(inEffect.map(describeDifference))}`);
   if (quiet) return;
   for (const { node, reason } of unreachable) warn(terminal, `${node}: ${reason}`);
   if (against === "assets") printAssetNotes(preview, terminal);
-  if (files.length > 0 || unreachable.length > 0) return;
+  if (files.length + inEffect.length + unreachable.length > 0) return;
   terminal.err(
     against === "assets"
       ? safe`no changes: ${preview.report.directory} is up to date\n`
-      : safe`no changes: the nodes have run the current scripts\n`,
+      : safe`no changes: the nodes have run the current scripts, and have their settings\n`,
   );
 }
 

@@ -1,23 +1,30 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
-import { readStateScript } from "../../../assets/templates.ts";
-import { type MasterObservation, observeMasters } from "../../../cluster/state/observe_masters.ts";
+import { isRenderedFrom } from "../../../assets/definition_digest.ts";
+import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
+import type { MasterObservation } from "../../../cluster/state/observe_masters.ts";
+import { checkDifferences, checkUnreadWorkers } from "../../../cluster/status/check_differences.ts";
+import { allNodes } from "../../../definition/cluster_definition.ts";
 import { checkCluster } from "../../../cluster/status/check_cluster.ts";
-import { type ClusterStatus, clusterStatusSchema } from "../../../cluster/status/cluster_status.ts";
+import {
+  type ClusterStatus,
+  clusterStatusSchema,
+  note,
+} from "../../../cluster/status/cluster_status.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
-import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
+import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { findingsText, statusText } from "./status_view.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
   commands: ["status"],
-  meaning: "The state of the cluster, as its masters see it.",
+  meaning: "The state of the cluster, and how it differs from the definition.",
 }, clusterStatusSchema.shape);
 
-/** Seconds to wait for the login to a master. */
+/** Seconds to wait for the login to a node. */
 const timeoutSeconds = 8;
 
 /**
@@ -35,19 +42,30 @@ export async function runStatus(
   const { definition } = plan;
   await using access = await reachNodes(
     plan,
-    definition.masters,
+    allNodes(definition),
     { ...options, timeoutSeconds },
     context,
   );
-  const program = await readStateScript(ports.files);
-  const observations = await observeMasters(definition, { ...access, program });
-  assertMasterReached(observations);
+  const observed = await observeReached(plan, definition.workers, access, ports);
+  assertMasterReached(observed.masters);
+  const { assets } = access;
   const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
+  const unrendered =
+    "the definition has changed since the last render; to see how: hakube diff DEFINITION";
   const status = withDefinitionPath(
-    checkCluster(plan, observations, ports.clock.now(), {
-      keys,
-      record: access.assets?.clusterRecord,
-    }),
+    checkCluster(
+      plan,
+      observed.masters,
+      ports.clock.now(),
+      { keys, record: assets?.clusterRecord },
+      [
+        ...checkUnreadWorkers(plan, observed),
+        ...checkDifferences(await compareCluster(plan, observed, assets)),
+        ...(assets && !isRenderedFrom(assets.manifest, definition)
+          ? [note("not-rendered", unrendered)]
+          : []),
+      ],
+    ),
     clusterArguments(path, options.assetsDir),
   );
   if (options.json) {

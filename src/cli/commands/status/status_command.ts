@@ -7,8 +7,8 @@ export function addStatusCommand(program: Program, context: CommandContext): voi
   withLoginOptions(clusterCommand(program, "status"))
     .summary("check the health of the cluster")
     .description(
-      "Check nodes, etcd, certificates, versions and the load balancer.\n\n" +
-        "hakube logs in to all masters and changes nothing. The exit code is 7 if the cluster is unhealthy.",
+      "Check nodes, etcd, certificates and the load balancer, and compare the running settings, services and files with the definition.\n\n" +
+        "hakube logs in to all nodes and changes nothing. The exit code is 7 if the cluster is unhealthy.",
     )
     .addHelpText("after", example("hakube status", "hakube --json status | jq .findings"))
     .action(async (path, _options, command) => {

@@ -100,13 +100,16 @@ function etcdText(etcd: EtcdStatus | undefined): string {
   return `etcd: ${healthy} of ${voters} members healthy, ${verdict}`;
 }
 
-function loadBalancerText({ address, readyFrom, notReadyFrom }: LoadBalancerStatus): string {
+function loadBalancerText(
+  { address, readyFrom, notReadyFrom, heldBy }: LoadBalancerStatus,
+): string {
   const state = notReadyFrom.length === 0
     ? "ready"
     : readyFrom.length === 0
     ? "not ready"
     : `ready from ${readyFrom.join(", ")}; not ready from ${notReadyFrom.join(", ")}`;
-  return `load balancer ${address}: ${state}`;
+  const holders = heldBy === undefined ? "" : `; virtual IP on ${heldBy.join(", ") || "no master"}`;
+  return `load balancer ${address}: ${state}${holders}`;
 }
 
 /** Formats an age in its largest unit, like kubectl: `12d`, `3h`, `5m`, `40s`. */

@@ -1,0 +1,58 @@
+import type { UnverifiedAssets } from "../../assets/check_assets.ts";
+import { valueAt } from "../../definition/json_path.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
+import { coreDNSPatch } from "../../plan/node_settings.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import { nodesWithOldMasters } from "../old_masters.ts";
+import type { ObservedState } from "../state/observe_cluster.ts";
+import { observedNodes } from "../state/observe_masters.ts";
+import { compareNode } from "./compare_node.ts";
+import { compareSettings } from "./compare_settings.ts";
+import type { Difference } from "./difference.ts";
+
+/**
+ * Finds what is not as the definition says. Nodes, versions and certificates have their own checks.
+ * @param assets without them, files are not compared
+ */
+export async function compareCluster(
+  plan: ClusterPlan,
+  observed: ObservedState,
+  assets: Pick<UnverifiedAssets, "read" | "clusterRecord"> | undefined,
+): Promise<Difference[]> {
+  const nodes = new Map(
+    [...observed.nodes].filter(([, { files }]) => files.has(nodePaths.kubeletKubeconfig)),
+  );
+  const onNodes: Difference[] = [];
+  for (const nodePlan of plan.nodes) {
+    const found = nodes.get(nodePlan.node.nodeName);
+    if (found !== undefined) onNodes.push(...await compareNode(plan, nodePlan, found, assets));
+  }
+  return [
+    ...compareSettings(plan, { ...observed, nodes }, assets?.clusterRecord ?? {}),
+    ...compareDns(plan, observed),
+    ...compareKnownMasters(plan, observed),
+    ...onNodes,
+  ];
+}
+
+/** kubeadm replaces the Deployment in each upgrade. Other rules than hakube's are those of the user, and stay. */
+function compareDns({ definition }: ClusterPlan, { stored }: ObservedState): Difference[] {
+  if (stored?.dnsPod === undefined || coreDNSPatch(definition) === undefined) return [];
+  if (valueAt(stored.dnsPod, ["topologySpreadConstraints"]) !== undefined) return [];
+  const message = "CoreDNS lacks the rules that spread its pods over nodes";
+  return [{ rule: "dns-rules", message, repair: "dns", isNote: true }];
+}
+
+/** Finds load balancers on nodes that do not know all masters of the cluster, or know former ones. */
+function compareKnownMasters({ definition }: ClusterPlan, observed: ObservedState): Difference[] {
+  const nodes = observedNodes(observed.masters);
+  const joined = definition.masters.filter(({ nodeName }) =>
+    nodes.some(({ name }) => name === nodeName)
+  );
+  return nodesWithOldMasters(definition, nodes, joined).map(({ nodeName }) => ({
+    rule: "old-masters",
+    node: nodeName,
+    message: "its load balancer has an old list of masters",
+    repair: "boot-script",
+  }));
+}

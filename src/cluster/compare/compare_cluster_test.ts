@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { firstReleaseAnswer } from "../../../tests/fakes/first_release.ts";
+import { inEffectAnswer, storedAnswer } from "../../../tests/fakes/nodes_in_effect.ts";
+import { observedMasters } from "../../../tests/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { sha256 } from "../../assets/digest.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import { parseNodeInEffect } from "../state/node_in_effect.ts";
+import type { ObservedState } from "../state/observe_cluster.ts";
+import { parseStoredState } from "../state/stored_state.ts";
+import { checkDifferences } from "../status/check_differences.ts";
+import { compareCluster } from "./compare_cluster.ts";
+import { compareSecrets } from "./compare_files.ts";
+import { describeDifference } from "./difference.ts";
+
+function planWith(overrides: Partial<ClusterDefinition> = {}): ClusterPlan {
+  return planCluster(resolvedDefinition(overrides));
+}
+
+function observe(plan: ClusterPlan, change: object = {}): ObservedState {
+  return {
+    masters: observedMasters(plan),
+    nodes: new Map(plan.nodes.map(({ node: { nodeName, role } }) => {
+      const answer = inEffectAnswer(nodeName, { installed: plan, script: "" });
+      return [nodeName, parseNodeInEffect(role === "master" ? { ...answer, ...change } : answer)];
+    })),
+    failures: new Map(),
+    stored: parseStoredState(storedAnswer(plan)),
+    upgrading: "",
+  };
+}
+
+async function findingsOfFirstRelease(overrides: Partial<ClusterDefinition> = {}) {
+  const plan = planWith(overrides);
+  const { cluster, kubelet, kubeProxy, ...own } = firstReleaseAnswer();
+  const observed = observe(plan, { ...own, kubelet, running: "" });
+  const stored = { ...observed.stored ?? assert.fail(), cluster, kubelet, kubeProxy };
+  const nodes = new Map([...observed.nodes].filter(([name]) => name.startsWith("m")));
+  return checkDifferences(await compareCluster(plan, { ...observed, nodes, stored }, undefined));
+}
+
+Deno.test("compareCluster() only notes the new defaults that a cluster lacks", async () => {
+  const findings = await findingsOfFirstRelease();
+  assert.deepEqual(findings.map(({ rule, severity }) => `${severity} ${rule}`), [
+    "note new-defaults",
+  ]);
+  assert.match(findings[0]?.message ?? "", /new defaults for 11 settings/);
+});
+
+Deno.test("compareCluster() leaves a setting of the user a problem", async () => {
+  const kubeadm = { ...resolvedDefinition().kubeadm, kubeletConfiguration: { podPidsLimit: 100 } };
+  const [first] = await findingsOfFirstRelease({ kubeadm });
+  assert.deepEqual([first?.severity, first?.rule], ["problem", "kubelet-configuration"]);
+  assert.match(first?.message ?? "", /podPidsLimit .* has no value instead of 100/);
+});
+
+Deno.test("compareCluster() finds load balancers on nodes with an old list of masters", async () => {
+  const old = async (plan: ClusterPlan, from: string | RegExp, to: string) => {
+    const masters = observedMasters(plan, (answer) => ({
+      ...answer,
+      cluster: { ...answer.cluster, nodes: answer.cluster.nodes.replaceAll(from, to) },
+    }));
+    const differences = await compareCluster(plan, { ...observe(plan), masters }, undefined);
+    return differences.map(({ node, rule }) => `${node} ${rule}`);
+  };
+  const local = planWith({ loadBalancer: { type: "local" } });
+  assert.deepEqual(await old(local, "", ""), []);
+  assert.deepEqual(await old(local, /^(w1.*10\.88\.0\.11),10\.88\.0\.12/gm, "$1"), [
+    "w1 old-masters",
+  ]);
+  assert.deepEqual(await old(local, /^(w0.*10\.88\.0\.11),/gm, "$1,10.88.0.99,"), [
+    "w0 old-masters",
+  ]);
+  // A master that has left the cluster, but not the definition, may be in the lists or not.
+  assert.deepEqual(await old(local, /^m2\t.*\n|,10\.88\.0\.12(?=")/gm, ""), []);
+  // With keepalived, workers have no load balancer.
+  const loadBalancer = { type: "keepalived", interface: undefined, virtualRouterId: 51 } as const;
+  assert.deepEqual(await old(planWith({ loadBalancer }), /"hakube\/masters"/g, '"other"'), [
+    "m0 old-masters",
+    "m1 old-masters",
+    "m2 old-masters",
+  ]);
+});
+
+Deno.test("compareSecrets() finds a changed key, but not the newer key of a renewed certificate", async () => {
+  const plan = planWith();
+  const pair = "/etc/etcd/pki/peer";
+  const assets = {
+    read: (path: string) => Promise.resolve(new TextEncoder().encode(path.slice(-8))),
+  };
+  const compare = async (certificate: string, key: string) => {
+    const secrets = new Map([[`${pair}.crt`, sha256(certificate)], [`${pair}.key`, sha256(key)]]);
+    const found = parseNodeInEffect(inEffectAnswer("m0", { installed: plan, script: "", secrets }));
+    const differences = await compareSecrets(getNodePlan(plan, "m0"), found, `${pair}.key`, assets);
+    return differences.map(describeDifference);
+  };
+  assert.deepEqual(await compare("peer.pem", "-key.pem"), []);
+  assert.deepEqual(await compare("peer.pem", "other"), [`${pair}.key was changed`]);
+  assert.deepEqual(await compare("renewed", "other"), []);
+});

@@ -1,0 +1,132 @@
+import {
+  type ClusterSettings,
+  type SettingChange,
+  settingChanges,
+} from "../../assets/cluster_settings.ts";
+import { earlierFlags } from "../../assets/earlier_releases/defaults.ts";
+import { isObject } from "../../json.ts";
+import {
+  changedLines,
+  controlPlaneSettings,
+  removedSettings,
+} from "../settings/manual_settings.ts";
+import { configuredFlags, hasPatches, withFlagsOf } from "../settings/settings_in_effect.ts";
+import {
+  type ControlPlaneFlags,
+  controlPlanePrograms,
+  parseControlPlaneFlags,
+  parseRunningFlags,
+  programNames,
+} from "../state/control_plane_flags.ts";
+import type { NodeInEffect } from "../state/node_in_effect.ts";
+import { parseYaml } from "../state/parse_yaml.ts";
+import type { SettingDifference } from "./difference.ts";
+import {
+  type Comparison,
+  inConfigMap,
+  settingRules,
+  shorten,
+  unwanted,
+  wrongValue,
+} from "./setting_differences.ts";
+
+const program = "controlPlane";
+
+/** Compares the API servers, controller managers and schedulers, and what the cluster stores for new masters. */
+export function compareControlPlanes(comparison: Comparison): SettingDifference[] {
+  const { plan, observed, wanted } = comparison;
+  const document = parseYaml(observed.stored?.cluster ?? "");
+  const stored = isObject(document) ? document as ClusterSettings : undefined;
+  return [
+    ...(observed.stored === undefined ? [] : compareStored(stored, comparison)),
+    ...plan.definition.masters.flatMap(({ nodeName }) => {
+      const found = observed.nodes.get(nodeName)?.controlPlane;
+      if (found === undefined) return [];
+      return compareMaster(found, stored ?? wanted, comparison)
+        .map((difference) => ({ ...difference, node: nodeName }));
+    }),
+  ];
+}
+
+function lacking(message: string): SettingDifference {
+  return { rule: settingRules[program], message, repair: "settings", program };
+}
+
+function compareStored(
+  stored: ClusterSettings | undefined,
+  comparison: Comparison,
+): SettingDifference[] {
+  const { plan, wanted } = comparison;
+  const place = inConfigMap(program);
+  if (stored === undefined) return [lacking(`the settings${place} are missing`)];
+  const flags = configuredFlags(stored);
+  const present = controlPlaneSettings(stored);
+  return [
+    ...changedFlags(flags, comparison).map((change) => wrongValue(program, plan, place, change)),
+    ...controlPlaneSettings(wanted)
+      .filter((setting) => !setting.startsWith("--") && !present.includes(setting))
+      .map((setting) => lacking(`${setting} is missing${place}`)),
+    ...additional(present, flags, place, comparison),
+  ];
+}
+
+/** @param stored the settings that all masters should have until the next change */
+function compareMaster(
+  found: NodeInEffect["controlPlane"],
+  stored: ClusterSettings,
+  comparison: Comparison,
+): SettingDifference[] {
+  const { plan } = comparison;
+  const written = parseControlPlaneFlags(found.controlPlane);
+  const missing = controlPlanePrograms.filter((one) => written[one] === undefined)
+    .map((one) => lacking(`its manifest of ${programNames[one]} is missing or damaged`));
+  const own = (one: SettingDifference): SettingDifference => ({ ...one, isOwn: true });
+  if (hasPatches(plan)) return missing.map(own);
+  const common = changedFlags(configuredFlags(stored), comparison);
+  // A program can run with other flags than its manifest has, for example from a copy of that file.
+  const changes = [parseRunningFlags(found.running), written]
+    .flatMap((flags) => changedFlags(flags, comparison));
+  const place = " in /etc/kubernetes/manifests";
+  const storedSettings = controlPlaneSettings(stored);
+  return [
+    ...new Map(changes.toReversed().map((change) => [change.name, change])).values()
+      .map((change) => ({
+        ...wrongValue(program, plan, "", change),
+        isOwn: !common.some(({ name, from }) => name === change.name && from === change.from),
+      })),
+    ...[
+      ...missing,
+      ...additional(removedSettings(found.manifests), written, place, comparison),
+      ...deletedSettings(found.manifests)
+        .filter((setting) => !setting.startsWith("--") || !storedSettings.includes(setting))
+        .map((setting) => lacking(`${shorten(setting)} is missing${place}`)),
+    ].map(own),
+  ];
+}
+
+/** The flags of the definition that have other values. */
+function changedFlags(flags: ControlPlaneFlags, { plan, wanted }: Comparison): SettingChange[] {
+  return settingChanges({ settings: withFlagsOf([flags], wanted) }, plan);
+}
+
+/** The settings that the definition does not have. Another value for one of its flags does not count. */
+function additional(
+  settings: readonly string[],
+  flags: ControlPlaneFlags,
+  place: string,
+  { wanted, earlier }: Comparison,
+): SettingDifference[] {
+  const defined = [wanted, withFlagsOf([flags], wanted)].flatMap(controlPlaneSettings);
+  const known = earlier.flatMap(controlPlaneSettings);
+  return settings.filter((setting) => ![...defined, ...earlierFlags].includes(setting))
+    .map((setting) => unwanted(program, setting, place, !known.includes(setting)));
+}
+
+/** The flags and volumes that kubeadm would add to a manifest. It mounts some directories only if they exist. */
+function deletedSettings(diff: string): string[] {
+  const nameOf = (setting: string): string => setting.replace(/=.*/s, "");
+  const replaced = removedSettings(diff).map(nameOf);
+  return changedLines(diff, "+").filter((line) =>
+    /^(--|mountPath: \/(etc\/kubernetes|var\/log)\/)/.test(line) && !replaced.includes(nameOf(line))
+  );
+}

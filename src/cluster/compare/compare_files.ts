@@ -1,0 +1,102 @@
+import type { UnverifiedAssets } from "../../assets/check_assets.ts";
+import { sha256 } from "../../assets/digest.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
+import type { NodePlan, PlannedSecret } from "../../plan/plan.ts";
+import type { NodeFile, NodeInEffect } from "../state/node_in_effect.ts";
+import type { Difference } from "./difference.ts";
+
+/** Only some runs write the files of these steps. */
+const unevenSteps: readonly string[] = ["upgrade", "network", "cloud"];
+
+/** Compares the files that a boot script has written. @param script its text */
+export function compareFiles(
+  nodePlan: NodePlan,
+  found: NodeInEffect,
+  script: string,
+): Difference[] {
+  // The plan is of today's definition and hakube. The script may be older.
+  const planned = nodePlan.files.filter(({ step, path, content }) =>
+    !unevenSteps.includes(step) && script.includes(path) && script.includes(content)
+  );
+  return [
+    ...planned.flatMap(({ step, path, mode, content }) =>
+      compareFile(path, found.files.get(path), { mode, sha256: sha256(content) })
+        // Its member has to restart, which only an upgrade does safely.
+        .map((one): Difference => step === "etcd" ? { ...one, repair: "etcd" } : one)
+    ),
+    ...compareServiceScripts(nodePlan, found, script),
+  ];
+}
+
+function compareFile(
+  path: string,
+  file: NodeFile | undefined,
+  expected: Partial<NodeFile>,
+): Difference[] {
+  const differs = (key: keyof NodeFile): boolean => (expected[key] ?? file?.[key]) !== file?.[key];
+  const problem = file === undefined
+    ? "is missing"
+    : differs("sha256")
+    ? "was changed"
+    : differs("mode")
+    ? `has the mode ${file.mode} instead of ${expected.mode}`
+    : differs("owner") && `belongs to ${file.owner} instead of ${expected.owner}`;
+  return problem ? [{ rule: "file", message: `${path} ${problem}`, repair: "boot-script" }] : [];
+}
+
+/** The scripts of hakube's services are here-documents of the boot script. */
+function compareServiceScripts(
+  { node }: NodePlan,
+  { files, units, keepalivedSha256 }: NodeInEffect,
+  script: string,
+): Difference[] {
+  const texts = script.matchAll(/<<'END_OF_SCRIPT'\n(.*?\n)END_OF_SCRIPT\n/gs);
+  const digests = new Set(texts.map(([, text = ""]) => sha256(text)));
+  const scripts = Object.entries({
+    "hakube-api-failover": nodePaths.apiFailoverScript,
+    "hakube-snapshot.timer": nodePaths.snapshotScript,
+    "hakube-autoscaling": nodePaths.autoscalingScript,
+  }).filter(([unit]) => units.has(unit)).flatMap(([, path]) => {
+    const file = files.get(path);
+    return compareFile(path, file, digests.has(file?.sha256 ?? "") ? {} : { sha256: "other" });
+  });
+  if (!script.includes("\nkeepalived_configuration() {")) return scripts;
+  const check = nodePaths.keepalivedCheck[node.packageManager];
+  const configuration = keepalivedSha256 === "" ? {} : { sha256: keepalivedSha256 };
+  return [
+    ...scripts,
+    ...compareFile(nodePaths.keepalived, files.get(nodePaths.keepalived), configuration),
+    ...compareFile(check, files.get(check), { mode: "0755" }),
+  ];
+}
+
+/**
+ * Finds certificates and keys that are missing, or that others can read. The assets may have newer or older ones, so the
+ * content of a key only counts if the node has the same certificate as the assets.
+ */
+export async function compareSecrets(
+  { secrets }: NodePlan,
+  { files }: NodeInEffect,
+  script: string,
+  assets: Pick<UnverifiedAssets, "read">,
+): Promise<Difference[]> {
+  const digestOf = async (secret: PlannedSecret | undefined): Promise<string | undefined> => {
+    const bytes = secret?.source.kind === "asset"
+      ? await assets.read(secret.source.path)
+      : undefined;
+    return bytes && sha256(bytes);
+  };
+  const byPath = new Map(secrets.map((secret) => [secret.installAs?.path, secret]));
+  const differences: Difference[] = [];
+  for (const secret of secrets) {
+    if (secret.installAs === undefined || !script.includes(secret.installAs.path)) continue;
+    const { path, mode, owner } = secret.installAs;
+    const half = path.replace(/\/sa\.key$/, "/sa.pub").replace(/\.key$/, ".crt");
+    const isComparable = half !== path && files.has(half) &&
+      await digestOf(byPath.get(half)) === files.get(half)?.sha256;
+    const digest = isComparable ? await digestOf(secret) : undefined;
+    const expected = { mode, owner, ...(digest !== undefined && { sha256: digest }) };
+    differences.push(...compareFile(path, files.get(path), expected));
+  }
+  return differences;
+}

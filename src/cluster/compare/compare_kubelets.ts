@@ -1,0 +1,84 @@
+import type { JsonValue } from "../../definition/cluster_definition.ts";
+import { isObject } from "../../json.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
+import { differentFields, isSameValue } from "../settings/compare_fields.ts";
+import { unknownFields } from "../settings/manual_settings.ts";
+import { hasPatches } from "../settings/settings_in_effect.ts";
+import { parseYaml } from "../state/parse_yaml.ts";
+import { hasMissed } from "./compare_services.ts";
+import type { SettingDifference } from "./difference.ts";
+import { type Comparison, settingRules, shorten, wrongValue } from "./setting_differences.ts";
+
+/** kubeadm sets these on each node. */
+const ownFields: readonly string[] = ["containerRuntimeEndpoint", "resolvConf"];
+
+/** A compromised worker must not fill the screen. */
+const maxPerNode = 20;
+
+/** Finds kubelets whose settings are neither those of the definition, nor those that the cluster stores. */
+export function compareKubelets(comparison: Comparison): SettingDifference[] {
+  const { plan, observed } = comparison;
+  const { patches } = plan.definition.kubeadm.joinConfiguration;
+  const stored = parseYaml(observed.stored?.kubelet ?? "");
+  // Most nodes have the same file.
+  const byText = new Map<string, SettingDifference[]>();
+  return plan.nodes.flatMap(({ node: { nodeName } }) => {
+    const found = observed.nodes.get(nodeName);
+    if (found === undefined) return [];
+    const differences = hasPatches(plan) || patches !== undefined
+      ? []
+      : byText.get(found.kubelet) ?? compareFile(parseYaml(found.kubelet), stored, comparison);
+    byText.set(found.kubelet, differences);
+    const path = nodePaths.kubeletConfiguration;
+    const unread = differences.length === 0 && hasMissed(found, "kubelet", path)
+      ? [differs(`its kubelet has not loaded ${path} since it changed`)]
+      : [];
+    return [...differences, ...unread].map((one) => ({ ...one, node: nodeName, isOwn: true }));
+  });
+}
+
+function differs(message: string): SettingDifference {
+  return { rule: settingRules.kubelet, message, repair: "settings", program: "kubelet" };
+}
+
+function compareFile(
+  actual: unknown,
+  stored: unknown,
+  { plan, wanted }: Comparison,
+): SettingDifference[] {
+  if (!isObject(actual)) {
+    return [differs(`${nodePaths.kubeletConfiguration} is missing or damaged`)];
+  }
+  const [onNode, inCluster, defined] = [leaves(actual), leaves(stored), leaves(wanted["kubelet"])];
+  const planned = differentFields(wanted["kubelet"], actual).filter(({ path, actual }) =>
+    !isObject(stored) || differentFields(inCluster.get(path), actual).length > 0
+  );
+  const paths = isObject(stored) ? new Set([...onNode.keys(), ...inCluster.keys()]) : [];
+  const others = [...paths]
+    .filter((path) => !defined.has(path) && !ownFields.includes(path))
+    .map((path) => ({ path, actual: onNode.get(path), planned: inCluster.get(path) }))
+    // What the cluster stores in addition to the definition is reported once, and not for each node.
+    .filter(({ path, planned }) => unknownFields(planned, [], path).length === 0)
+    .filter(({ actual, planned }) => isChanged(actual, planned));
+  return [...planned, ...others].slice(0, maxPerNode).map(({ path, actual, planned }) =>
+    wrongValue("kubelet", plan, "", {
+      name: `kubelet.${shorten(path)}`,
+      from: actual as JsonValue,
+      to: planned as JsonValue,
+    })
+  );
+}
+
+/** kubeadm writes `false` only if that is not the default. */
+function isChanged(actual: unknown, stored: unknown): boolean {
+  if (actual === false && stored === undefined) return true;
+  return !isSameValue(actual, stored) && JSON.stringify(actual) !== JSON.stringify(stored);
+}
+
+/** The values of a document, by their paths. */
+function leaves(value: unknown, path = ""): Map<string, unknown> {
+  if (!isObject(value)) return new Map([[path, value]]);
+  return new Map(
+    Object.entries(value).flatMap(([key, one]) => [...leaves(one, path ? `${path}.${key}` : key)]),
+  );
+}

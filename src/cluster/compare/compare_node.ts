@@ -1,0 +1,41 @@
+import type { UnverifiedAssets } from "../../assets/check_assets.ts";
+import { sha256 } from "../../assets/digest.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
+import { type ClusterPlan, type NodePlan, scriptPath } from "../../plan/plan.ts";
+import type { NodeInEffect } from "../state/node_in_effect.ts";
+import { compareFiles, compareSecrets } from "./compare_files.ts";
+import { compareServices } from "./compare_services.ts";
+import type { Difference } from "./difference.ts";
+
+/**
+ * Compares the services and files of a node with its plan. Files only count if the node has run the boot script in the
+ * assets. Otherwise they come from another definition or another hakube, and the new script has to run anyway.
+ */
+export async function compareNode(
+  { definition }: ClusterPlan,
+  nodePlan: NodePlan,
+  found: NodeInEffect,
+  assets: Pick<UnverifiedAssets, "read"> | undefined,
+): Promise<Difference[]> {
+  const { nodeName } = nodePlan.node;
+  const bytes = await assets?.read(scriptPath(definition, nodeName));
+  const script = bytes && new TextDecoder().decode(bytes);
+  const isCurrent = script !== undefined &&
+    sha256(script) === found.files.get(nodePaths.lastScript)?.sha256;
+  const differences = compareServices(definition, nodePlan, found, isCurrent ? script : "");
+  if (isCurrent && assets !== undefined) {
+    differences.push(
+      ...compareFiles(nodePlan, found, script),
+      ...await compareSecrets(nodePlan, found, script, assets),
+      ...found.sysctls.map(([key, value]): Difference => ({
+        rule: "kernel-setting",
+        message: `its kernel setting ${key} was changed to ${value}`,
+        repair: "boot-script",
+      })),
+    );
+  } else if (script !== undefined) {
+    const message = "its boot script has changed since its last run";
+    differences.push({ rule: "boot-script", message, repair: "changed-script", isNote: true });
+  }
+  return differences.map((difference) => ({ ...difference, node: nodeName }));
+}

@@ -1,0 +1,85 @@
+import {
+  appliedSettings,
+  clusterSettings,
+  type RecordedSettings,
+} from "../../assets/cluster_settings.ts";
+import type { JsonValue } from "../../definition/cluster_definition.ts";
+import { valueAt } from "../../definition/json_path.ts";
+import { isObject } from "../../json.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import { differentFields, withValuesOf } from "../settings/compare_fields.ts";
+import { givenSettings } from "../settings/given_settings.ts";
+import { unknownFields } from "../settings/manual_settings.ts";
+import type { ObservedState } from "../state/observe_cluster.ts";
+import { parseYaml } from "../state/parse_yaml.ts";
+import { compareControlPlanes } from "./compare_control_planes.ts";
+import { compareKubelets } from "./compare_kubelets.ts";
+import type { SettingDifference } from "./difference.ts";
+import {
+  type Comparison,
+  inConfigMap,
+  settingRules,
+  unwanted,
+  wrongValue,
+} from "./setting_differences.ts";
+
+/** Compares the settings of Kubernetes with the definition: on the nodes, and in kubeadm's ConfigMaps. */
+export function compareSettings(
+  plan: ClusterPlan,
+  observed: ObservedState,
+  record: RecordedSettings,
+): SettingDifference[] {
+  const given = plan.definition.masters
+    .flatMap(({ nodeName }) => observed.nodes.get(nodeName)?.controlPlane ?? [])
+    .map(givenSettings);
+  const wanted = clusterSettings(plan);
+  const comparison = { plan, observed, wanted, earlier: [...appliedSettings(record), ...given] };
+  return [
+    ...compareControlPlanes(comparison),
+    ...compareDocument("kubelet", comparison),
+    ...compareKubelets(comparison),
+    ...(observed.stored?.runsKubeProxy ? compareDocument("kubeProxy", comparison) : []),
+    ...compareAddress(comparison),
+  ];
+}
+
+/** Compares the KubeletConfiguration or the KubeProxyConfiguration that the cluster stores. */
+function compareDocument(
+  program: "kubelet" | "kubeProxy",
+  { plan, observed, wanted, earlier }: Comparison,
+): SettingDifference[] {
+  if (observed.stored === undefined) return [];
+  const stored = parseYaml(observed.stored[program]);
+  const place = inConfigMap(program);
+  if (!isObject(stored)) {
+    const message = `the settings${place} are missing`;
+    return [{ rule: settingRules[program], message, repair: "settings", program }];
+  }
+  // Another value for a key of the definition is no additional setting.
+  const defined = withValuesOf(stored, wanted[program]);
+  const manual = unknownFields(stored, [defined, ...earlier.map((one) => one[program])]);
+  return [
+    ...differentFields(wanted[program], stored).map(({ path, planned, actual }) =>
+      wrongValue(program, plan, place, {
+        name: `${program}.${path}`,
+        from: actual as JsonValue,
+        to: planned as JsonValue,
+      })
+    ),
+    ...unknownFields(stored, [defined])
+      .map((field) => unwanted(program, field, place, manual.includes(field))),
+  ];
+}
+
+function compareAddress({ plan, observed: { stored }, wanted }: Comparison): SettingDifference[] {
+  const name = "masterLoadBalancerAddress";
+  const found = {
+    controlPlane: valueAt(parseYaml(stored?.cluster ?? ""), ["controlPlaneEndpoint"]),
+    kubeProxy: stored?.runsKubeProxy ? stored.kubeProxyServer : undefined,
+  };
+  return (["controlPlane", "kubeProxy"] as const).flatMap((program) => {
+    const [from, to] = [found[program], wanted[name]];
+    if (typeof from !== "string" || from === to) return [];
+    return [wrongValue(program, plan, inConfigMap(program), { name, from, to })];
+  });
+}

@@ -1,0 +1,59 @@
+import { z } from "zod";
+
+/** What `--json` prints about a {@link Difference}. */
+export const differenceSchema = z.object({
+  rule: z.string().describe("The kind of difference, as in the findings of `status`."),
+  node: z.string().optional().describe("The affected node. Absent if it affects the cluster."),
+  message: z.string().describe("What differs, without the node's name."),
+});
+
+/** Something that is not as the definition says, and how `hakube apply` repairs it. */
+export type Difference =
+  & {
+    readonly rule: string;
+    /** undefined: it is in what the cluster stores. */
+    readonly node?: string | undefined;
+    readonly message: string;
+    /** Nothing is broken, and no setting of the user is missing. */
+    readonly isNote?: boolean;
+  }
+  & (
+    | { readonly repair: "start"; readonly unit: string }
+    | { readonly repair: "boot-script" | "changed-script" | "etcd" | "dns" }
+    | SettingRepair
+  );
+
+export interface SettingRepair {
+  readonly repair: "settings";
+  readonly program: "controlPlane" | "kubelet" | "kubeProxy";
+  /** For example `apiServer.extraArgs.event-ttl`. */
+  readonly setting?: string;
+  /** A person has added it, and it would be lost. */
+  readonly isManual?: boolean;
+  /** The node differs from the others, too. So this may be why it does not work. */
+  readonly isOwn?: boolean;
+}
+
+export type SettingDifference = Difference & SettingRepair;
+
+/** One line for people. */
+export function describeDifference({ node, message }: Difference): string {
+  return node === undefined ? message : `${node}: ${message}`;
+}
+
+/** The fields for `--json`. */
+export function differenceFields(
+  { rule, node, message }: Difference,
+): z.infer<typeof differenceSchema> {
+  return { rule, node, message };
+}
+
+/** Selects the differences in the settings of Kubernetes. */
+export function inSettings(differences: readonly Difference[]): SettingDifference[] {
+  return differences.filter((one) => one.repair === "settings");
+}
+
+/** The names of the affected nodes, each once. */
+export function affectedNodes(differences: readonly Difference[]): string[] {
+  return [...new Set(differences.flatMap(({ node }) => node ?? []))];
+}

@@ -1,0 +1,80 @@
+import {
+  type ClusterSettings,
+  formatSetting,
+  type SettingChange,
+} from "../../assets/cluster_settings.ts";
+import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ObservedState } from "../state/observe_cluster.ts";
+import type { SettingDifference } from "./difference.ts";
+
+/** What all comparisons of settings need. */
+export interface Comparison {
+  readonly plan: ClusterPlan;
+  readonly observed: ObservedState;
+  /** The settings of the definition. */
+  readonly wanted: ClusterSettings;
+  /** Those that hakube has given to nodes before. No person has added them to the cluster. */
+  readonly earlier: readonly ClusterSettings[];
+}
+
+type Program = SettingDifference["program"];
+
+export const settingRules: Readonly<Record<Program, string>> = {
+  controlPlane: "control-plane-configuration",
+  kubelet: "kubelet-configuration",
+  kubeProxy: "kube-proxy-configuration",
+};
+
+/** The rule of a setting that differs only because hakube has a new default. */
+export const newDefaultRule = "new-defaults";
+
+/** Says where the cluster stores the settings of a program. It starts with a space. */
+export function inConfigMap(program: Program): string {
+  const names = {
+    controlPlane: "kubeadm-config",
+    kubelet: "kubelet-config",
+    kubeProxy: "kube-proxy",
+  };
+  return ` in the ConfigMap ${names[program]}`;
+}
+
+/** A setting of the definition has another value, or none. @param place empty, or words after a space */
+export function wrongValue(
+  program: Program,
+  plan: ClusterPlan,
+  place: string,
+  change: SettingChange,
+): SettingDifference {
+  const { name, from, to } = change;
+  const isNote = isNewDefault(change, plan);
+  return {
+    rule: isNote ? newDefaultRule : settingRules[program],
+    message: `${name}${place} has ${shorten(formatSetting(from))} instead of ${formatSetting(to)}`,
+    repair: "settings",
+    program,
+    setting: name,
+    isNote,
+  };
+}
+
+/** The definition does not have this setting. @param isManual whether it never had it */
+export function unwanted(
+  program: Program,
+  setting: string,
+  place: string,
+  isManual: boolean,
+): SettingDifference {
+  return {
+    rule: isManual ? "manual-setting" : settingRules[program],
+    message: `${shorten(setting)}${place} is not in the definition`,
+    repair: "settings",
+    program,
+    isManual,
+  };
+}
+
+/** Limits a text from a node. */
+export function shorten(text: string): string {
+  return text.length > 200 ? `${text.slice(0, 200)}…` : text;
+}

@@ -1,0 +1,104 @@
+import { nodePaths } from "../../plan/node_paths.ts";
+import type { NodePlan } from "../../plan/plan.ts";
+import { sitePatterns } from "../../plan/site/site_files.ts";
+import { parseNotAfter, parsePairs } from "./cluster_state.ts";
+import type { StateAnswer } from "./state_protocol.ts";
+
+/** What is in effect on a node. Only the node vouches for it, so it must not decide anything about other nodes. */
+export interface NodeInEffect {
+  /** The systemd units that exist, by name without `.service`. */
+  readonly units: ReadonlyMap<string, Unit>;
+  /** Those of {@link observedPaths} that exist, by path. */
+  readonly files: ReadonlyMap<string, NodeFile>;
+  /** hakube's kernel settings that have another value, and this value. */
+  readonly sysctls: readonly (readonly [string, string])[];
+  /** The text of the kubelet's configuration. */
+  readonly kubelet: string;
+  /** undefined: it cannot be read. */
+  readonly kubeletCertificateEnd: Date | undefined;
+  /** The checksum that keepalived's configuration should have; empty if unknown. */
+  readonly keepalivedSha256: string;
+  /** Empty texts on a worker. */
+  readonly controlPlane: Pick<
+    StateAnswer<"in_effect">,
+    "manifests" | "controlPlane" | "given" | "network" | "running"
+  >;
+}
+
+export interface Unit {
+  /** `active`, `failed`, … */
+  readonly state: string;
+  /** Whether it is turned off for the next boot. */
+  readonly isDisabled: boolean;
+  /** When it was started or reloaded, in seconds since 1970. NaN: never. */
+  readonly since: number;
+}
+
+export interface NodeFile {
+  readonly sha256: string;
+  /** For example `0644`. */
+  readonly mode: string;
+  readonly owner: string;
+  /** In seconds since 1970. */
+  readonly writtenAt: number;
+}
+
+/** The files to ask a node about. Some are patterns, which also find those of an earlier definition. */
+export function observedPaths({ node, files, secrets }: NodePlan): string[] {
+  return [
+    ...new Set([
+      ...files.map(({ path }) => path),
+      ...secrets.flatMap(({ installAs }) => installAs?.path ?? []),
+      ...sitePatterns[node.packageManager],
+      nodePaths.lastScript,
+      nodePaths.kubeletKubeconfig,
+      nodePaths.kubeletConfiguration,
+      nodePaths.kubeletCertificate,
+      nodePaths.apiFailoverScript,
+      nodePaths.snapshotScript,
+      nodePaths.autoscalingScript,
+      nodePaths.keepalived,
+      nodePaths.keepalivedCheck[node.packageManager],
+    ]),
+  ];
+}
+
+/** Parses a node's answer. Invalid lines are ignored. */
+export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffect {
+  const { manifests, controlPlane, given, network, running } = answer;
+  return {
+    units: new Map(answer.units.split("\n\n").flatMap(parseUnit)),
+    files: parseFiles(answer.files),
+    sysctls: parsePairs(answer.sysctls, " ")
+      .filter((words) => words.every((word) => /^[\w.-]{1,64}$/.test(word))).slice(0, 20),
+    kubelet: answer.kubelet,
+    kubeletCertificateEnd: parseNotAfter(answer.kubeletCertificate.trim()),
+    keepalivedSha256: /^[0-9a-f]{64}/.exec(answer.keepalived)?.[0] ?? "",
+    controlPlane: { manifests, controlPlane, given, network, running },
+  };
+}
+
+function parseUnit(text: string): [string, Unit][] {
+  const properties = new Map(parsePairs(text, "="));
+  const [name, state = ""] = [properties.get("Id"), properties.get("ActiveState")];
+  if (name === undefined || properties.get("LoadState") === "not-found") return [];
+  const [, day, time] = properties.get("StateChangeTimestamp")?.split(" ") ?? [];
+  return [[name.replace(/\.service$/, ""), {
+    state: /^[a-z-]{1,20}$/.test(state) ? state : "unknown",
+    isDisabled: /^(disabled|masked)/.test(properties.get("UnitFileState") ?? ""),
+    since: Date.parse(`${day}T${time}Z`) / 1000,
+  }]];
+}
+
+function parseFiles(text: string): Map<string, NodeFile> {
+  const digests = new Map(
+    text.matchAll(/^([0-9a-f]{64}) {2}(.+)$/gm).map(([, sha256 = "", path]) => [path, sha256]),
+  );
+  return new Map(
+    text.matchAll(/^([0-7]{4}) ([\w.-]{1,32}) (\d+) {2}(.+)$/gm)
+      .map(([, mode = "", owner = "", time, path = ""]) => [
+        path,
+        { sha256: digests.get(path) ?? "", mode, owner, writtenAt: Number(time) },
+      ]),
+  );
+}

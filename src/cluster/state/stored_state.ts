@@ -1,0 +1,43 @@
+import { z } from "zod";
+import { parseJson } from "../../json.ts";
+import type { StateAnswer } from "./state_protocol.ts";
+
+/** The settings that the cluster stores. The text of a document is empty if its ConfigMap is missing. */
+export interface StoredState {
+  /** ClusterConfiguration, KubeletConfiguration and KubeProxyConfiguration, as YAML. */
+  readonly cluster: string;
+  readonly kubelet: string;
+  readonly kubeProxy: string;
+  readonly runsKubeProxy: boolean;
+  /** `HOST:PORT` at which kube-proxy reaches the API. */
+  readonly kubeProxyServer: string | undefined;
+  /** The `spec` of the pods of CoreDNS; undefined if the cluster has another DNS server. */
+  readonly dnsPod: unknown;
+}
+
+const objectList = z.object({
+  items: z.array(z.object({
+    kind: z.string(),
+    metadata: z.object({ name: z.string() }),
+    data: z.record(z.string(), z.string()).default({}),
+    spec: z.object({ template: z.object({ spec: z.unknown() }) }).optional(),
+  })),
+});
+
+/** @returns undefined when the API server did not answer */
+export function parseStoredState({ objects }: StateAnswer<"stored">): StoredState | undefined {
+  const items = objectList.safeParse(parseJson(objects)).data?.items;
+  if (items === undefined) return undefined;
+  const byName = new Map(items.map((item) => [`${item.kind}/${item.metadata.name}`, item]));
+  const text = (name: string, key: string): string =>
+    byName.get(`ConfigMap/${name}`)?.data[key] ?? "";
+  return {
+    cluster: text("kubeadm-config", "ClusterConfiguration"),
+    kubelet: text("kubelet-config", "kubelet"),
+    kubeProxy: text("kube-proxy", "config.conf"),
+    runsKubeProxy: byName.has("DaemonSet/kube-proxy"),
+    kubeProxyServer: /^ *server: https:\/\/(\S+)$/m.exec(text("kube-proxy", "kubeconfig.conf"))
+      ?.[1],
+    dnsPod: byName.get("Deployment/coredns")?.spec?.template.spec,
+  };
+}

@@ -1,0 +1,25 @@
+import { describeDifference } from "../../cluster/compare/difference.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { observeLiveCluster } from "../../cluster/observe_live_cluster.ts";
+import { PreconditionError } from "../../errors.ts";
+
+/**
+ * Reads the cluster once more, because scripts without errors do not prove that a change is in effect.
+ * @throws PreconditionError with everything that still differs on the nodes that answer
+ */
+export async function assertAllInEffect(cluster: LiveCluster): Promise<void> {
+  await cluster.assets.reload();
+  const { differences } = await observeLiveCluster(cluster);
+  const left = differences.filter(({ isNote, node }) =>
+    !isNote && !cluster.runs.failures.has(node ?? "")
+  );
+  if (left.length === 0) return;
+  const { clusterName } = cluster.plan.definition;
+  throw new PreconditionError(
+    `all stages have run, but "${clusterName}" still differs from its definition`,
+    [
+      ...left.slice(0, 20).map(describeDifference),
+      "find out what undoes the change, for example a copy of a manifest, then run: hakube apply DEFINITION",
+    ],
+  );
+}
