@@ -175,6 +175,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "firewalld",
   ],
   "tests/integration/foreign_node_test.ts": [...node, ...sshServer],
+  "tests/integration/first_node_test.ts": [...node],
   "tests/integration/forged_node_test.ts": ["openssl", "etcd", "kube-apiserver", "kubectl"],
   "tests/integration/hostile_server_test.ts": ["script", "ssh"],
   "tests/integration/network_kustomization_test.ts": ["kubectl"],

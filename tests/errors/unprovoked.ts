@@ -36,9 +36,10 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "the message has several parts: src/assets/import_cluster_test.ts",
   ],
+  "src/operations/apply/assert_in_effect.ts": [1, "a whole change: tests/cli/in_effect_test.ts"],
   "src/operations/settings/check_settings.ts": [
-    1,
-    "a cluster with an etcd member that is not in the definition",
+    2,
+    "a cluster with an etcd member that is not in the definition; settings by hand: tests/cli/in_effect_test.ts",
   ],
   "src/cli/commands/etcd/run_etcd_verify.ts": [
     3,

@@ -54,6 +54,7 @@ export function failoverScript(bootScript: string): string | undefined {
 const workerOperations = [
   "api_address",
   "apply_settings",
+  "start_services",
   "upgrade_node",
   "reboot_node",
   "ssh_key",

@@ -78,7 +78,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
             differences: [],
             nodes,
             maxUnavailable: 1,
-            removesSettings: false,
+            removesSettings: true,
           }),
         ]
         : []),
