@@ -32,6 +32,7 @@ const operations = {
   upgrade_etcd: mirrorLogins,
   upgrade_node: (secret) => mirrorLogins(secret) || ownCertificates(secret),
   load_balancer: noSecrets,
+  release_address: noSecrets,
   api_address: noSecrets,
   apply_settings: sharedKeys,
   undo_settings: noSecrets,

@@ -101,6 +101,14 @@ export class ScriptRuns implements AsyncDisposable {
     for (const [name, failure] of added.failures) this.#shared.failures.set(name, failure);
   }
 
+  /** Closes the connection to a node, and forgets that hakube has tried to reach it. */
+  async disconnect(nodeName: string): Promise<void> {
+    const node = this.nodes.get(nodeName);
+    this.#shared.nodes.delete(nodeName);
+    this.#shared.failures.delete(nodeName);
+    await node?.close();
+  }
+
   /** Uses the same connections, but renders operations from another plan. */
   withPlan(plan: ClusterPlan, render: OperationRenderer): ScriptRuns {
     return new ScriptRuns({ ...this.#options, plan, render }, this.#shared);

@@ -13,6 +13,7 @@ import {
 import { planReset, type ResetFacts } from "../../src/operations/reset/plan_reset.ts";
 import { assertEncrypted } from "../../src/operations/rotate/rotate_shared_key.ts";
 import { assertUpgradable } from "../../src/operations/upgrade/plan_upgrade.ts";
+import { stillRunningError } from "../../src/operations/virtual_ip.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
@@ -50,6 +51,10 @@ const resets: readonly Provocation[] = [
     "adopt of a cluster with external etcd",
     () => assertSupported("lab", ["its etcd is external"]),
   ),
+  byCall("reset of a master with keepalived that runs, but refuses the login", () => {
+    const [, master] = masters;
+    if (master !== undefined) throw stillRunningError(master, off);
+  }),
   byCall("reset of all masters", () => planReset(leaving({ names: ["m0", "m1", "m2"] }))),
   byCall(
     "reset that would lose quorum",

@@ -112,8 +112,12 @@ export class SimulatedCluster {
     this.#kubeadmHours = kubeadmHours;
   }
 
-  /** Three masters and a worker with Kubernetes 1.36.0. @param hours kubeadm's `certificateValidityPeriod` */
-  static async install(hours?: number): Promise<SimulatedCluster> {
+  /**
+   * Three masters and a worker with Kubernetes 1.36.0.
+   * @param hours kubeadm's `certificateValidityPeriod`
+   * @param changes to the definition
+   */
+  static async install(hours?: number, changes: object = {}): Promise<SimulatedCluster> {
     const node = (nodeName: string, index: number) => ({
       nodeName,
       privateIP: `10.88.0.${10 + index}`,
@@ -129,6 +133,7 @@ export class SimulatedCluster {
         ignorePreflight: ["sources", "etcd-disk", "load-balancer"],
         sshJumpHost: undefined,
         mirrors: undefined,
+        ...changes,
       },
     });
     const cluster = new SimulatedCluster(files, hours ?? 8760);
@@ -216,7 +221,7 @@ export class SimulatedCluster {
   }
 
   #isMaster(name: string): boolean {
-    return getNodePlan(this.#loaded.plan, name).node.role === "master";
+    return this.#node(name).definition.role === "master";
   }
 
   async #installNode(name: string): Promise<void> {
@@ -406,7 +411,14 @@ export class SimulatedCluster {
       endpoint: `https://${privateIP}:2379`,
       health: this.#isInstalled(nodeName),
     })));
-    return { ...answer, etcd: { ...answer.etcd, health }, cluster: { ...answer.cluster, nodes } };
+    const listening = masters.filter(({ nodeName }) => this.#isInstalled(nodeName))
+      .map(({ privateIP }) => `https://${privateIP}:2379\n`).join("");
+    const statuses = JSON.stringify(
+      JSON.parse(answer.etcd.statuses)
+        .filter(({ Endpoint }: { Endpoint: string }) => listening.includes(Endpoint)),
+    );
+    const etcd = { ...answer.etcd, health, listening, statuses };
+    return { ...answer, etcd, cluster: { ...answer.cluster, nodes } };
   }
 
   #inEffect(name: string): object {

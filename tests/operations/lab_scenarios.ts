@@ -23,6 +23,7 @@ import { snapshotScenarios } from "./snapshot_scenarios.ts";
 import { sourceScenarios } from "./source_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
+import { virtualIpScenarios } from "./virtual_ip_scenarios.ts";
 
 /** All operations that are tested on running clusters. Each scenario starts with fresh machines. */
 export const labScenarios: readonly Scenario[] = [
@@ -31,6 +32,7 @@ export const labScenarios: readonly Scenario[] = [
   ...intruderScenarios,
   ...userDataScenarios,
   ...loadBalancerScenarios,
+  ...virtualIpScenarios,
   ...ipv6Scenarios,
   ...networkScenarios,
   ...sizeScenarios,

@@ -1,6 +1,6 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
-import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
 import { formatAddress, type Ports, type Prompter } from "../../ports.ts";
@@ -121,7 +121,11 @@ export async function clusterKey(
   { nodeName }: NodeDefinition,
 ): Promise<string | undefined> {
   if (assets?.clusterRecord === undefined) return undefined;
-  const bytes = await assets.read(sshKeyPath(definition, nodeName));
+  const bytes = await assets.read(sshKeyPath(definition, nodeName)).catch((error: unknown) => {
+    // `render --prune` deletes the key of a node that is not in the definition.
+    if (namesOf(allNodes(definition)).includes(nodeName)) throw error;
+    return undefined;
+  });
   return bytes && new TextDecoder().decode(bytes);
 }
 

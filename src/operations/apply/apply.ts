@@ -36,6 +36,7 @@ import { describeChanges, settingFields, settingsStage } from "../settings/setti
 import { assertPackagesExist } from "../upgrade/check_packages.ts";
 import { isEmpty } from "../upgrade/plan_upgrade.ts";
 import { upgradeNotes, upgradeStage, upgradeStepFields } from "../upgrade/upgrade.ts";
+import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { type Differences, findDifferences } from "./differences.ts";
 import { assertAllInEffect } from "./assert_in_effect.ts";
 import { servicesStage } from "./start_services.ts";
@@ -122,10 +123,13 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   await assertHealthy(situation, parts);
   const stages: Stage[] = [];
   for (const part of parts) stages.push(...await stagesOf(part, situation));
+  const release = stages.length === 0 ? noRelease : await planAddressRelease(cluster);
   const preflight = await checkBootScripts(situation);
+  const described = describeApply(situation, stages.length === 0);
   return {
-    ...describeApply(situation, stages.length === 0),
-    stages,
+    ...described,
+    notes: [...described.notes ?? [], ...release.notes],
+    stages: [...release.stages, ...stages],
     preflight,
     leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),

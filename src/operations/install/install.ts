@@ -9,6 +9,7 @@ import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { describeChanges } from "../settings/settings.ts";
+import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
 import { orderContainerdRestarts } from "./containerd_restarts.ts";
 import { assertNoUpdate, assertScriptsCanRun } from "./earlier_clusters.ts";
@@ -58,17 +59,20 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const { bootstrap, changed, joiningMasters } = planned;
   const isFirst = assets.clusterRecord === undefined;
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
+  const hasMasters = nodes.some(({ role }) => role === "master");
+  const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
   return {
     document: installPlanFields(plan, nodes, planned, assets.directory, leftOut),
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
+      ...release.stages,
       ...await joiningStages(cluster, nodes, joiningMasters),
       bootScriptStage(cluster, "run the boot scripts", nodes, planned),
       ...repairStages(cluster, { onlyIfReady: true }),
     ],
-    notes: loadBalancerNote(plan.definition, joiningMasters),
     hints: [...comparisonHint(changed.length, nodes.length), ...leftOutHint(leftOut)],
+    notes: [...loadBalancerNote(plan.definition, joiningMasters), ...release.notes],
     preflight: await quickPreflight(cluster, nodes, request),
     confirmation: ask("Run these scripts as root on these machines?"),
     nextSteps: () => isFirst ? firstSteps(assets.directory) : leftOutHint(leftOut),

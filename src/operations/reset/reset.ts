@@ -21,6 +21,7 @@ import { peerUrl } from "../../plan/etcd_environment.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
 import { resetNodes, type ResetSettings } from "./reset_nodes.ts";
 
@@ -82,41 +83,42 @@ async function planChange(cluster: LiveCluster, request: ResetRequest): Promise<
     : await blameUnreachable(cluster, masters, () => planRemoval(cluster, removal));
   const { coordinator } = plan;
   const hasMasters = masters.length < definition.masters.length;
+  const hasMembers = coordinator !== undefined && plan.nodes.some(({ peerUrl }) => peerUrl !== "");
+  const release = hasMembers ? await planAddressRelease(cluster, request) : noRelease;
   return {
     document: resetFields(clusterName, plan),
     heading: coordinator === undefined
       ? `Only the machines are cleaned, because the cluster "${clusterName}" does not answer:`
       : `These nodes are removed from the cluster "${clusterName}", one at a time, by ${coordinator}:`,
     stages: [
+      ...release.stages,
       removalStage(cluster, plan, removal),
       ...(coordinator !== undefined && hasMasters
         ? await loadBalancerStages(cluster, planCluster({ ...definition, masters }), names)
         : []),
     ],
+    notes: release.notes,
     confirmation: ask("Remove these nodes from the cluster?"),
-    nextSteps: () =>
-      linesIf(
-        // Without a coordinator, the machines were only cleaned.
-        [
-          coordinator !== undefined,
-          "The cluster refuses these nodes until you install them again.",
-        ],
-        [
-          coordinator !== undefined,
-          "If an attacker had access to a machine, give its replacement another node name, because " +
-          "Kubernetes cannot revoke the old certificate.",
-        ],
-        [true, "To add them again: hakube apply DEFINITION"],
-        [
-          true,
-          "To remove them for good, delete them from the definition, then run: hakube render --prune DEFINITION",
-        ],
-        [
-          hasMasters && definition.loadBalancer.type === "external",
-          "Also remove the masters from your load balancer.",
-        ],
-      ),
+    nextSteps: () => nextSteps(plan, hasMasters && definition.loadBalancer.type === "external"),
   };
+}
+
+function nextSteps({ coordinator }: ResetPlan, changesOwnLoadBalancer: boolean): string[] {
+  return linesIf(
+    // Without a coordinator, the machines were only cleaned.
+    [coordinator !== undefined, "The cluster refuses these nodes until you install them again."],
+    [
+      coordinator !== undefined,
+      "If an attacker had access to a machine, give its replacement another node name, because " +
+      "Kubernetes cannot revoke the old certificate.",
+    ],
+    [true, "To add them again: hakube apply DEFINITION"],
+    [
+      true,
+      "To remove them for good, delete them from the definition, then run: hakube render --prune DEFINITION",
+    ],
+    [changesOwnLoadBalancer, "Also remove the masters from your load balancer."],
+  );
 }
 
 /** Which nodes leave the cluster, and how. */

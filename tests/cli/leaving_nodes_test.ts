@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { exitCodes } from "../../src/errors.ts";
+import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { validHostKey } from "../fakes/valid_definition.ts";
+
+/** Tests nodes that are in the cluster, but no longer in the definition. */
+
+const masters = (...numbers: readonly number[]) => ({
+  masters: numbers.map((number) => ({
+    nodeName: `m${number}`,
+    privateIP: `10.88.0.1${number}`,
+    sshHostKey: validHostKey,
+  })),
+});
+
+async function withKeepalived(...numbers: readonly number[]): Promise<SimulatedCluster> {
+  const cluster = await SimulatedCluster.install(undefined, {
+    masterLoadBalancerAddress: "10.88.0.8",
+    loadBalancer: { type: "keepalived" },
+  });
+  await cluster.edit(masters(...numbers));
+  // As after an installation whose definition did not contain the host key.
+  cluster.files.edit("/site/assets/known_hosts", `10.88.0.12 ${validHostKey}\n`);
+  return cluster;
+}
+
+Deno.test("a former master gives up the virtual IP before any other master changes", async () => {
+  for (const words of ["apply --remove-nodes", "apply", "install m3", "reset m2"]) {
+    const cluster = await withKeepalived(0, 1, 3);
+    const { code, stderr } = await cluster.hakube(...words.split(" "), "--yes");
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /1\. stop keepalived on masters .*:\n +m2 \(10\.88\.0\.12\)\n/);
+    assert.equal(cluster.runs[0], "m2 release_address", words);
+  }
+});
+
+Deno.test("a former master gives up the virtual IP without its key in the assets", async () => {
+  const cluster = await withKeepalived(0, 1, 3);
+  assert.equal((await cluster.hakube("render", "--prune")).code, 0);
+  const { code, stderr } = await cluster.hakube("reset", "m2", "--yes");
+  assert.equal(code, 0, stderr);
+  assert.equal(cluster.runs[0], "m2 release_address");
+});
+
+Deno.test("a master that runs and refuses the login is removed only with --no-clean", async () => {
+  for (const numbers of [[0, 1, 3], [0, 1, 2]]) {
+    const cluster = await withKeepalived(...numbers);
+    cluster.unreachable.add("m2");
+    const refused = await cluster.hakube("reset", "m2", "--yes");
+    assert.match(refused.stderr, /"m2" still runs at 10\.88\.0\.12 and could keep the virtual IP/);
+    assert.deepEqual([refused.code, cluster.runs], [exitCodes["check-failed"], []]);
+    const { code, stderr } = await cluster.hakube("reset", "m2", "--no-clean", "--yes");
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /hakube does not stop keepalived on m2/);
+  }
+});
+
+Deno.test("a former master that is off is replaced, and does not count as left out", async () => {
+  const cluster = await withKeepalived(0, 1, 3);
+  cluster.unreachable.add("m2");
+  cluster.wipe("m2");
+  const { code, stderr } = await cluster.hakube("apply", "--remove-nodes", "--yes");
+  assert.equal(code, 0, stderr);
+  assert.match(
+    stderr,
+    /hakube does not stop keepalived on m2 \(10\.88\.0\.12\)\. Keep the machine off/,
+  );
+  assert.deepEqual([...cluster.nodes.keys()], ["m0", "m1", "w0", "m3"]);
+});
