@@ -18,6 +18,7 @@ async function masterWithFiles(): Promise<ScriptedNode> {
       "/var/log/hakube/run-1.log",
       "/etc/hakube/kubeadm-init.yaml",
       "/etc/hakube/mirrors/etcd",
+      "/etc/tmpfiles.d/hakube-manifest.conf",
     ]
   ) await node.write(path, "");
   await node.write("/var/lib/hakube/journal.jsonl", journal);
@@ -36,7 +37,7 @@ Deno.test("clean removes hakube's files about the cluster, and keeps its logs an
     assert.equal(after.code, 0, after.stderr);
   }
   const { stdout } = await master.node.shell(
-    "find /var/lib/etcd /var/lib/hakube /var/log/hakube /etc/hakube -type f | sort",
+    "find /var/lib/etcd /var/lib/hakube /var/log/hakube /etc/hakube /etc/tmpfiles.d -type f | sort",
   );
   assert.deepEqual(stdout.trim().split("\n"), [
     "/etc/hakube/mirrors/etcd",
