@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { exitCodes } from "../../src/errors.ts";
+import { firstReleaseAnswer } from "../fakes/first_release.ts";
+import { controlPlaneManifests } from "../fakes/observed_masters.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
 import { validHostKey } from "../fakes/valid_definition.ts";
 
@@ -66,4 +69,22 @@ Deno.test("a former master that is off is replaced, and does not count as left o
     /hakube does not stop keepalived on m2 \(10\.88\.0\.12\)\. Keep the machine off/,
   );
   assert.deepEqual([...cluster.nodes.keys()], ["m0", "m1", "w0", "m3"]);
+});
+
+Deno.test("rotate refuses to lock out a node that is not in the definition", async () => {
+  const cluster = await SimulatedCluster.install();
+  const controlPlane = controlPlaneManifests(clusterSettings(cluster.plan));
+  cluster.answers = { settings: { ...firstReleaseAnswer(), controlPlane } };
+  const rotate = (...words: string[]) => cluster.hakube("rotate", ...words, "--dry-run");
+  await cluster.edit({ workers: [] });
+  const refused = await rotate("ca", "--finish");
+  assert.match(refused.stderr, /would lock out nodes .* not in the definition: "w0"\n/);
+  assert.equal(refused.code, exitCodes["check-failed"]);
+  const started = await rotate("ca");
+  assert.match(started.stderr, /^Before --finish, add these nodes .*: "w0"$/m);
+  assert.equal(started.code, 0);
+  // Workers do not have this key, but masters do.
+  assert.equal((await rotate("service-account-key", "--finish")).code, 0);
+  await cluster.edit(masters(0));
+  assert.match((await rotate("service-account-key")).stderr, /would lock out .*: "m1".* "m2"\n/);
 });

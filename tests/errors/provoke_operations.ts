@@ -2,6 +2,7 @@ import { definitionPath as cluster, installedSite } from "./installed_site.ts";
 import { confirmName } from "../../src/cli/session/confirm.ts";
 import { assertAllReachable, assertAllReady } from "../../src/cluster/preconditions.ts";
 import { assertNoManualSettings } from "../../src/cluster/settings/manual_settings.ts";
+import { parseNodes } from "../../src/cluster/state/cluster_state.ts";
 import { ConnectionError } from "../../src/errors.ts";
 import { assertSupported } from "../../src/operations/adopt/import_cluster.ts";
 import { assertDrillPossible } from "../../src/operations/drill/drill.ts";
@@ -12,6 +13,7 @@ import {
 } from "../../src/operations/renew/renew_certificates.ts";
 import { planReset, type ResetFacts } from "../../src/operations/reset/plan_reset.ts";
 import { assertEncrypted } from "../../src/operations/rotate/rotate_shared_key.ts";
+import { checkUndefinedNodes } from "../../src/operations/rotate/undefined_nodes.ts";
 import { assertUpgradable } from "../../src/operations/upgrade/plan_upgrade.ts";
 import { stillRunningError } from "../../src/operations/virtual_ip.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
@@ -140,6 +142,10 @@ const renewals: readonly Provocation[] = [
 ];
 
 const rotations: readonly Provocation[] = [
+  byCall("rotate ca --finish with a node that is not in the definition", () => {
+    const state = { otherNodes: parseNodes("w9"), etcdMembers: [] };
+    return checkUndefinedNodes(definition, state, "locks out");
+  }),
   operation("rotate ssh-keys with the installed ssh", [
     ...["rotate", "ssh-keys", cluster, "--ssh-transport", "openssh"],
   ]),

@@ -42,6 +42,7 @@ function describe(
   const removesOld = finish || stage === "only";
   return {
     action: stage === undefined ? "start" : removesOld ? "finish" : "continue",
+    workerEffect: removesOld ? "locks out" : "locks out later",
     lines: [
       ...(isNew
         ? ["New CAs for Kubernetes, etcd and the front proxy will issue all certificates again."]

@@ -10,7 +10,7 @@ import {
   assertAllReady,
   assertClusterInstalled,
 } from "../../cluster/preconditions.ts";
-import { findReadyMasters } from "../../cluster/query_cluster.ts";
+import { findReadyMasters, queryUpgradeState } from "../../cluster/query_cluster.ts";
 import { newSnapshotPath, saveSnapshot } from "../../cluster/snapshot/take_snapshot.ts";
 import {
   type ClusterDefinition,
@@ -23,6 +23,7 @@ import type { ScriptInputs } from "../../runs/script_runs.ts";
 import { ask, type Change, type Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
+import { checkUndefinedNodes, type WorkerEffect } from "./undefined_nodes.ts";
 
 export interface SharedKeyRotation {
   readonly key: Pick<SharedKeyAssets, "stage" | "advance" | "finish">;
@@ -98,6 +99,8 @@ export interface RotationDescription {
   readonly action: RotationPlan["action"];
   /** What the user should know before the rotation. */
   readonly lines: readonly string[];
+  /** Default: none, because workers do not have the key. */
+  readonly workerEffect?: WorkerEffect;
 }
 
 /** The operation that replaces a shared key. */
@@ -125,7 +128,12 @@ async function planRotation<Key extends SharedKeyAssets>(
   assertAllReady(namesOf(masters), await findReadyMasters(cluster));
   await rotation.assertPossible?.(cluster);
   const key = rotation.open({ plan, directory, ports });
-  const { action, lines: [heading, ...notes] } = await rotation.describe(key, cluster);
+  const { action, lines, workerEffect = "none" } = await rotation.describe(key, cluster);
+  const state = await queryUpgradeState(cluster);
+  const [heading, ...notes] = [
+    ...lines,
+    ...checkUndefinedNodes(plan.definition, state, workerEffect),
+  ];
   const nodes = namesOf(rotation.nodes(plan.definition));
   const what = rotation.name === "ca" ? "CAs" : "key";
   const document: RotationPlan = {

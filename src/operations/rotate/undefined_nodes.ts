@@ -1,0 +1,42 @@
+import type { UpgradeState } from "../../cluster/state/upgrade_state.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { linesIf, quoteAll } from "../../definition/quote.ts";
+import { PreconditionError } from "../../errors.ts";
+import { hasJoinedItself } from "../../plan/autoscaling.ts";
+
+/** What a rotation does to workers that it leaves out. */
+export type WorkerEffect = "none" | "locks out later" | "locks out";
+
+/**
+ * A rotation reaches only the nodes in the definition. A master without the new key cannot read what the others write.
+ * @returns notes for the plan
+ * @throws PreconditionError if it would lock out another node of the cluster
+ */
+export function checkUndefinedNodes(
+  definition: ClusterDefinition,
+  { otherNodes, etcdMembers = [] }: Pick<UpgradeState, "otherNodes" | "etcdMembers">,
+  effect: WorkerEffect,
+): string[] {
+  // Workers that joined by themselves cannot be in the definition. The plan has a note about them.
+  const names = otherNodes.map(({ name }) => name)
+    .filter((name) => !hasJoinedItself(definition, name));
+  const isMaster = (name: string): boolean => etcdMembers.some((member) => member.name === name);
+  const lockedOut = effect === "locks out" ? names : names.filter(isMaster);
+  if (lockedOut.length > 0) {
+    throw new PreconditionError(
+      `this would lock out nodes that are in the cluster, but not in the definition: ${
+        quoteAll(lockedOut)
+      }`,
+      [
+        "add them to the definition, render, and run the same command again",
+        `or remove them from the cluster: hakube reset DEFINITION ${lockedOut.join(" ")}`,
+      ],
+    );
+  }
+  return linesIf([
+    effect === "locks out later" && names.length > 0,
+    `Before --finish, add these nodes of the cluster to the definition, or reset them: ${
+      quoteAll(names)
+    }`,
+  ]);
+}
