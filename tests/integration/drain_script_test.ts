@@ -1,24 +1,17 @@
 import assert from "node:assert/strict";
 import { ScriptedNode } from "./scripted_node.ts";
 
-/** Simulates kubectl. No pod can be evicted in time. */
+/** Simulates kubectl. No pod can be evicted. */
 const kubectl = `
 case "$*" in
   *'get pods'*)
     cat <<'END'
-shop          web-1       ReplicaSet   Running
-shop          web-2       ReplicaSet   Running
-bare          lonely      <none>       Running
-kube-system   flannel-x   DaemonSet    Running
-kube-system   etcd-m0     Node         Running
-batch         once        Job          Succeeded
-END
-    ;;
-  *'get poddisruptionbudgets'*)
-    cat <<'END'
-shop    web      0
-shop    spare    1
-other   full     0
+shop          web-1       ReplicaSet   Running     <none>
+shop          web-2       ReplicaSet   Running     <none>
+bare          lonely      <none>       Running     <none>
+kube-system   flannel-x   DaemonSet    Running     <none>
+kube-system   etcd-m0     Node         Running     <none>
+batch         once        <none>       Succeeded   <none>
 END
     ;;
   *'get node'*'--output=name'*) echo node/w0 ;;
@@ -35,17 +28,13 @@ async function leavingNode(): Promise<ScriptedNode> {
 
 const decisions = { leaving: "w0", drainSeconds: "5", force: "no", reached: "yes" };
 
-Deno.test("drain_node lists the remaining pods and the budgets that protect them after a timeout", async () => {
+Deno.test("drain_node names the cause of its failure, and the option of reset", async () => {
   await using node = await leavingNode();
   await node.writeDecisions(decisions);
   const { code, stderr } = await node.call("drain_node");
   assert.equal(code, 1);
-  assert.match(
-    stderr,
-    /^w0 could not be drained within 5 s; pods still on w0: shop\/web-1 shop\/web-2 bare\/lonely$/m,
-  );
-  assert.match(stderr, /^PodDisruptionBudgets that allow no eviction now: shop\/web$/m);
-  assert.match(stderr, /kubectl uncordon w0/);
+  assert.match(stderr, /^w0 could not be drained, because no controller .*: bare\/lonely$/m);
+  assert.match(stderr, /"kubectl uncordon w0", or .* "hakube reset --force w0"/);
 });
 
 Deno.test("drain_node drains an unreachable machine only while the cluster still sees it", async (t) => {
@@ -75,7 +64,7 @@ Deno.test("leave and drain_nodes evict the same pods", async () => {
   assert.equal(second?.stdout, first?.stdout);
 });
 
-/** Simulates kubectl, and stores annotations and cordons in files. `w1` cannot be drained in time. */
+/** Simulates kubectl, and stores annotations and cordons in files. `w1` cannot be drained. */
 const kubectlWithState = `
 case "$*" in
   *'get node '*annotations*) cat "/run/noted-\${@: -2:1}" ;;
@@ -100,7 +89,7 @@ Deno.test("drain_nodes uncordons the whole batch if one node cannot be drained",
   await node.writeDecisions({ nodes: "w0 w2 w1", drainSeconds: "5" });
   const { code, stderr } = await node.call("drain_nodes");
   assert.equal(code, 1);
-  assert.match(stderr, /^w1 could not be drained within 5 s, so it accepts pods again;/m);
+  assert.match(stderr, /^w1 could not be drained.*\n(.*\n)?w1 accepts pods again\.$/m);
   const { stdout } = await node.node.shell("cd /run && grep --with-filename . noted-* cordoned-*");
   assert.equal(stdout, "cordoned-w2:true\n");
 });
