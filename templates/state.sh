@@ -14,6 +14,7 @@
 #              adoption                     how kubeadm installed etcd on this master, and the pod networks of the cluster
 #              keys                         the CAs that kubeadm created, and their keys
 #              ready HOST:PORT              the answer of this API server to /readyz
+#              workloads                    see workloads.sh
 #              quit
 #   node       one line of JSON per request: the output of programs in base64, empty if they do not answer
 set -uo pipefail
@@ -431,7 +432,7 @@ main() {
   # After two minutes without a request, the installer is gone.
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
-      etcd | master | status | in_effect | stored | certificates | versions | settings | adoption | keys | ready) "${words[@]}" ;;
+      etcd | master | status | in_effect | stored | certificates | versions | settings | adoption | keys | ready | workloads) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

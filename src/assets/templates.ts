@@ -127,7 +127,7 @@ export async function readPreflightScript(files: Files): Promise<string> {
 
 /** Reads the script that reports the state of a node and its cluster, `templates/state.sh`. */
 export async function readStateScript(files: Files): Promise<string> {
-  return await readParts(files, ["shared_keys.sh", "state.sh"]);
+  return await readParts(files, ["shared_keys.sh", "workloads.sh", "state.sh"]);
 }
 
 /** Reads the script that authorizes an SSH key, `templates/login/authorize_key.sh`. */

@@ -78,6 +78,8 @@ export interface Stage {
   readonly listsAll?: boolean;
   /** Names of the nodes that run scripts. */
   readonly nodes: readonly string[];
+  /** Names of the nodes that it drains. Those of one list are drained at the same time. */
+  readonly drains?: readonly (readonly string[])[];
   /** Its scripts are rendered from this plan, and not from that of the cluster. */
   readonly plan?: ClusterPlan;
   /** Printed at its start if the change is of another operation, such as `apply`. */

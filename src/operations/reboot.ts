@@ -16,6 +16,7 @@ import { linesIf } from "../definition/quote.ts";
 import { PreconditionError } from "../errors.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
 import { ask, type Change, type Operation } from "./change.ts";
+import { drainForecastFields, withDrainForecast } from "./drain_forecast.ts";
 import { type DrainLimits, drainNote } from "./drain_limits.ts";
 import { type OperationSequence, splitIntoBatches } from "./sequence.ts";
 
@@ -31,6 +32,7 @@ export const rebootPlanDocument = jsonDocument("RebootPlan", {
     "Whether an earlier reboot was interrupted. Then only the remaining nodes are listed.",
   ),
   command: z.string().optional().describe("The command that runs on each node before it reboots."),
+  ...drainForecastFields,
 });
 
 /** What the user asks for. */
@@ -52,7 +54,9 @@ export function reboot(request: RebootRequest): Operation {
     async plan(cluster) {
       const nodes = selectNodes(cluster.plan, request.names);
       const plan = await blameUnreachable(cluster, nodes, () => planIdle(cluster, nodes, request));
-      return rebootChange(cluster.plan.definition, plan, await findCoordinator(cluster), request);
+      const coordinator = await findCoordinator(cluster);
+      const change = rebootChange(cluster.plan.definition, plan, coordinator, request);
+      return await withDrainForecast(cluster, change);
     },
   };
 }
@@ -166,6 +170,7 @@ export function rebootChange(
       title: "reboot",
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
       nodes: [...new Set([...masters, coordinator, ...workers.flat()])],
+      drains: [...masters.map((name) => [name]), ...workers],
       run: (sequence) => rebootNodes(sequence, plan, coordinator, request),
     }],
     notes: linesIf(

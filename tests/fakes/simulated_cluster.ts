@@ -468,6 +468,7 @@ export class SimulatedCluster {
         kubeProxy: "",
       },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
+      workloads: { nodes: "complete", pods: "complete", budgets: "complete", volumes: "complete" },
       ...this.answers,
     };
     const answer = (bytes: Uint8Array) => {

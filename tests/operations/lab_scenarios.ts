@@ -3,6 +3,7 @@ import { applyScenarios } from "./apply_scenarios.ts";
 import { compatibilityScenarios } from "./compatibility_scenarios.ts";
 import { differenceScenarios } from "./difference_scenarios.ts";
 import { dnfScenarios } from "./dnf_scenarios.ts";
+import { drainScenarios } from "./drain_scenarios.ts";
 import { drillScenarios } from "./drill_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
@@ -48,6 +49,7 @@ export const labScenarios: readonly Scenario[] = [
   ...rotationScenarios,
   ...drillScenarios,
   ...rebootScenarios,
+  ...drainScenarios,
   ...problemScenarios,
   ...sourceScenarios,
   ...packageScenarios,

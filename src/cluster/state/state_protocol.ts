@@ -148,6 +148,8 @@ export const stateAnswers = {
     serviceAccountKey: output,
   }),
   ready: master.pick({ apiServers: true }),
+  /** See `templates/workloads.sh`. */
+  workloads: z.object({ nodes: output, pods: output, budgets: output, volumes: output }),
 };
 
 export type StateRequest = keyof typeof stateAnswers;

@@ -18,6 +18,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
 import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import type { DrainLimits } from "../drain_limits.ts";
 import { repairsMeaning, repairStages } from "../etcd/repair_restored.ts";
 import { type PreflightChoices, quickPreflight } from "../install/check_machines.ts";
@@ -65,6 +66,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
   renewsCertificates: z.boolean().describe(
     "Whether certificates will be renewed: after half of their life, and in every upgrade.",
   ),
+  ...drainForecastFields,
 });
 
 export interface ApplyRequest extends DrainLimits, PreflightChoices {
@@ -86,7 +88,8 @@ export function apply(request: ApplyRequest): Operation {
     plan(cluster) {
       if (cluster.assets.clusterRecord === undefined) return first.plan(cluster);
       const nodes = allNodes(cluster.plan.definition);
-      return blameUnreachable(cluster, nodes, () => planApply(cluster, request));
+      return blameUnreachable(cluster, nodes, () => planApply(cluster, request))
+        .then((change) => withDrainForecast(cluster, change));
     },
   };
 }

@@ -20,6 +20,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
@@ -41,6 +42,7 @@ export const resetPlanDocument = jsonDocument("ResetPlan", {
       .describe("Why the machine cannot be cleaned. Absent if it will be cleaned."),
     isOfOtherCluster: z.boolean().describe("Whether the machine belongs to another cluster."),
   })).describe("Nodes in the order of their removal."),
+  ...drainForecastFields,
 });
 
 export interface ResetRequest extends Omit<ResetSettings, "forceQuorumLoss"> {
@@ -67,7 +69,8 @@ export function reset(request: ResetRequest): Operation {
         names.includes(nodeName) && (cleans || role === "master")
       );
     },
-    plan: (cluster) => planChange(cluster, request),
+    plan: async (cluster) =>
+      withDrainForecast(cluster, await planChange(cluster, request), request.force),
   };
 }
 
@@ -157,6 +160,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
     title: "remove from the cluster",
     details: describeReset(plan, removal.settings),
     nodes: [coordinator, removal.names].flat(),
+    drains: plan.coordinator === undefined ? [] : removal.names.map((name) => [name]),
     document: () => resetFields(cluster.plan.definition.clusterName, plan),
     check: async () => void await planRemoval(cluster, removal),
     run: (sequence) => resetNodes(sequence, plan, removal.settings),

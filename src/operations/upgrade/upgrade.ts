@@ -15,6 +15,7 @@ import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { ask, type Change, type Operation, type PlanDocument, type Stage } from "../change.ts";
+import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { type DrainLimits, drainNote } from "../drain_limits.ts";
 import { renewalStage } from "../renew/renew.ts";
 import type { OperationSequence } from "../sequence.ts";
@@ -58,6 +59,7 @@ export const upgradePlanDocument = jsonDocument("UpgradePlan", {
     .describe(
       "True for every upgrade, which ends with new certificates. If all nodes are up to date: whether some expire soon.",
     ),
+  ...drainForecastFields,
 });
 
 /** Gives all nodes the versions of the definition, while the cluster stays in use. */
@@ -95,14 +97,14 @@ async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Ch
   await assertPackagesExist(cluster, plan);
   const nodes = state.nodes.map(({ node }) => node);
   const stage = upgradeStage(cluster, plan, nodes, limits);
-  return {
+  return await withDrainForecast(cluster, {
     document: stage.document(),
     heading: `"${definition.clusterName}" is upgraded in this order:`,
     // kubeadm renews the certificates that it manages. This renews the others, which restarts etcd once more.
     stages: [stage, { ...renewalStage(cluster, nodes), document: undefined }],
     notes: upgradeNotes(plan, nodes),
     confirmation,
-  };
+  });
 }
 
 async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
@@ -131,6 +133,8 @@ export function upgradeStage(
     nodes: namesOf(
       nodes.filter(({ role, nodeName }) => role === "master" || workers.has(nodeName)),
     ),
+    drains: [...plan.masters.map((master) => [master]), ...plan.workers]
+      .map((batch) => batch.map(({ node }) => node)),
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
     async check() {
       const state = await queryUpgradeState(cluster);

@@ -1,0 +1,88 @@
+import { z } from "zod";
+import { type DrainRisk, drainRiskSchema, findDrainRisks } from "../cluster/drains/drain_risks.ts";
+import { parseWorkloads, type Workloads } from "../cluster/drains/workloads.ts";
+import type { LiveCluster } from "../cluster/live_cluster.ts";
+import { queryCluster } from "../cluster/query_cluster.ts";
+import { linesIf } from "../definition/quote.ts";
+import type { Change } from "./change.ts";
+
+/** The field that {@link withDrainForecast} adds to a plan. */
+export const drainForecastFields = {
+  drainRisks: z.array(drainRiskSchema).optional().describe(
+    "What stops the drains, and what they interrupt or delete. In `apply`, only its own plan has them. " +
+      "Absent if no node is drained, or no API server has listed the pods.",
+  ),
+};
+
+/**
+ * Adds to a plan what the drains of its stages would break. It refuses nothing, because pods come and go.
+ * @param force whether pods that cannot be evicted are deleted
+ */
+export async function withDrainForecast(
+  cluster: LiveCluster,
+  change: Change,
+  force = false,
+): Promise<Change> {
+  const batches = change.stages.flatMap(({ drains = [] }) => drains);
+  if (batches.length === 0) return change;
+  const { document, notes = [] } = change;
+  const workloads = await queryWorkloads(cluster);
+  if (workloads === undefined) {
+    const unknown =
+      "hakube cannot say what the drain would break, because no API server has listed all pods.";
+    return { ...change, notes: [...notes, unknown] };
+  }
+  const risks = findDrainRisks(workloads, batches);
+  const forecast = {
+    drainRisks: force ? risks.map((risk) => ({ ...risk, blocks: false })) : risks,
+  };
+  return {
+    ...change,
+    document: { ...document, ...forecast },
+    notes: [...notes, ...describeRisks(risks, force)],
+  };
+}
+
+/** Asks one master after another, because the answer is large. */
+async function queryWorkloads(cluster: LiveCluster): Promise<Workloads | undefined> {
+  for (const master of cluster.masters) {
+    const [answer] = (await queryCluster(cluster, "workloads", [master])).answers.values();
+    const workloads = answer && parseWorkloads(answer);
+    if (workloads !== undefined) return workloads;
+  }
+  return undefined;
+}
+
+/** The lines of a plan. @param force whether pods that cannot be evicted are deleted */
+function describeRisks(risks: readonly DrainRisk[], force: boolean): string[] {
+  const section = (heading: string, list: readonly DrainRisk[]): string[] =>
+    list.length === 0 ? [] : [
+      heading,
+      ...[...Map.groupBy(list, ({ reason }) => reason).values()].flatMap(describeSimilar),
+    ];
+  return [
+    ...section(
+      force
+        ? "Because of --force, pods are deleted despite this:"
+        : "The drain will fail unless this changes:",
+      risks.filter(({ blocks }) => blocks),
+    ),
+    ...section("The drain affects these applications:", risks.filter(({ blocks }) => !blocks)),
+  ];
+}
+
+/** Of each reason, so that the plan stays on the screen. */
+const maxLines = 10;
+const maxNodes = 3;
+
+function describeSimilar(risks: readonly DrainRisk[]): string[] {
+  const place = ({ nodes }: DrainRisk): string =>
+    nodes.length > maxNodes ? `${nodes.length} nodes` : nodes.join(", ");
+  return [
+    ...risks.slice(0, maxLines).map((risk) => `  ${place(risk)}: ${risk.message}`),
+    ...linesIf([
+      risks.length > maxLines,
+      `  and ${risks.length - maxLines} more like this; to list all, add --json`,
+    ]),
+  ];
+}

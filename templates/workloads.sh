@@ -1,0 +1,14 @@
+# The request `workloads` of state.sh: what decides whether a drain succeeds, and what it interrupts. Each list has one
+# object per line, with fields separated by tabs. Text that users choose is inside JSON, so it cannot start a line.
+workloads() {
+  local name='{.metadata.namespace}{"\t"}{.metadata.name}{"\t"}' ready='{.status.conditions[?(@.type=="Ready")].status}'
+  answer nodes list_objects nodes "$name$ready" \
+    -- pods list_objects pods "$name"'{.spec.nodeName}{"\t"}{.status.phase}{"\t"}{.metadata.deletionTimestamp}{"\t"}{.metadata.labels}{"\t"}{.metadata.ownerReferences}{"\t"}{.spec.volumes[?(@.emptyDir)]}{"\t"}{.spec.volumes[?(@.hostPath)]}{"\t"}{.spec.volumes[?(@.persistentVolumeClaim)]}{"\t"}{.status.conditions[?(@.type=="Ready")]}' \
+    -- budgets list_objects poddisruptionbudgets "$name"'{.spec}{"\t"}{.status}' \
+    -- volumes list_objects persistentvolumes "$name"'{.spec.claimRef}{"\t"}{.spec.local}{.spec.hostPath}{"\t"}{.spec.nodeAffinity}'
+}
+
+# The last line shows that the list is complete, because it may be empty.
+list_objects() { # RESOURCE JSONPATH
+  kubectl_admin get "$1" --all-namespaces --output="jsonpath={range .items[*]}$2{\"\\n\"}{end}" && echo complete
+}
