@@ -99,6 +99,7 @@ const apiServer = [
 /** The needs of each test file. Files that are not listed need only Deno. */
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/administrator_test.ts": [...node],
+  "tests/integration/adopt_review_test.ts": ["kubeadm", "containerd"],
   "tests/integration/age_test.ts": ["age", "script"],
   "tests/integration/api_failover_test.ts": [
     ...node,

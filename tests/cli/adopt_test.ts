@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
+import { valueAt } from "../../src/definition/json_path.ts";
 import { exitCodes } from "../../src/errors.ts";
+import { kubeadmMachine, memberList } from "../fakes/kubeadm_machine.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
 import { typingPrompter } from "../fakes/typing_prompter.ts";
 import { validHostKey } from "../fakes/valid_definition.ts";
@@ -11,7 +13,10 @@ import { documentsIn } from "../json_documents.ts";
 const adopt = ["adopt", "/other/cluster.json"];
 
 /** A cluster that answers like one of kubeadm, and a definition with only its first master. */
-async function kubeadmCluster(etcdManifest = ""): Promise<SimulatedCluster> {
+async function kubeadmCluster(
+  machine: Parameters<typeof kubeadmMachine>[0] = {},
+  configuration: object = {},
+): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.install();
   const pki = async (path: string) =>
     new TextDecoder().decode(await cluster.files.read(`/site/assets/pki/${path}`));
@@ -27,12 +32,11 @@ async function kubeadmCluster(etcdManifest = ""): Promise<SimulatedCluster> {
       frontProxyCAKey: await pki("kubernetes/front-proxy-ca.key"),
       serviceAccountKey: await pki("kubernetes/sa.key"),
     },
-    adoption: {
-      etcd: etcdManifest,
+    adoption: kubeadmMachine({
       etcdVersion: JSON.stringify({ etcdserver: etcdVersion }),
       masters: "node/m0\nnode/m1\nnode/m2\n",
-      workloads: "kube-flannel/kube-flannel-ds\nkube-system/coredns\n",
-    },
+      ...machine,
+    }),
     settings: {
       manifests: "compared",
       controlPlane: "",
@@ -47,6 +51,7 @@ async function kubeadmCluster(etcdManifest = ""): Promise<SimulatedCluster> {
           podSubnet: "10.244.0.0/16",
           serviceSubnet: "10.96.0.0/12",
         },
+        ...configuration,
       }),
       kubelet: "cgroupDriver: systemd",
       kubeProxy: "",
@@ -103,13 +108,17 @@ Deno.test("adopt --dry-run writes no file, and runs nothing", async () => {
 
 Deno.test("adopt refuses a cluster before the first change", async () => {
   const command = ["etcd", "--quota-backend-bytes=8000000000"];
-  const otherEtcd = await kubeadmCluster(stringify({ spec: { containers: [{ command }] } }));
+  const otherEtcd = await kubeadmCluster({
+    etcd: stringify({ metadata: { name: "etcd" }, spec: { containers: [{ command }] } }),
+  });
+  const editedKubelet = await kubeadmCluster({ kubelet: "maxPods: 250" });
   const otherKubelet = await kubeadmCluster();
   Object.assign(otherKubelet.nodes.get("w0") ?? {}, { kubernetesVersion: "1.35.0" });
   const noSystemd = await kubeadmCluster();
   noSystemd.machines = { systemd: false };
   const cases = [
-    [otherEtcd, /cannot keep etcd's setting --quota-backend-bytes/],
+    [otherEtcd, /etcd would lose its setting --quota-backend-bytes/],
+    [editedKubelet, /m0, m1, m2, w0: the kubelet would lose maxPods=250/],
     [otherKubelet, /w0 needs the package kubelet 1.36.0, but has 1.35.0/],
     [noSystemd, /--ignore-preflight systemd/],
   ] as const;
@@ -118,4 +127,46 @@ Deno.test("adopt refuses a cluster before the first change", async () => {
     assert.match(stderr, message);
     assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
   }
+});
+
+Deno.test("adopt refuses a master with two addresses before it writes a definition", async () => {
+  const etcdMembers = memberList({ m0: "10.88.0.10", m1: "10.88.0.111", m2: "10.88.0.12" });
+  const cluster = await kubeadmCluster({ etcdMembers });
+  const { code, stderr } = await cluster.run([...adopt, "--yes"], {});
+  assert.match(
+    stderr,
+    /m1: etcd uses the address 10.88.0.111, but the kubelet reports 10.88.0.11;/,
+  );
+  assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
+  assert.deepEqual(await cluster.files.list("/other"), ["cluster.json"]);
+});
+
+Deno.test("adopt keeps OIDC and an own file with keys, and says what it leaves to the user", async () => {
+  const apiServer = {
+    extraArgs: [
+      { name: "oidc-ca-file", value: "/etc/kubernetes/pki/oidc.crt" },
+      { name: "encryption-provider-config", value: "/etc/enc/keys.yaml" },
+    ],
+    extraVolumes: [{ name: "enc", hostPath: "/etc/enc", mountPath: "/etc/enc", readOnly: true }],
+  };
+  const cluster = await kubeadmCluster({}, {
+    apiServer: { ...apiServer, certSANs: ["127.0.0.1", "localhost"] },
+  });
+  const { code, stdout } = await cluster.run([...adopt, "--yes", "--json"], {});
+  assert.equal(code, 0, stdout);
+  const plan = documentsIn(stdout).find(({ kind }) => kind === "AdoptionPlan");
+  const notes = `${valueAt(plan, ["notes"])}`;
+  assert.match(
+    notes,
+    /does not copy them to a new one: \/etc\/enc, \/etc\/kubernetes\/pki\/oidc.crt/,
+  );
+  assert.match(notes, /Secrets stay encrypted with your own keys/);
+  const written = JSON.parse(
+    (await cluster.run(["show", "/other/cluster.json", "--json"], {})).stdout,
+  );
+  assert.deepEqual([written.kubeadm.clusterConfiguration, written.encryptionAtRest], [
+    { apiServer },
+    false,
+  ]);
+  assert.ok(!cluster.runs.includes("m0 rewrite_secrets"));
 });

@@ -91,15 +91,16 @@ export function changedLines(diff: string, sign: "-" | "+"): string[] {
 const kubeadmFields: ReadonlySet<string> = new Set([
   "apiVersion",
   "kind",
-  "authentication.x509.clientCAFile",
+  "authentication.x509.clientCAFile=/etc/kubernetes/pki/ca.crt",
   "clusterDNS",
   "clusterDomain",
-  "healthzBindAddress",
-  "healthzPort",
-  "resolvConf",
-  "staticPodPath",
-  "bindAddress",
-  "clientConnection.kubeconfig",
+  "healthzBindAddress=127.0.0.1",
+  "healthzPort=10248",
+  "resolvConf=/run/systemd/resolve/resolv.conf",
+  "staticPodPath=/etc/kubernetes/manifests",
+  "bindAddress=0.0.0.0",
+  "bindAddress=::",
+  "clientConnection.kubeconfig=/var/lib/kube-proxy/kubeconfig.conf",
   "clusterCIDR",
   "mode=iptables",
   "imageRepository=registry.k8s.io",
@@ -113,14 +114,27 @@ function isSetByKubeadm(path: string, value: unknown): boolean {
     isSameValue(undefined, value);
 }
 
+/** For the kubelet, kubeadm writes only durations and these fields without a value. It leaves out all others. */
+const alwaysWritten = /^(?:logging\.|containerRuntimeEndpoint$)/;
+
+/** For kube-proxy, it writes all fields. Only these are null without a value, so that zero and false mean something. */
+const nullByDefault =
+  /^(?:featureGates\.|conntrack\.(?:maxPerCore|min|tcp\w+Timeout)$|oomScoreAdj$|\w+\.(?:localhostNodePorts|masqueradeBit)$)/;
+
+/** Whether a value such as false or 0 was chosen, and does not stand for the default. */
+function isChosenZero(path: string, value: JsonValue, isKubelet: boolean): boolean {
+  if (value === null || !isSameValue(undefined, value)) return false;
+  return isKubelet ? value !== "0s" && !alwaysWritten.test(path) : nullByDefault.test(path);
+}
+
 /**
  * Returns the part of a document that was set by a person, and that differs from the known document.
- * @param keepsFalse whether false is a value, as in the settings of the kubelet. Those of kube-proxy contain it by default
+ * @param isKubelet whether it is a KubeletConfiguration
  */
 export function ownSettings(
   actual: unknown,
   known: unknown,
-  keepsFalse = false,
+  isKubelet = false,
   path = "",
 ): JsonObject {
   if (!isObject(actual)) return {};
@@ -129,7 +143,7 @@ export function ownSettings(
       const field = path === "" ? key : `${path}.${key}`;
       const other = isObject(known) ? known[key] : undefined;
       if (isObject(value)) {
-        const own = ownSettings(value, other, keepsFalse, field);
+        const own = ownSettings(value, other, isKubelet, field);
         return Object.keys(own).length === 0 ? [] : [[key, own]];
       }
       if (Array.isArray(value) && Array.isArray(other)) {
@@ -140,7 +154,7 @@ export function ownSettings(
         const own = value.filter((item) => !other.some((one) => isDeepStrictEqual(one, item)));
         return own.length === 0 ? [] : [[key, own]];
       }
-      if (keepsFalse && value === false) return other === false ? [] : [[key, value]];
+      if (isChosenZero(field, value, isKubelet)) return other === value ? [] : [[key, value]];
       return isSetByKubeadm(field, value) || isSameValue(other, value) ? [] : [[key, value]];
     }),
   );

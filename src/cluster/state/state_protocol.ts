@@ -132,6 +132,28 @@ export const stateAnswers = {
     etcd: output,
     /** etcd's answer to `/version`, JSON. */
     etcdVersion: output,
+    /** Its answer to `/members`, JSON. */
+    etcdMembers: output,
+    /** The drop-ins of the service that will replace the pod. */
+    etcdDropIns: output,
+    /** The names in the API server's certificate, as openssl prints them. */
+    apiNames: output,
+    /** For each manifest: the character 0x1e, a line with the name of its file, and its text. */
+    staticPods: output,
+    /** Not empty if the directory of the request exists. */
+    patches: output,
+    /** `/var/lib/kubelet/config.yaml`. */
+    kubelet: output,
+    /** The command line of the running kubelet, with a null character after each word. */
+    kubeletCommand: output,
+    /** Of the package. */
+    kubectlVersion: output,
+    /** All settings of containerd, TOML: as they are, with the configuration of the request, and without any. */
+    containerd: output,
+    containerdAfter: output,
+    containerdDefaults: output,
+    /** How many pods CoreDNS should have. */
+    dnsReplicas: output,
     /** `node/NAME` of each master, one per line. */
     masters: output,
     /** `NAMESPACE/NAME`, one per line. */

@@ -1,15 +1,26 @@
+import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { replaceSettings } from "../../assets/cluster_record.ts";
-import { assertSameAddress, hasOtherSettings } from "../../assets/cluster_settings.ts";
+import {
+  appliedSettings,
+  assertSameAddress,
+  hasOtherSettings,
+} from "../../assets/cluster_settings.ts";
+import { readStateScript } from "../../assets/templates.ts";
 import { isRenewalDue } from "../../cluster/certificates/renewal_due.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { assertAllReachable, assertAllReady } from "../../cluster/preconditions.ts";
-import { findReadyMasters, queryCertificates, queryCluster } from "../../cluster/query_cluster.ts";
+import {
+  findReadyMasters,
+  queryCertificates,
+  queryCluster,
+  queryKubernetesNodes,
+} from "../../cluster/query_cluster.ts";
 import { assertNoManualSettings } from "../../cluster/settings/manual_settings.ts";
-import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import { linesIf } from "../../definition/quote.ts";
-import { compareVersions } from "../../definition/version.ts";
+import { queryConnected, type QueryResults } from "../../cluster/state/query_nodes.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { containerdConfig } from "../../plan/containerd_config.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { type PreflightChoices, quickPreflight } from "../install/check_machines.ts";
 import { bootScriptStage } from "../install/install.ts";
@@ -17,8 +28,9 @@ import { firstSteps } from "../install/install_plan.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { findCorrectedSettings, type SettingsAnswers } from "../settings/check_settings.ts";
 import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
-import { foreignEtcdFlags, runningEtcd } from "./adopted_definition.ts";
 import { assertSupported } from "./import_cluster.ts";
+import { ownPatches } from "./review.ts";
+import { reviewAdoption } from "./review_adoption.ts";
 
 export const adoptionPlanDocument = jsonDocument("AdoptionPlan", {
   commands: ["adopt"],
@@ -31,7 +43,15 @@ export const adoptionPlanDocument = jsonDocument("AdoptionPlan", {
   nodes: z.array(z.string()).describe("Nodes that run their boot script afterwards."),
   settings: z.array(z.object(settingFields)).describe("Kubernetes settings that will change."),
   definition: z.string().describe("The complete definition, as text."),
+  notes: z.array(z.string())
+    .describe("What else changes, and what hakube leaves to you. One sentence each."),
 });
+
+const generalNotes: readonly string[] = [
+  "etcd's keys in /etc/kubernetes/pki/etcd are deleted. Its clients, such as backup jobs, find new ones in /etc/etcd/pki.",
+  "Nodes keep their labels and taints, but a node that hakube installs gets only those of the definition.",
+  "Afterwards, machines can no longer join with `kubeadm join --token`, and super-admin.conf is deleted.",
+];
 
 export interface AdoptRequest extends PreflightChoices {
   /** The text of the complete definition. */
@@ -53,10 +73,11 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
   const { plan, assets, ports } = cluster;
   const { definition } = plan;
   const nodes = allNodes(definition);
-  const answers = await assertAdoptable(cluster);
+  const { answers, notes: found } = await assertAdoptable(cluster);
   const corrected = findCorrectedSettings(cluster, answers);
   const settings = corrected ?? assets.clusterRecord ?? {};
   const isDue = isRenewalDue(await queryCertificates(cluster), definition);
+  const notes = [...found, ...generalNotes];
   const document: DocumentFields<typeof adoptionPlanDocument> = {
     kind: "AdoptionPlan",
     clusterName: definition.clusterName,
@@ -64,6 +85,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     nodes: namesOf(nodes),
     settings: describeChanges(settings, plan),
     definition: request.definition,
+    notes,
   };
   const title = "run the boot script, which also replaces containerd's configuration";
   return {
@@ -84,9 +106,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
         : []),
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
     ],
-    notes: [
-      "Afterwards, machines can no longer join with `kubeadm join --token`, and super-admin.conf is deleted.",
-    ],
+    notes,
     preflight: await quickPreflight(cluster, nodes, request),
     confirmation: ask("Take over this cluster?"),
     async correctRecord() {
@@ -109,19 +129,48 @@ function etcdStage(masters: readonly string[]): Stage {
   };
 }
 
-/** @throws ConnectionError or PreconditionError if the cluster must not change now, or would lose settings */
-async function assertAdoptable(cluster: LiveCluster): Promise<SettingsAnswers> {
+/**
+ * @returns what the masters answer about their settings, and what the user has to know before the change
+ * @throws ConnectionError or PreconditionError if the cluster must not change now, or would lose settings
+ */
+async function assertAdoptable(
+  cluster: LiveCluster,
+): Promise<{ readonly answers: SettingsAnswers; readonly notes: readonly string[] }> {
   const { plan, assets: { clusterRecord }, runs } = cluster;
   const { clusterName, masters } = plan.definition;
   assertAllReachable(runs.failures);
   assertSameAddress(clusterRecord ?? {}, plan);
   await refreshFacts(cluster);
-  assertSupported(clusterName, [...otherPackages(cluster), ...await etcdObstacles(cluster)]);
+  const applied = clusterRecord?.settings === undefined ? [] : appliedSettings(clusterRecord);
+  const [settings, machines, nodes] = await Promise.all([
+    queryCluster(cluster, "settings"),
+    queryMachines(cluster),
+    queryKubernetesNodes(cluster),
+  ]);
+  assertAllReachable(new Map([...settings.failures, ...machines.failures]));
+  const { answers } = settings;
+  const { obstacles, notes } = reviewAdoption({
+    plan,
+    applied,
+    nodes,
+    settings: answers,
+    machines: machines.answers,
+  });
+  assertSupported(clusterName, [...otherPackages(cluster), ...obstacles]);
   assertAllReady(namesOf(masters), await findReadyMasters(cluster), "new etcd service");
-  const { answers } = await queryCluster(cluster, "settings");
-  const applied = clusterRecord?.settings === undefined ? [] : [clusterRecord.settings];
   assertNoManualSettings(clusterName, { answers, plan, applied });
-  return answers;
+  return { answers, notes };
+}
+
+/** Asks workers too. Their answers can stop the change, but never get into the definition. */
+async function queryMachines(
+  { plan, runs, ports }: LiveCluster,
+): Promise<QueryResults<"adoption">> {
+  const program = await readStateScript(ports.files);
+  const words = ({ packageManager }: NodeDefinition): string[] =>
+    [containerdConfig(plan.release, packageManager), ownPatches(plan) ?? ""]
+      .map((text) => Buffer.from(text).toString("base64"));
+  return await queryConnected([...runs.nodes.values()], "adoption", program, words);
 }
 
 function otherPackages({ plan: { definition }, runs }: LiveCluster): string[] {
@@ -136,23 +185,4 @@ function otherPackages({ plan: { definition }, runs }: LiveCluster): string[] {
         `${name} needs the package ${program} ${expected}, but has ${installed || "none"}`
       )
   );
-}
-
-async function etcdObstacles(cluster: LiveCluster): Promise<string[]> {
-  const { etcdVersion } = cluster.plan.definition;
-  const { answers } = await queryCluster(cluster, "adoption");
-  return [...answers].flatMap(([name, answer]) => {
-    const running = runningEtcd(answer);
-    return [
-      ...foreignEtcdFlags(answer).map((flag) =>
-        `${name}: hakube cannot keep etcd's setting ${flag}; ${
-          /quota/i.test(flag) ? "if the database is smaller than 2 GiB, " : ""
-        }remove it from /etc/kubernetes/manifests/etcd.yaml`
-      ),
-      ...linesIf([
-        running !== "" && compareVersions(running, etcdVersion) > 0,
-        `${name} runs etcd ${running}, which is newer than etcdVersion ${etcdVersion}`,
-      ]),
-    ];
-  });
 }

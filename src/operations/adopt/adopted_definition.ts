@@ -1,6 +1,11 @@
 import type { JsonObject, JsonValue } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
-import { isObject, parseJson } from "../../json.ts";
+import { kubeProxyPhase } from "../../definition/checks/check_kubeadm.ts";
+import { apiServerPort, parseEndpoint } from "../../definition/endpoint.ts";
+import { valueAt } from "../../definition/json_path.ts";
+import { linesIf } from "../../definition/quote.ts";
+import { isObject } from "../../json.ts";
+import { argumentValues } from "../../plan/merged_settings.ts";
 import { mergeConfiguration } from "../../plan/merge_configuration.ts";
 import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
@@ -10,6 +15,14 @@ import { type KubernetesNode, parseNodes } from "../../cluster/state/cluster_sta
 import { parseYaml } from "../../cluster/state/parse_yaml.ts";
 import type { StateAnswer } from "../../cluster/state/state_protocol.ts";
 import type { ClusterSettings } from "../../assets/cluster_settings.ts";
+import { configuredFlags } from "../../cluster/settings/settings_in_effect.ts";
+import {
+  type ControlPlaneProgram,
+  type Flag,
+  parseControlPlaneFlags,
+} from "../../cluster/state/control_plane_flags.ts";
+import { otherApiNames } from "./review_control_plane.ts";
+import { etcdMembers, ownMember, runningEtcd, secondAddresses } from "./review_etcd.ts";
 
 /** What a master reports about a cluster that kubeadm created. */
 export interface KubeadmCluster {
@@ -35,18 +48,15 @@ export function describeCluster(
   const { controlPlaneEndpoint, clusterName } = configuration;
   const networking = objectAt(configuration, "networking");
   const { masterLoadBalancerAddress: _address, loadBalancer: _type, ...kept } = written;
-  const names = objectAt(configuration, "apiServer")["certSANs"];
-  const isAudited = argumentsOf(configuration, "apiServer")
-    .some(({ name }) => `${name}`.startsWith("audit-"));
+  const names = apiNames(written, cluster);
+  const isAudited = flagsOf(cluster, "apiServer").some(({ name }) => name.startsWith("audit-"));
   const { masters, workers } = describeNodes(written, cluster);
   return {
     ...kept,
     clusterName,
     // A kubeadm cluster without this address has a single master. Then the definition does not need the address either.
-    ...(controlPlaneEndpoint === undefined
-      ? {}
-      : { masterLoadBalancerAddress: controlPlaneEndpoint }),
-    ...(Array.isArray(names) && names.length > 0 ? { masterFQDNs: names } : {}),
+    ...(controlPlaneEndpoint ? { masterLoadBalancerAddress: controlPlaneEndpoint } : {}),
+    ...(names.length > 0 ? { masterFQDNs: names } : {}),
     kubernetesVersion: cluster.versions.apiServer.trim(),
     etcdVersion: written["etcdVersion"] ?? etcdVersion(cluster),
     containerdVersion: cluster.containerdVersion,
@@ -60,6 +70,21 @@ export function describeCluster(
     masters,
     workers,
   };
+}
+
+/** People often give the certificate more names later, without telling kubeadm's configuration. */
+function apiNames(written: WrittenDefinition, cluster: KubeadmCluster): unknown[] {
+  const configuration = clusterConfiguration(cluster);
+  const { dnsDomain, serviceSubnet } = objectAt(configuration, "networking");
+  const listed = [valueAt(configuration, ["apiServer", "certSANs"]), written["masterFQDNs"]]
+    .flatMap((names) => Array.isArray(names) ? names : []);
+  const known = [
+    ...listed.map(String),
+    parseEndpoint(`${configuration["controlPlaneEndpoint"] ?? ""}`).host,
+    ...parseNodes(cluster.versions.nodes).flatMap(({ name, address }) => [name, address]),
+  ];
+  const ranges = { dnsDomain: `${dnsDomain}`, serviceCIDR: `${serviceSubnet}` };
+  return [...new Set([...listed, ...otherApiNames(cluster.adoption, known, ranges)])];
 }
 
 /** The nodes of the cluster, with what the definition says about them. */
@@ -79,15 +104,20 @@ function describeNodes(
       // Nodes that are written as addresses have invented names, which others may have.
       return own.includes(address) || (nodeName === name && !own.some((one) => addresses.has(one)));
     });
-    return index < 0 ? known.length : index;
+    if (index >= 0) return index;
+    // hakube has logged in to the first master, at any of its addresses.
+    return name === ownMember(adoption) ? 0 : known.length;
   };
   const describe = (node: KubernetesNode) => {
     const { address, name, taints } = node;
     const isMaster = masterNames(adoption).has(name);
-    const { nodeName: _name, ...written } = known[order(node)] ?? {};
+    const { nodeName: _name, privateIP = address, ...written } = known[order(node)] ?? {};
+    const [login = ""] = `${privateIP}`.split(",");
+    const isOther = address !== "" && login !== address;
     return {
       nodeName: name,
-      privateIP: address,
+      privateIP: isOther ? address : privateIP,
+      ...(isOther && written["publicIP"] === undefined ? { sshHost: login } : {}),
       ...written,
       ...(isMaster && !taints.includes("node-role.kubernetes.io/control-plane:NoSchedule")
         ? { schedulable: true }
@@ -103,7 +133,7 @@ function describeNodes(
 }
 
 function masterNames({ masters }: StateAnswer<"adoption">): ReadonlySet<string> {
-  return new Set(masters.split("\n").map((line) => line.replace("node/", "")));
+  return new Set(masters.trim().split("\n").map((line) => line.replace("node/", "")));
 }
 
 /** The newest patch release that hakube can install. It is never older than the running one: etcd cannot be downgraded. */
@@ -114,25 +144,37 @@ function etcdVersion(cluster: KubeadmCluster): string {
   ).toSorted(compareVersions).at(-1) ?? running;
 }
 
-/** The version of etcd in the static pod; empty if it does not answer. */
-export function runningEtcd({ etcdVersion }: StateAnswer<"adoption">): string {
-  const answer = parseJson(etcdVersion);
-  const version = isObject(answer) ? answer["etcdserver"] : undefined;
-  return typeof version === "string" && /^\d+\.\d+\.\d+$/.test(version) ? version : "";
-}
-
 /** `none` stands for a network that hakube does not know, and leaves alone. */
 function networkProvider(written: WrittenDefinition, cluster: KubeadmCluster): string {
-  const running = new Set(cluster.adoption.workloads.split("\n"));
-  // hakube's own networks need kube-proxy.
-  const hasKubeProxy = objectAt(clusterConfiguration(cluster), "proxy")["disabled"] !== true;
+  // hakube's own networks need kube-proxy. If one workload is missing, a boot script installs the whole network.
   const found = networkProviders.find(({ namespace, workloads }) =>
-    hasKubeProxy &&
-    workloads.filter((workload) => workload.startsWith("daemonset/"))
-      .every((workload) => running.has(`${namespace}/${workload.replace("daemonset/", "")}`))
+    hasKubeProxy(cluster) &&
+    workloads.every((workload) => runs(cluster, workload.replace(/^\w+/, namespace)))
   );
   const own = objectAt(written, "hooks")["networkProvider"];
   return found?.name ?? (typeof own === "string" && own.includes("/") ? own : "none");
+}
+
+function hasKubeProxy(cluster: KubeadmCluster): boolean {
+  return valueAt(clusterConfiguration(cluster), ["proxy", "disabled"]) !== true &&
+    runs(cluster, "kube-system/kube-proxy");
+}
+
+/** Settings that keep hakube from turning on what the cluster does without. */
+function omissions(written: WrittenDefinition, cluster: KubeadmCluster): JsonObject {
+  const configuration = clusterConfiguration(cluster);
+  const flag = "allocate-node-cidrs";
+  // With a podSubnet, kubeadm gives each node a range. flannel needs that, but this network has its own plan.
+  const hasOwnRanges = valueAt(configuration, ["networking", "podSubnet"]) === undefined &&
+    networkProvider(written, cluster) !== "flannel" &&
+    !flagsOf(cluster, "controllerManager").some(({ name }) => name === flag);
+  const controllerManager = { extraArgs: [{ name: flag, value: "false" }] };
+  const isSkipped = !runs(cluster, "kube-system/kube-proxy") &&
+    valueAt(configuration, ["proxy", "disabled"]) !== true;
+  return {
+    ...(hasOwnRanges ? { clusterConfiguration: { controllerManager } } : {}),
+    ...(isSkipped ? { initConfiguration: { skipPhases: [kubeProxyPhase] } } : {}),
+  };
 }
 
 /**
@@ -156,10 +198,11 @@ export function addOwnSettings(
     kubeletConfiguration: own("kubelet"),
     kubeProxyConfiguration: own("kubeProxy"),
   };
-  const kubeadm = mergeConfiguration(
+  const kubeadm = [
     Object.fromEntries(withoutEmpty(Object.entries(documents))),
+    omissions(written, cluster),
     objectAt(written, "kubeadm") as JsonObject,
-  );
+  ].reduce((base, added) => mergeConfiguration(base, added));
   return Object.keys(kubeadm).length === 0 ? written : { ...written, kubeadm };
 }
 
@@ -220,39 +263,65 @@ function generalSettings(cluster: KubeadmCluster): JsonObject {
 /** Reasons why hakube cannot take over the cluster. One sentence each. */
 export function clusterObstacles(cluster: KubeadmCluster): string[] {
   const configuration = clusterConfiguration(cluster);
-  const { certificatesDir = nodePaths.kubernetesPKI } = configuration;
-  const kubelet = parseYaml(cluster.settings.kubelet);
-  const cgroupDriver = isObject(kubelet) ? kubelet["cgroupDriver"] : undefined;
+  const port = apiServerValues(cluster, "secure-port").find((one) => one !== `${apiServerPort}`);
+  if (port !== undefined) return [`its API servers use port ${port}, and not ${apiServerPort}`];
+  if (Object.keys(configuration).length === 0) {
+    return [
+      "its API server is down, or has no ConfigMap kubeadm-config: then kubeadm did not create it",
+    ];
+  }
+  const { certificatesDir = nodePaths.kubernetesPKI, controlPlaneEndpoint } = configuration;
+  const cgroupDriver = valueAt(parseYaml(cluster.settings.kubelet), ["cgroupDriver"]);
   const { podSubnet, serviceSubnet } = objectAt(configuration, "networking");
-  const encrypts = argumentsOf(configuration, "apiServer")
-    .some(({ name }) => name === "encryption-provider-config");
+  const { encryptionConfig } = nodePaths;
   return [
-    Object.keys(configuration).length === 0 &&
-    "it has no ConfigMap kubeadm-config, so kubeadm did not create it",
-    isObject(objectAt(configuration, "etcd")["external"]) &&
-    "its etcd is external; hakube takes over only the etcd that kubeadm runs on the masters",
-    certificatesDir !== nodePaths.kubernetesPKI && `its certificates are in ${certificatesDir}`,
-    `${podSubnet},${serviceSubnet}`.includes(":") && "it uses IPv6",
-    encrypts && "it encrypts Secrets with its own configuration (encryption-provider-config)",
-    cgroupDriver !== "systemd" &&
-    `its kubelets use the cgroup driver ${cgroupDriver ?? "cgroupfs"}`,
-    !cluster.adoption.workloads.split("\n").includes("kube-system/coredns") &&
-    "it has no Deployment coredns in the namespace kube-system",
-    cluster.containerdVersion === "" &&
-    "its masters do not have the package containerd.io; hakube supports no other container runtime",
-  ].filter((reason) => reason !== false);
+    ...linesIf(
+      [
+        isObject(objectAt(configuration, "etcd")["external"]),
+        "its etcd is external; hakube takes over only the etcd that kubeadm runs on the masters",
+      ],
+      [certificatesDir !== nodePaths.kubernetesPKI, `its certificates are in ${certificatesDir}`],
+      [`${podSubnet},${serviceSubnet}`.includes(":"), "it uses IPv6"],
+      [
+        !controlPlaneEndpoint && masterNames(cluster.adoption).size > 1,
+        "it has several masters, but the ConfigMap kubeadm-config has no controlPlaneEndpoint; add it there",
+      ],
+      [
+        apiServerValues(cluster, "encryption-provider-config").includes(encryptionConfig),
+        `hakube needs the path ${encryptionConfig} for itself; move your file, and change encryption-provider-config`,
+      ],
+      [
+        cgroupDriver !== "systemd",
+        `its kubelets use the cgroup driver ${cgroupDriver ?? "cgroupfs"}`,
+      ],
+      [
+        !runs(cluster, "kube-system/coredns"),
+        "it has no Deployment coredns in the namespace kube-system",
+      ],
+      [
+        cluster.containerdVersion === "",
+        "its masters do not have the package containerd.io; hakube supports no other container runtime",
+      ],
+    ),
+    ...secondAddresses(parseNodes(cluster.versions.nodes), etcdMembers(cluster.adoption)),
+  ];
 }
 
-/** Flags that kubeadm gives to etcd. hakube's service has the same settings. */
-const etcdFlags =
-  /^--(name|data-dir=\/var\/lib\/etcd$|(initial-)?advertise-|initial-cluster|listen-(client|peer)-|listen-metrics-urls=http:\/\/127\.0\.0\.1:2381$|(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file)|snapshot-count=10000$|feature-gates=InitialCorruptCheck=true$|(experimental-)?watch-progress-notify-interval=5s$|experimental-initial-corrupt-check=true$)/;
+/** The flags of a program in kubeadm's configuration, and in the manifest, which people also edit by hand. */
+function flagsOf(cluster: KubeadmCluster, program: ControlPlaneProgram): Flag[] {
+  return [
+    ...configuredFlags(runningSettings(cluster))[program],
+    ...parseControlPlaneFlags(cluster.settings.controlPlane)[program] ?? [],
+  ];
+}
 
-/** Flags and environment variables of a master's etcd that hakube cannot keep: `--quota-backend-bytes=8589934592`. */
-export function foreignEtcdFlags({ etcd }: StateAnswer<"adoption">): string[] {
-  return [...etcd.matchAll(/^ +- (?:name: (?=ETCD_))?((?:--|ETCD_).*)$/gm)].map(([, flag = ""]) =>
-    flag
-  )
-    .filter((flag) => !etcdFlags.test(flag));
+function apiServerValues(cluster: KubeadmCluster, name: string): string[] {
+  return argumentValues(flagsOf(cluster, "apiServer"), name);
+}
+
+/** @param workload `NAMESPACE/NAME` */
+function runs({ adoption }: KubeadmCluster, workload: string): boolean {
+  return adoption.workloads.split("\n").includes(workload);
 }
 
 function clusterConfiguration({ settings }: KubeadmCluster): Record<string, unknown> {

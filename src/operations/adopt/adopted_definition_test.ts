@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { definitionFacts } from "../../../tests/fakes/definition_facts.ts";
+import { kubeadmMachine, memberList, nodeLine } from "../../../tests/fakes/kubeadm_machine.ts";
 import { checkDefinition } from "../../definition/check_definition.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
@@ -7,7 +8,6 @@ import {
   addOwnSettings,
   clusterObstacles,
   describeCluster,
-  foreignEtcdFlags,
   type KubeadmCluster,
   runningSettings,
 } from "./adopted_definition.ts";
@@ -48,15 +48,12 @@ memorySwap: {}
 tlsCipherSuites: [B, C]
 `;
 
-/** A line as `templates/state.sh` prints it. */
-function nodeLine(name: string, address: string, taints: readonly object[] = []): string {
-  const addresses = JSON.stringify([{ type: "InternalIP", address }]);
-  return [name, "", "", "{}", "{}", addresses, JSON.stringify(taints), "{}", ""].join("\t");
-}
-
 const masterTaint = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
 
-function kubeadmCluster(changes: Partial<KubeadmCluster["settings"]> = {}): KubeadmCluster {
+function kubeadmCluster(
+  changes: Partial<KubeadmCluster["settings"]> = {},
+  machine: Partial<KubeadmCluster["adoption"]> = {},
+): KubeadmCluster {
   return {
     settings: {
       manifests: "",
@@ -79,12 +76,11 @@ function kubeadmCluster(changes: Partial<KubeadmCluster["settings"]> = {}): Kube
         nodeLine("c", "10.0.0.20"),
       ].join("\n"),
     },
-    adoption: {
-      etcd: "",
+    adoption: kubeadmMachine({
       etcdVersion: '{"etcdserver":"3.6.1","etcdcluster":"3.6.0"}',
       masters: "node/a\nnode/b\n",
-      workloads: "kube-system/kube-proxy\nkube-flannel/kube-flannel-ds\nkube-system/coredns\n",
-    },
+      ...machine,
+    }),
   };
 }
 
@@ -173,24 +169,108 @@ Deno.test("clusterObstacles() names what hakube does not support", () => {
   assert.match(reasons(""), /kubeadm did not create it/);
   assert.match(reasons("etcd: { external: { endpoints: [https://10.0.0.5:2379] } }"), /external/);
   assert.match(reasons("networking: { podSubnet: 'fd00::/56' }"), /IPv6/);
-  const encryption = "apiServer: { extraArgs: [{ name: encryption-provider-config, value: /x }] }";
-  assert.match(reasons(encryption), /encrypts Secrets/);
+  assert.match(reasons("clusterName: a"), /several masters, but .* no controlPlaneEndpoint/);
 });
 
-Deno.test("foreignEtcdFlags() finds flags that hakube's service does not have", () => {
-  const flags = [
-    "--data-dir=/var/lib/etcd",
-    "--feature-gates=InitialCorruptCheck=true",
-    "--listen-metrics-urls=http://127.0.0.1:2381",
-    "--peer-trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt",
-    "--quota-backend-bytes=8589934592",
-  ];
-  const lines = ["  - command:", "    - etcd", ...flags.map((flag) => `    - ${flag}`)];
-  const etcd = [...lines, "    env:", "    - name: ETCD_MAX_SNAPSHOTS", "      value: 3"].join(
-    "\n",
-  );
-  assert.deepEqual(foreignEtcdFlags({ ...kubeadmCluster().adoption, etcd }), [
-    "--quota-backend-bytes=8589934592",
-    "ETCD_MAX_SNAPSHOTS",
+/** A manifest with only a command. */
+function pod(...command: string[]): string {
+  return JSON.stringify({ metadata: { name: command[0] }, spec: { containers: [{ command }] } });
+}
+
+Deno.test("clusterObstacles() names the port of API servers that hakube cannot ask", () => {
+  const controlPlane = `\x1e${pod("kube-apiserver", "--secure-port=8443")}`;
+  assert.deepEqual(clusterObstacles(kubeadmCluster({ cluster: "", controlPlane })), [
+    "its API servers use port 8443, and not 6443",
   ]);
+});
+
+Deno.test("clusterObstacles() names both addresses of any master", () => {
+  const etcdMembers = memberList({ a: "10.0.0.10", b: "10.1.0.11" });
+  assert.match(
+    clusterObstacles(kubeadmCluster({}, { etcdMembers })).join("\n"),
+    /^b: etcd uses the address 10.1.0.11, but the kubelet reports 10.0.0.11; add --node-ip=10.1.0.11 .*$/,
+  );
+});
+
+Deno.test("clusterObstacles() accepts an own file with keys, unless hakube needs its path", () => {
+  const reasons = (file: string) => {
+    const controlPlane = `\x1e${pod("kube-apiserver", `--encryption-provider-config=${file}`)}`;
+    return clusterObstacles(kubeadmCluster({ controlPlane }));
+  };
+  assert.deepEqual(reasons("/etc/kubernetes/enc/enc.yaml"), []);
+  assert.match(reasons("/etc/kubernetes/encryption/config.yaml").join(), /needs the path/);
+});
+
+Deno.test("describeCluster() still logs in at the address that the user has written", () => {
+  const written = { masters: [{ nodeName: "master0", privateIP: "192.0.2.7", sshPort: 2222 }] };
+  const { masters } = describeCluster(
+    written,
+    kubeadmCluster({}, { etcd: pod("etcd", "--name=a") }),
+  );
+  assert.deepEqual(masters, [
+    { nodeName: "a", privateIP: "10.0.0.10", sshHost: "192.0.2.7", sshPort: 2222 },
+    { nodeName: "b", privateIP: "10.0.0.11", schedulable: true },
+  ]);
+});
+
+Deno.test("describeCluster() keeps names that only the certificate or the definition has", () => {
+  const apiNames = "X509v3 Subject Alternative Name: \n    DNS:a, DNS:api.example.com, " +
+    "DNS:kubernetes, DNS:kubernetes.default, DNS:kubernetes.default.svc, DNS:later.example.com, " +
+    "DNS:kubernetes.default.svc.cluster.local, IP Address:10.96.0.1, IP Address:10.0.0.10, " +
+    "IP Address:10.0.0.9, IP Address:203.0.113.9\n";
+  const written = { masterFQDNs: ["own.example.com"] };
+  assert.deepEqual(describeCluster(written, kubeadmCluster({}, { apiNames }))["masterFQDNs"], [
+    "api.example.com",
+    "own.example.com",
+    "later.example.com",
+    "203.0.113.9",
+  ]);
+});
+
+Deno.test("describeCluster() does not replace an audit policy that only a manifest names", () => {
+  const flag = "--audit-policy-file=/etc/kubernetes/audit/policy.yaml";
+  const cluster = kubeadmCluster({ controlPlane: `\x1e${pod("kube-apiserver", flag)}` });
+  assert.equal(describeCluster({}, cluster)["audit"], false);
+});
+
+Deno.test("describeCluster() knows a pod network only if all its workloads run", () => {
+  const network = (...names: string[]) => {
+    const workloads = names.map((name) => `kube-system/${name}\n`).join("");
+    return describeCluster({}, kubeadmCluster({}, { workloads }))["hooks"];
+  };
+  const calico = ["calico-node", "calico-kube-controllers"];
+  assert.deepEqual(network("kube-proxy", ...calico), { networkProvider: "calico" });
+  for (const names of [["kube-proxy", "calico-node"], ["kube-proxy", "antrea-agent"], calico]) {
+    assert.deepEqual(network(...names), { networkProvider: "none" });
+  }
+});
+
+Deno.test("addOwnSettings() turns on neither kube-proxy nor ranges for nodes", () => {
+  const cluster = kubeadmCluster({ cluster: "proxy: {}", kubelet: "" }, { workloads: "" });
+  const extraArgs = [{ name: "allocate-node-cidrs", value: "false" }];
+  assert.deepEqual(addOwnSettings({}, cluster, {})["kubeadm"], {
+    clusterConfiguration: { controllerManager: { extraArgs } },
+    initConfiguration: { skipPhases: ["addon/kube-proxy"] },
+  });
+});
+
+Deno.test("addOwnSettings() keeps a chosen zero, and other values of fields that kubeadm sets", () => {
+  const kubeletConfiguration = {
+    registryPullQPS: 0,
+    resolvConf: "/etc/pods.conf",
+    healthzBindAddress: "0.0.0.0",
+    evictionHard: { "nodefs.available": "0" },
+  };
+  const unset = { syncFrequency: "0s", logging: { verbosity: 0 }, containerRuntimeEndpoint: "" };
+  const cluster = kubeadmCluster({
+    cluster: "featureGates: { RootlessControlPlane: false }",
+    kubelet: JSON.stringify({ ...kubeletConfiguration, ...unset, healthzPort: 10248 }),
+    kubeProxy:
+      "{ conntrack: { maxPerCore: 0, min: null, udpTimeout: 0s }, enableProfiling: false }",
+  });
+  assert.deepEqual(addOwnSettings({}, cluster, {})["kubeadm"], {
+    clusterConfiguration: { featureGates: { RootlessControlPlane: false } },
+    kubeletConfiguration,
+    kubeProxyConfiguration: { conntrack: { maxPerCore: 0 } },
+  });
 });

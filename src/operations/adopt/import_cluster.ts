@@ -18,6 +18,7 @@ import { expandDefinition } from "../../definition/expand_definition.ts";
 import { hasYamlName } from "../../definition/file_format.ts";
 import { jsoncToYaml } from "../../definition/jsonc_to_yaml.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
+import { linesIf } from "../../definition/quote.ts";
 import { DefinitionError, PreconditionError } from "../../errors.ts";
 import { definitionText } from "../../importers/draft.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -65,13 +66,15 @@ export async function importCluster(request: ImportRequest): Promise<string> {
   const cluster = await readCluster(await check(request.text, false), request);
   const { value } = parseDefinition(request.text, path);
   const described = describeCluster(expandDefinition(value) as WrittenDefinition, cluster);
-  const clusterName = `${described["clusterName"]}`;
-  assertSupported(clusterName, [
-    ...clusterObstacles(cluster),
-    ...(described["podNetworkCIDR"] === undefined
-      ? ["kubeadm does not know the addresses of its pods; add podNetworkCIDR to the definition"]
-      : []),
-  ]);
+  const clusterName = `${described["clusterName"] ?? cluster.master}`;
+  assertSupported(clusterName, clusterObstacles(cluster));
+  assertSupported(
+    clusterName,
+    linesIf([
+      described["podNetworkCIDR"] === undefined,
+      "kubeadm does not know the addresses of its pods; add podNetworkCIDR to the definition",
+    ]),
+  );
   const planDefinition = async (definition: WrittenDefinition) =>
     planCluster(
       (await explain(clusterName, () => check(JSON.stringify(definition), true))).definition,

@@ -1,0 +1,158 @@
+import { isDeepStrictEqual } from "node:util";
+import { clusterSettings } from "../../assets/cluster_settings.ts";
+import { ownSettings } from "../../cluster/settings/manual_settings.ts";
+import { configuredFlags } from "../../cluster/settings/settings_in_effect.ts";
+import type { Flag } from "../../cluster/state/control_plane_flags.ts";
+import { parseYaml } from "../../cluster/state/parse_yaml.ts";
+import { isSameValue } from "../../cluster/status/check_nodes.ts";
+import { addressAfter, networkOf } from "../../definition/address.ts";
+import { valueAt } from "../../definition/json_path.ts";
+import { linesIf } from "../../definition/quote.ts";
+import { isObject } from "../../json.ts";
+import { argumentValues } from "../../plan/merged_settings.ts";
+import { criSocket } from "../../plan/node_paths.ts";
+import { keepsSwap } from "../../plan/node_settings.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import {
+  fieldsOf,
+  formatField,
+  type Machine,
+  type ObservedCluster,
+  ownPatches,
+  type Review,
+} from "./review.ts";
+import { parseFlags } from "./static_pod.ts";
+
+const file = "/var/lib/kubelet/config.yaml";
+
+/** Reviews a kubelet. kubeadm will replace its configuration with that of the cluster, and its flags will stay. */
+export function reviewKubelet(machine: Machine, cluster: ObservedCluster): Review {
+  const { plan } = cluster;
+  const flags = parseFlags(machine.kubeletCommand.split("\0"));
+  const document = parseYaml(machine.kubelet);
+  const { containerRuntimeEndpoint, ...configuration } = isObject(document) ? document : {};
+  const { lost, gained } = compareConfiguration(configuration, cluster);
+  const hasPatches = ownPatches(plan) !== undefined;
+  const own = ownFlags(flags, plan);
+  return {
+    obstacles: [
+      ...runtimeObstacles(flags, containerRuntimeEndpoint),
+      ...flagObstacles(flags, plan),
+      ...dnsObstacles(flags, configuration, plan),
+      ...linesIf([
+        lost !== "" && !hasPatches,
+        `the kubelet would lose ${lost} from ${file}. For all nodes, add that to ` +
+        "kubeadm.kubeletConfiguration and render; for one node, move it to a file in the kubelet's --config-dir",
+      ]),
+    ],
+    notes: linesIf(
+      [lost !== "" && hasPatches, `the kubelet loses ${lost}, unless your patches have that`],
+      [gained !== "", `the kubelet gets ${gained}, like those of the other nodes`],
+      [
+        own !== "",
+        `the kubelet keeps its flags ${own}. They win over the definition, and a node that hakube installs does not get them`,
+      ],
+    ),
+  };
+}
+
+/** What differs from the cluster's configuration on this node alone. The plan has the changes for all nodes. */
+function compareConfiguration(
+  configuration: unknown,
+  { plan, applied }: ObservedCluster,
+): { readonly lost: string; readonly gained: string } {
+  const planned = clusterSettings(plan)["kubelet"];
+  const before = applied.map(({ kubelet }) => kubelet);
+  const lost = [planned, ...before]
+    .reduce((rest: unknown, known) => ownSettings(rest, known, true), configuration);
+  const gained = fieldsOf(before[0] ?? {}).filter(([path, value]) =>
+    isDeepStrictEqual(valueAt(planned, path), value) && !isSameValue(undefined, value) &&
+    isSameValue(undefined, valueAt(configuration, path))
+  );
+  return {
+    lost: fieldsOf(lost).map(formatField).join(", "),
+    gained: gained.map(formatField).join(", "),
+  };
+}
+
+function runtimeObstacles(flags: readonly Flag[], configured: unknown): string[] {
+  const endpoint = argumentValues(flags, "container-runtime-endpoint").at(-1) ??
+    `${configured || criSocket}`;
+  return linesIf([
+    !/^(?:unix:\/\/)?(?:\/var)?\/run\/containerd\/containerd\.sock$/.test(endpoint),
+    `the kubelet uses the runtime at ${endpoint}; hakube supports only ${criSocket}`,
+  ]);
+}
+
+/** The values that hakube's scripts rely on. */
+const requiredFlags: Readonly<Record<string, string>> = {
+  "config": file,
+  "kubeconfig": "/etc/kubernetes/kubelet.conf",
+  "cert-dir": "/var/lib/kubelet/pki",
+  "cgroup-driver": "systemd",
+  "pod-manifest-path": "/etc/kubernetes/manifests",
+};
+
+function flagObstacles(flags: readonly Flag[], plan: ClusterPlan): string[] {
+  const last = (name: string) => argumentValues(flags, name).at(-1);
+  const certificate = last("tls-cert-file");
+  const { apiServer } = configuredFlags(clusterSettings(plan));
+  return [
+    ...Object.entries(requiredFlags).filter(([name, value]) => (last(name) ?? value) !== value)
+      .map(([name, value]) => `the kubelet has --${name}=${last(name)}, but hakube needs ${value}`),
+    ...linesIf([
+      last("fail-swap-on") === "false" && !keepsSwap(plan.definition),
+      "the kubelet has --fail-swap-on=false, but hakube would turn off swap; set failSwapOn to false " +
+      "in kubeadm.kubeletConfiguration and render",
+    ], [
+      certificate !== undefined && certificate !== "/var/lib/kubelet/pki/kubelet.crt" &&
+      argumentValues(apiServer, "kubelet-certificate-authority").includes(
+        "/etc/kubernetes/pki/ca.crt",
+      ),
+      `API servers would refuse the kubelet's certificate ${certificate}; set tlsCertFile and ` +
+      "tlsPrivateKeyFile in kubeadm.kubeletConfiguration and render",
+    ]),
+  ];
+}
+
+/** kubeadm derives these fields, so a definition cannot have them. NodeLocal DNSCache changes the first one. */
+function dnsObstacles(
+  flags: readonly Flag[],
+  configuration: unknown,
+  { definition }: ClusterPlan,
+): string[] {
+  const [network = ""] = networkOf(definition.serviceCIDR).split("/");
+  return ([
+    ["clusterDNS", "cluster-dns", addressAfter(network, 10)],
+    ["clusterDomain", "cluster-domain", definition.dnsDomain],
+  ] as const).flatMap(([field, flag, derived]) => {
+    const value = `${valueAt(configuration, [field]) ?? derived}`;
+    return linesIf([
+      value !== derived && argumentValues(flags, flag).length === 0,
+      `the kubelet would lose ${field}=${value}; to keep it, add --${flag}=${value} to ` +
+      "KUBELET_EXTRA_ARGS in /etc/default/kubelet, and restart the kubelet",
+    ]);
+  });
+}
+
+/** Flags that any node has, from kubeadm or from hakube. */
+const usualFlags: readonly string[] = [
+  ...Object.keys(requiredFlags),
+  "bootstrap-kubeconfig",
+  "container-runtime-endpoint",
+  "hostname-override",
+  "node-ip",
+  "pod-infra-container-image",
+];
+
+function ownFlags(flags: readonly Flag[], { definition }: ClusterPlan): string {
+  const defined = valueAt(definition.kubeadm.joinConfiguration, [
+    "nodeRegistration",
+    "kubeletExtraArgs",
+  ]);
+  return flags
+    .filter(({ name, value }) =>
+      !usualFlags.includes(name) && !argumentValues(defined, name).includes(value)
+    )
+    .map(({ name, value }) => `--${name}=${value}`).join(" ");
+}
