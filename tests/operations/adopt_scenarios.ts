@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { newestKubernetes } from "../../src/plan/release_catalog.ts";
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { addressOf, lab, labDefinition, masters, onMachine } from "../e2e/lab.ts";
+import { lab, labDefinition, masters, onMachine } from "../e2e/lab.ts";
 import { newerEtcd } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { documentsIn } from "../json_documents.ts";
-import { makeKubeadmCluster } from "./kubeadm_cluster.ts";
+import { adoptCustomized } from "./adopt_customized.ts";
+import { adopt, defineLogin, makeKubeadmCluster } from "./kubeadm_cluster.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import { assertHealthy, killAtStep, measureSeconds, now } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
@@ -35,22 +36,15 @@ export const adoptScenarios: readonly Scenario[] = [{
   what: "A cluster with one master is taken over with the etcd that the newest kubeadm installs",
   build: [oldRelease.kubernetesVersion],
   run: adoptNewest,
+}, {
+  id: "adopt-customized",
+  title: "Take over a customized cluster of kubeadm",
+  what:
+    "A master has two addresses, no controlPlaneEndpoint, OIDC, its own encryption, a larger etcd and a static pod " +
+    "with the mounts of kube-vip. The pod network is unknown. A manifest, a kubelet and containerd were edited by hand. " +
+    "hakube refuses without a change until its hints are followed, and then keeps these settings",
+  run: adoptCustomized,
 }];
-
-const adopt = ["adopt", "cluster.json", "--yes", "--accept-new-host-keys"];
-
-/** Writes a definition with a single master, and with what the cluster cannot know: the login and the site's mirrors. */
-async function defineLogin(
-  admin: Administrator,
-  complete: object,
-  others: object = {},
-): Promise<string> {
-  const { sshLoginUser, sshLoginKey, mirrors } = complete as Record<string, unknown>;
-  const kubeadm = { ignorePreflightErrors: ["SystemVerification"] };
-  const login = { sshLoginUser, sshLoginKey, mirrors, kubeadm };
-  await admin.define({ masters: [addressOf("m0")], ...login, ...others });
-  return await Deno.readTextFile(`${admin.directory}/cluster.json`);
-}
 
 async function adoptMasters(addMetric: AddMetric): Promise<void> {
   const names = [...masters, "w0", "w1"];

@@ -55,25 +55,24 @@ nodeRegistration:
 END
 }
 
-# init NAME ADDRESS ENDPOINT KUBERNETES ETCD
+# init NAME ADDRESS ENDPOINT KUBERNETES ETCD [ADVERTISED-ADDRESS API-SERVER ETCD-ARGUMENTS]: the last two are JSON
 init() {
+  local api_server='{ certSANs: [api.example.com], extraArgs: [{ name: event-ttl, value: 2h }] }'
   cat >/run/kubeadm.yaml <<END
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 bootstrapTokens: [{ token: $token }]
 certificateKey: "$certificate_key"
-localAPIEndpoint: { advertiseAddress: $2 }
+localAPIEndpoint: { advertiseAddress: ${6:-$2} }
 $(registration "$1" "$2")
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: v$4
-controlPlaneEndpoint: $3
+controlPlaneEndpoint: "$3"
 networking: { podSubnet: 10.244.0.0/16 }
-etcd: { local: { imageTag: $5 } }
-apiServer:
-  certSANs: [api.example.com]
-  extraArgs: [{ name: event-ttl, value: 2h }]
+etcd: { local: { imageTag: $5, extraArgs: ${8:-[]} } }
+apiServer: ${7:-$api_server}
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
