@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "smol-toml";
-import { isSameValue } from "../../cluster/status/check_nodes.ts";
+import { isSameValue } from "../../cluster/settings/compare_fields.ts";
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import { linesIf } from "../../definition/quote.ts";
 import { fieldsOf, formatField, type Machine, type Review } from "./review.ts";

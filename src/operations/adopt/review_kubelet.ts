@@ -4,7 +4,7 @@ import { ownSettings } from "../../cluster/settings/manual_settings.ts";
 import { configuredFlags } from "../../cluster/settings/settings_in_effect.ts";
 import type { Flag } from "../../cluster/state/control_plane_flags.ts";
 import { parseYaml } from "../../cluster/state/parse_yaml.ts";
-import { isSameValue } from "../../cluster/status/check_nodes.ts";
+import { isSameValue } from "../../cluster/settings/compare_fields.ts";
 import { addressAfter, networkOf } from "../../definition/address.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { linesIf } from "../../definition/quote.ts";
