@@ -42,7 +42,7 @@ readonly journal=/var/lib/hakube/journal.jsonl
 node_steps() {
   step host             900 host_is_prepared               prepare_host
   step packages         900 packages_are_installed         install_packages
-  step containerd       120 containerd_is_configured       configure_containerd
+  step containerd       240 containerd_is_configured       update_containerd
   step images           300 pause_image_is_present         pull_images
   step pki               60 secrets_are_installed          install_secrets
   step etcd             900 etcd_is_started                start_etcd
@@ -65,6 +65,7 @@ node_steps() {
 cluster_steps() {
   wait_step api-server 300 wait_for_api_server
   step labels          120 labels_are_set  set_labels
+  step dns-rules        60 dns_has_rules   add_dns_rules
   step dns             900 dns_is_spread   spread_dns
   step join-tokens      60 join_tokens_are_disabled  disable_join_tokens
 }
@@ -163,7 +164,7 @@ remove_leftovers() {
   if grep --quiet /ca-certificates/ <<<"$files"; then update-ca-certificates --fresh; fi
   systemctl daemon-reload
   # containerd reads the proxy and the system's CAs only when it starts. Containers keep running.
-  if grep --quiet --extended-regexp '/(containerd|ca-certificates)' <<<"$files" &&
+  if grep --quiet --extended-regexp '/(containerd.service|ca-certificates)' <<<"$files" &&
     systemctl is-active --quiet containerd; then systemctl restart containerd; fi
 }
 
@@ -538,11 +539,21 @@ END_OF_FILE
 
 containerd_is_configured() {
   containerd_files file_matches
+  containerd_has_loaded_files
+}
+
+# It reads the files for registries at each pull, and these only when it starts.
+containerd_has_loaded_files() {
   systemctl is-active containerd
   has_loaded containerd /etc/containerd/config.toml
 }
 
 configure_containerd() {
+  write_containerd_files
+  systemctl restart containerd
+}
+
+write_containerd_files() {
   local file=/etc/containerd/config.toml directories=''
   # A person may have changed it, for example in a cluster that hakube takes over.
   if [ -f $file ] && ! grep --quiet --line-regexp '# Written by hakube.' $file; then
@@ -557,10 +568,101 @@ configure_containerd() {
   fi
   systemctl daemon-reload # its unit may have a drop-in
   systemctl enable --quiet containerd
-  systemctl restart containerd
 }
 
 containerd_directories() { containerd config dump | grep --extended-regexp '^(root|state) ='; }
+
+# On a node with pods, containerd restarts only if it has to. If the node does not work then, it gets the old files back.
+update_containerd() {
+  local file old=$bundle/containerd files=(/etc/containerd/config.toml /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf)
+  if [ ! -e /etc/kubernetes/kubelet.conf ] || ! systemctl is-active --quiet containerd; then
+    configure_containerd
+    return
+  fi
+  mkdir -p $old
+  for file in "${files[@]}"; do [ ! -e "$file" ] || cp --archive "$file" $old; done
+  write_containerd_files
+  for file in "${files[@]}"; do ! cmp --silent "$file" "$old/${file##*/}" || touch --reference="$old/${file##*/}" "$file"; done
+  if may_fail /bin/bash "$script" containerd_has_loaded_files; then return 0; fi
+  note_node_state
+  if systemctl restart containerd && watch_node containerd 15; then return 0; fi
+  journalctl --unit=containerd --lines=5 --output=cat >&2 || true
+  for file in "${files[@]}"; do cp --archive "$old/${file##*/}" "$file" 2>/dev/null || rm -f "$file"; done
+  systemctl daemon-reload
+  systemctl restart containerd
+  die 'the node did not work with the new settings of containerd, so it has the old ones again'
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# Watching this node after a program has got new settings. "It has started" does not mean "it works".
+
+readonly state_before=$bundle/state-before
+
+note_node_state() { node_state >$state_before; }
+
+# watch_node PROGRAM SECONDS: succeeds if the program has run for that long, and the node is as well as it was at
+# note_node_state. Otherwise it prints why not.
+watch_node() {
+  local end troubles
+  end=$(in_seconds $(($2 + 45)))
+  echo "waiting for $1 to work for $2 seconds" >&2
+  # Look at the node after the time is up, and not before.
+  until troubles=$(is_too_young "$@"; node_state | new_troubles) && [ -z "$troubles" ]; do
+    # Do not wait while pods are lost.
+    if [[ $troubles =~ Pressure|'was stopped' ]] || has_passed "$end"; then
+      echo "$troubles" >&2
+      return 1
+    fi
+    sleep 2
+  done
+  echo "finished waiting for $1 to work for $2 seconds" >&2
+}
+
+is_too_young() { # PROGRAM SECONDS
+  local pid
+  if pid=$(host_process "$1") && [ "$(ps --no-headers --format etimes --pid "$pid")" -ge "$2" ]; then return 0; fi
+  echo "$1 has not run for $2 seconds"
+}
+
+# Prints the conditions that this node has, its pods, and whether a Service answers here.
+node_state() {
+  local kubectl=(kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=10s)
+  "${kubectl[@]}" get node $node_name \
+    --output='jsonpath={range .status.conditions[?(@.status=="True")]}condition,{.type}{"\n"}{end}' || true
+  "${kubectl[@]}" get pods --all-namespaces --field-selector=spec.nodeName=$node_name \
+    --output='jsonpath={range .items[*]}pod,{.metadata.namespace}/{.metadata.name},{.status.phase}{.metadata.deletionTimestamp},{.status.conditions[?(@.type=="Ready")].status},{.status.reason}{"\n"}{end}' || true
+  if curl --silent --output /dev/null --max-time 3 --noproxy '*' --cacert /etc/kubernetes/pki/ca.crt \
+    https://10.96.0.1/livez; then echo service; fi
+} 2>/dev/null
+
+# Compares the state on standard input with the one before. Pods that are deleted or complete do not count. The kubelet
+# gives a reason to those that it evicts or rejects. With pods_may_restart=yes, they need not be ready.
+new_troubles() {
+  awk -F, -v may_restart="${pods_may_restart-}" '
+    { key = $1 " " $2 }
+    FILENAME != "-" { before[key] = $3 " " $4; if ($1 != "service") known = 1; next }
+    { now[key] }
+    !known { next }
+    $2 ~ /Pressure$/ && $1 == "condition" && !(key in before) { print "the node has " $2 }
+    $3 == "Failed" && $5 != "" && $5 != "DeadlineExceeded" && before[key] !~ /^Failed/ { print "the " key " was stopped: " $5 }
+    $3 == "Running" && $4 != "True" && before[key] == "Running True" && !may_restart { print "the " key " is not ready" }
+    END {
+      if (("condition Ready" in before) && !("condition Ready" in now)) print "the node is not Ready, or cannot reach the API"
+      if (("service " in before) && !("service " in now)) print "the Service kubernetes does not answer on this node"
+    }' $state_before -
+}
+
+# host_process PROGRAM: prints its process ID. Other pods may run the same program, but not in the network of this machine.
+host_process() {
+  local pid
+  for pid in $(pidof "$1"); do
+    if [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ]; then
+      echo "$pid"
+      return 0
+    fi
+  done
+  return 1
+}
 
 # ---------------------------------------------------------------------------------------------------------
 # images: pulls the pause image first, because it is small and shows that the registry or mirror answers.
@@ -1452,6 +1554,9 @@ join_control_plane() {
   joined=$(has_joined)
   if [ "$joined" = yes ]; then
     repair_api_certificate
+    if [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
+      kubeadm init phase control-plane apiserver --config=/etc/hakube/kubeadm-init.yaml
+    fi
     systemctl start kubelet # it has joined, so only its API server is missing
   elif may_fail /bin/bash "$script" api_server_is_ready; then
     # Do not reset this node, because its API server may be the only one. Either the join was interrupted
@@ -1889,6 +1994,22 @@ spread_dns() {
     if wait_for 20 'CoreDNS to run on two nodes' /bin/bash "$script" dns_is_spread; then return 0; fi
   done
   return 1
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# dns-rules: the two pods of CoreDNS run on different nodes. kubeadm drops these rules in each upgrade.
+
+# A cluster may have another DNS server, or rules of its own.
+dns_has_rules() {
+  local found
+  found=$(kubectl_admin --namespace=kube-system get deployment coredns --ignore-not-found \
+    --output='jsonpath={.metadata.name}{.spec.template.spec.topologySpreadConstraints}')
+  [ "$found" != coredns ] || die 'CoreDNS has no rules that spread its pods'
+}
+
+add_dns_rules() {
+  control_plane_files write
+  kubectl_admin --namespace=kube-system patch deployment coredns --patch-file=/etc/hakube/coredns-patch.yaml
 }
 
 # ---------------------------------------------------------------------------------------------------------

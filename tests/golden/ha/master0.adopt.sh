@@ -29,12 +29,14 @@ adopt_steps() {
   step containerd    180 containerd_is_configured configure_containerd
   step etcd-program  600 etcd_is_installed        install_etcd
   step pki            60 secrets_are_installed    install_secrets
+  wait_step member    60 assert_member_address
   step initialized   120 cluster_is_initialized   mark_as_initialized
   step kubeadm       120 kubeadm_expects_service  change_kubeadm_configuration
   step etcd         1200 etcd_is_service          replace_etcd_pod
   wait_step quorum   600 wait_for_quorum
   report_etcd_cluster
   wait_step api-server 300 wait_for_admin_access
+  wait_step endpoint 400 wait_for_endpoint
   step dns           120 dns_has_spread_rule      add_dns_spread_rule
   step ca-keys        30 other_keys_are_gone      remove_other_keys
 }
@@ -131,7 +133,7 @@ remove_leftovers() {
   if grep --quiet /ca-certificates/ <<<"$files"; then update-ca-certificates --fresh; fi
   systemctl daemon-reload
   # containerd reads the proxy and the system's CAs only when it starts. Containers keep running.
-  if grep --quiet --extended-regexp '/(containerd|ca-certificates)' <<<"$files" &&
+  if grep --quiet --extended-regexp '/(containerd.service|ca-certificates)' <<<"$files" &&
     systemctl is-active --quiet containerd; then systemctl restart containerd; fi
 }
 
@@ -492,11 +494,21 @@ END_OF_FILE
 
 containerd_is_configured() {
   containerd_files file_matches
+  containerd_has_loaded_files
+}
+
+# It reads the files for registries at each pull, and these only when it starts.
+containerd_has_loaded_files() {
   systemctl is-active containerd
   has_loaded containerd /etc/containerd/config.toml
 }
 
 configure_containerd() {
+  write_containerd_files
+  systemctl restart containerd
+}
+
+write_containerd_files() {
   local file=/etc/containerd/config.toml directories=''
   # A person may have changed it, for example in a cluster that hakube takes over.
   if [ -f $file ] && ! grep --quiet --line-regexp '# Written by hakube.' $file; then
@@ -511,7 +523,6 @@ configure_containerd() {
   fi
   systemctl daemon-reload # its unit may have a drop-in
   systemctl enable --quiet containerd
-  systemctl restart containerd
 }
 
 containerd_directories() { containerd config dump | grep --extended-regexp '^(root|state) ='; }
@@ -1219,6 +1230,14 @@ readonly takeover=/etc/systemd/system/etcd.service.d/takeover.conf
 
 etcd_is_installed() { [ "$(installed_etcd)" = $etcd_version ] || die "etcd $etcd_version is not installed"; }
 
+# The service would listen at an address where the other members do not look for it.
+assert_member_address() {
+  if [ ! -e $pod_manifest ]; then return 0; fi
+  wait_for 30 'etcd to list its members' list_members $etcd_endpoint
+  list_members $etcd_endpoint | cut --fields=3 | grep --fixed-strings --line-regexp $peer_url ||
+    die "etcd has no member at $peer_url, so it stays in its pod"
+}
+
 # From now on, no boot script creates a new cluster.
 mark_as_initialized() {
   etcd_client $etcd_endpoint put /hakube/initialised "{\"by\":\"$node_name\",\"run\":\"$(decision runId)\"}"
@@ -1262,7 +1281,7 @@ start_etcd_service() {
 ConditionPathExists=!$pod_manifest
 
 [Service]
-ExecStartPre=+/bin/chown --recursive etcd:etcd /var/lib/etcd
+ExecStartPre=+/bin/chown --recursive etcd:etcd /var/lib/etcd/
 END
   systemctl daemon-reload
   systemctl stop etcd # an earlier run may have been interrupted
@@ -1290,6 +1309,11 @@ END
 }
 
 etcd_has_stopped() { ! host_process etcd; }
+
+# kube-vip gives up the address while its API server is away, and the kubelet can take five minutes to start it again.
+wait_for_endpoint() {
+  wait_for 390 "the API at $control_plane_endpoint" kubectl_admin --server=https://$control_plane_endpoint get --raw=/readyz
+}
 
 # ---------------------------------------------------------------------------------------------------------
 # dns: CoreDNS gets the rule of new clusters, so that its two pods run on different nodes

@@ -27,7 +27,8 @@ apply_settings_steps() {
   step pki             60 secrets_are_installed      install_secrets
   step control-plane 1500 control_plane_has_settings change_control_plane
   step api-address    300 kubeconfigs_are_current    update_kubeconfigs
-  hook cluster       3600 store_settings
+  hook cluster        300 store_settings
+  hook kube-proxy    3600 change_kube_proxy
   hook kubelet        300 configure_kubelet
   step file-modes      30 kubelet_files_are_private  make_kubelet_files_private
   wait_step ready     600 wait_for_node
@@ -113,6 +114,65 @@ runs_since() {
   pid=$(host_process "$1") || die "$1 is not running"
   age=$(ps --no-headers --format etimes --pid "$pid")
   [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# Watching this node after a program has got new settings. "It has started" does not mean "it works".
+
+readonly state_before=$bundle/state-before
+
+note_node_state() { node_state >$state_before; }
+
+# watch_node PROGRAM SECONDS: succeeds if the program has run for that long, and the node is as well as it was at
+# note_node_state. Otherwise it prints why not.
+watch_node() {
+  local end troubles
+  end=$(in_seconds $(($2 + 45)))
+  echo "waiting for $1 to work for $2 seconds" >&2
+  # Look at the node after the time is up, and not before.
+  until troubles=$(is_too_young "$@"; node_state | new_troubles) && [ -z "$troubles" ]; do
+    # Do not wait while pods are lost.
+    if [[ $troubles =~ Pressure|'was stopped' ]] || has_passed "$end"; then
+      echo "$troubles" >&2
+      return 1
+    fi
+    sleep 2
+  done
+  echo "finished waiting for $1 to work for $2 seconds" >&2
+}
+
+is_too_young() { # PROGRAM SECONDS
+  local pid
+  if pid=$(host_process "$1") && [ "$(ps --no-headers --format etimes --pid "$pid")" -ge "$2" ]; then return 0; fi
+  echo "$1 has not run for $2 seconds"
+}
+
+# Prints the conditions that this node has, its pods, and whether a Service answers here.
+node_state() {
+  local kubectl=(kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=10s)
+  "${kubectl[@]}" get node $node_name \
+    --output='jsonpath={range .status.conditions[?(@.status=="True")]}condition,{.type}{"\n"}{end}' || true
+  "${kubectl[@]}" get pods --all-namespaces --field-selector=spec.nodeName=$node_name \
+    --output='jsonpath={range .items[*]}pod,{.metadata.namespace}/{.metadata.name},{.status.phase}{.metadata.deletionTimestamp},{.status.conditions[?(@.type=="Ready")].status},{.status.reason}{"\n"}{end}' || true
+  if curl --silent --output /dev/null --max-time 3 --noproxy '*' --cacert /etc/kubernetes/pki/ca.crt \
+    https://10.96.0.1/livez; then echo service; fi
+} 2>/dev/null
+
+# Compares the state on standard input with the one before. Pods that are deleted or complete do not count. The kubelet
+# gives a reason to those that it evicts or rejects. With pods_may_restart=yes, they need not be ready.
+new_troubles() {
+  awk -F, -v may_restart="${pods_may_restart-}" '
+    { key = $1 " " $2 }
+    FILENAME != "-" { before[key] = $3 " " $4; if ($1 != "service") known = 1; next }
+    { now[key] }
+    !known { next }
+    $2 ~ /Pressure$/ && $1 == "condition" && !(key in before) { print "the node has " $2 }
+    $3 == "Failed" && $5 != "" && $5 != "DeadlineExceeded" && before[key] !~ /^Failed/ { print "the " key " was stopped: " $5 }
+    $3 == "Running" && $4 != "True" && before[key] == "Running True" && !may_restart { print "the " key " is not ready" }
+    END {
+      if (("condition Ready" in before) && !("condition Ready" in now)) print "the node is not Ready, or cannot reach the API"
+      if (("service " in before) && !("service " in now)) print "the Service kubernetes does not answer on this node"
+    }' $state_before -
 }
 
 # stage FILE MODE: writes a file of the definition into the bundle, where kubeadm reads it
@@ -583,7 +643,8 @@ END_OF_FILE
 # running one stays: `hakube upgrade` changes it.
 stage_configuration() {
   local version
-  version=$(sed -n 's/^ *image: .*kube-apiserver://p' /etc/kubernetes/manifests/kube-apiserver.yaml)
+  # A person may have damaged one of the manifests.
+  version=$(sed -En 's/^ *image: .*kube-(apiserver|controller-manager|scheduler)://p' /etc/kubernetes/manifests/kube-*.yaml | sed -n 1p)
   control_plane_files stage
   sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $bundle/kubeadm-init.yaml
 }
@@ -682,6 +743,7 @@ change_control_plane() {
 replace_manifests() {
   local controller_manager scheduler
   control_plane_files write
+  note_node_state
   replace_manifest kube-apiserver
   # Both need the API server, but not each other.
   replace_manifest kube-controller-manager &
@@ -692,9 +754,9 @@ replace_manifests() {
   wait $scheduler
 }
 
-# If the program does not start with its new settings, it gets the old ones back.
+# If the program does not work with its new settings, it gets the old ones back.
 replace_manifest() { # PROGRAM
-  local put=put_manifest
+  local put=put_manifest check=true
   if may_fail /bin/bash "$script" program_is_ready "$1"; then
     # It works with these settings, so they are the ones to go back to, also after a power cut.
     install -D --mode=0600 --preserve-timestamps "$manifests/$1.yaml" "$old_manifests/$1.yaml"
@@ -708,14 +770,18 @@ replace_manifest() { # PROGRAM
     echo "changed settings of $1:"
     diff --unified=0 "$manifests/$1.yaml" "$(new_manifest "$1")" || true
     $put "$(new_manifest "$1")" "$1"
+    if [ "$(decision first)" = yes ]; then check=keeps_working; fi
   fi
-  if wait_for_program "$1"; then return 0; fi
+  if wait_for_program "$1" && $check "$1"; then return 0; fi
   print_last_messages "$1" >&2 || true
   [ -f "$old_manifests/$1.yaml" ] || die "$1 does not start"
   put_manifest "$old_manifests/$1.yaml" "$1"
   wait_for_program "$1" || true
   die "$1 did not start with its new settings, so it has the old ones again"
 }
+
+# The first master finds out for all whether the settings work. Pods that use the API may restart with it.
+keeps_working() { pods_may_restart=yes watch_node "$1" 15; } # PROGRAM
 
 # The kubelet reads every file in the directory of the manifests, so a new one has to be complete.
 put_manifest() { # FILE PROGRAM
@@ -761,13 +827,91 @@ print_last_messages() { # PROGRAM
 # cluster: stores the settings for nodes that join, and for upgrades. One master does it, after its own control plane
 # works with them.
 
+# The old settings of the kubelets stay in a file, in case the new ones fail on the first node.
 store_settings() {
+  local old
   if [ "$(decision first)" = no ]; then return 0; fi
+  old=$(stored_configmap kubelet-config)
   upload_settings
-  if [ "$(decision kubeProxy)" = no ] || ! runs_kube_proxy; then return 0; fi
-  upload_kube_proxy
-  kubectl_admin --namespace=kube-system rollout restart daemonset kube-proxy
-  kubectl_admin --request-timeout=0 --namespace=kube-system rollout status daemonset kube-proxy --timeout=3300s
+  rm -f $old_kubelet_configmap
+  if [ -n "$old" ] && [ "$old" != "$(stored_configmap kubelet-config)" ]; then write $old_kubelet_configmap 0600 <<<"$old"; fi
+}
+
+readonly old_kubelet_configmap=/var/lib/hakube/old-kubelet-config.json
+
+# Prints the data of a ConfigMap as JSON, or nothing if there is none.
+stored_configmap() { kubectl_admin --namespace=kube-system get configmap "$1" --ignore-not-found --output='jsonpath={.data}'; } # NAME
+
+restore_configmap() { # NAME DATA
+  kubectl_admin --namespace=kube-system patch configmap "$1" --type=merge --patch-file=/dev/stdin <<<"{\"data\":$2}"
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# kube-proxy: reads its ConfigMap when it starts. It has no readiness probe, so a rollout of Kubernetes would not stop
+# at a pod that crashes. Here, the pod on this master restarts first. Nodes that are off get the settings when they boot.
+
+change_kube_proxy() {
+  local old nodes restarted=("$node_name")
+  if [ "$(decision first)" = no ] || [ "$(decision kubeProxy)" = no ] || ! runs_kube_proxy; then return 0; fi
+  old=$(stored_configmap kube-proxy)
+  nodes=$(other_kube_proxy_nodes)
+  note_node_state
+  upload_kube_proxy_settings
+  if restart_kube_proxy $node_name && watch_node kube-proxy 15 && restart_other_kube_proxies "$nodes"; then return 0; fi
+  kubectl_admin --namespace=kube-system logs --tail=3 "$(kube_proxy_pods "${restarted[-1]}" | cut --delimiter=' ' --fields=1)" >&2 || true
+  [ -n "$old" ] || die 'kube-proxy does not work'
+  restore_configmap kube-proxy "$old"
+  restart_kube_proxy "${restarted[@]}" || true
+  die 'kube-proxy did not work with its new settings, so it has the old ones again'
+}
+
+# Only the ConfigMap. A change of the DaemonSet would restart all pods.
+upload_kube_proxy_settings() {
+  stage_configuration
+  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml --print-manifest |
+    awk '/^---$/ { if (is_wanted) printf "%s", text; text = ""; is_wanted = 0; next }
+      { text = text $0 "\n" } /^kind: ConfigMap$/ { is_wanted = 1 } END { if (is_wanted) printf "%s", text }' |
+    apply_objects
+}
+
+# Prints the other nodes that are Ready, and have a pod of kube-proxy.
+other_kube_proxy_nodes() {
+  local ready
+  ready=$(kubectl_admin get nodes --no-headers | awk -v own=$node_name '$1 != own && $2 ~ /^Ready(,|$)/ { print $1 }')
+  # shellcheck disable=SC2086 # one argument per node
+  kube_proxy_pods $ready | awk '{ print $2 }' | sort --unique
+}
+
+# A tenth of the nodes at a time. Adds them to `restarted`.
+restart_other_kube_proxies() { # NODES
+  local batch size
+  size=$(($(wc --lines <<<"$1") / 10 + 1))
+  while read -ra batch; do
+    restarted+=("${batch[@]}")
+    restart_kube_proxy "${batch[@]}" </dev/null || return 1
+  done < <(xargs --no-run-if-empty --max-args=$size <<<"$1")
+}
+
+restart_kube_proxy() { # NODE...
+  sleep 2 # the kubelets have to learn about the ConfigMap
+  kube_proxy_pods "$@" | cut --delimiter=' ' --fields=1 |
+    xargs --no-run-if-empty kubectl --kubeconfig=$admin_conf --server=https://$private_ip:6443 --namespace=kube-system delete pod --timeout=90s &&
+    wait_for 90 "kube-proxy on $*" kube_proxy_has_settled "$@" && [ "$(kube_proxy_pods "$@" | grep --count ' 0 ')" = $# ]
+}
+
+# A wrong setting ends kube-proxy within a second, and the kubelet reports that a moment later.
+kube_proxy_has_settled() { # NODE...
+  local pods
+  pods=$(kube_proxy_pods "$@")
+  if grep --quiet --extended-regexp '^\S+ \S+ [1-9]' <<<"$pods"; then return 0; fi
+  [ "$(grep --count ' true$' <<<"$pods")" = $# ] && sleep 3
+}
+
+# Prints the name, the node and the restarts of each pod, and whether it runs.
+kube_proxy_pods() { # NODE...
+  kubectl_admin --namespace=kube-system get pods --selector=k8s-app=kube-proxy \
+    --output='jsonpath={range .items[*]}{.metadata.name} {.spec.nodeName} {.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].started}{"\n"}{end}' |
+    awk -v nodes=" $* " 'index(nodes, " " $2 " ")'
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -787,21 +931,27 @@ node:
 END_OF_FILE
 }
 
-# If the kubelet does not run with its new settings, it gets the old ones back.
+# If the node does not work with the new settings, it gets the old ones back.
 configure_kubelet() {
-  local old=$bundle/kubelet.yaml
+  local old=$bundle/kubelet.yaml seconds=12 # a kubelet that rejects its settings exits earlier
+  case $(decision kubelet) in
+    later) return 0 ;;    # another node tries them first
+    first) seconds=35 ;; # the kubelet measures its node every 10 seconds, and reports it every 10 seconds
+  esac
+  [ -e $kubelet_settings ] || touch $kubelet_settings # kubeadm makes a backup
   cp --archive $kubelet_settings $old
   download_kubelet_settings
   if cmp --silent $old $kubelet_settings; then cp --archive $old $kubelet_settings; fi # keeps its time
   if may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
   diff --unified=0 $old $kubelet_settings || true
+  note_node_state
   systemctl restart kubelet
-  if wait_for 60 'the kubelet to keep running' kubelet_keeps_running; then return 0; fi
-  journalctl --unit=kubelet --lines=5 --output=cat >&2 || true
+  if watch_node kubelet $seconds; then return 0; fi
+  if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   cp --archive $old $kubelet_settings
   systemctl restart kubelet
-  die 'the kubelet did not run with its new settings, so it has the old ones again'
+  die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
 }
 
 # The installed kubeadm counts: settings change before an upgrade to the version in the definition.
@@ -813,12 +963,6 @@ download_kubelet_settings() {
     upgrade_files stage
     kubeadm upgrade node phase kubelet-config --config=$bundle/kubeadm-upgrade.yaml
   fi
-}
-
-# A kubelet that rejects its settings exits within seconds, and systemd starts it again.
-kubelet_keeps_running() {
-  local pid
-  pid=$(host_process kubelet) && [ "$(ps --no-headers --format etimes --pid "$pid")" -ge 12 ]
 }
 
 # ---------------------------------------------------------------------------------------------------------

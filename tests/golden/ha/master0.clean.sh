@@ -358,6 +358,8 @@ cluster_files() {
   "$1" /etc/hakube/coredns-patch.yaml
   "$1" /etc/hakube/network/kustomization.yaml
   "$1" /etc/hakube/network/node-policy.yaml
+  # After an interrupted change of settings, it would put a manifest back at the next boot.
+  "$1" /etc/tmpfiles.d/hakube-manifest.conf
 }
 
 files_are_gone() {

@@ -58,31 +58,70 @@ node_exists() { # NODE
 # PodDisruptionBudgets allow. Pods of DaemonSets and static pods stay, because they would return at once.
 
 # Prints NAMESPACE/NAME, one per line. Fails if the API server does not answer.
-pods_to_evict() { # NODE
+pods_to_evict() { # NODE [unmanaged | terminating]: only pods of this kind
   kubectl_admin get pods --all-namespaces --no-headers --field-selector="spec.nodeName=$1" \
-    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,OWNER:.metadata.ownerReferences[*].kind,PHASE:.status.phase' |
-    awk '$3 !~ /^(DaemonSet|Node)$/ && $4 !~ /^(Succeeded|Failed)$/ { print $1 "/" $2 }'
+    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,OWNER:.metadata.ownerReferences[?(@.controller==true)].kind,PHASE:.status.phase,DELETED:.metadata.deletionTimestamp' |
+    awk -v only="${2-}" '
+      $3 ~ /^(DaemonSet|Node)$/ || $4 ~ /^(Succeeded|Failed)$/ { next }
+      only == "unmanaged" && $3 != "<none>" || only == "terminating" && $5 == "<none>" { next }
+      { print $1 "/" $2 }'
 }
 
+# Users cannot pass options to this kubectl, so its advice is left out.
 evict_pods() { # NODE SECONDS [OPTION...]
-  kubectl_admin --request-timeout=0 drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout="$2s" "${@:3}"
+  kubectl_admin --request-timeout=0 drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout="$2s" "${@:3}" 2>&1 |
+    sed --unbuffered 's/ (use --[a-z-]* to [a-z]*)//g' >&2
 }
 
-# Prints the pods that were not evicted, and the budgets that may be the reason.
-remaining_pods() { # NODE
+# Prints why evict_pods has failed, and what to do.
+drain_failure() { # NODE SECONDS END: END is when its time was up, from in_seconds
   local pods budgets
-  pods=$(pods_to_evict "$1") || pods='unknown, the API server did not answer'
-  budgets=$(blocking_budgets "$pods") || budgets=''
-  echo "pods still on $1: $(words "$pods")"
-  if [ -n "$budgets" ]; then echo "PodDisruptionBudgets that allow no eviction now: $(words "$budgets")"; fi
+  pods=$(pods_to_evict "$1" unmanaged) || pods=''
+  if [ -n "$pods" ]; then
+    echo "$1 could not be drained, because no controller would create these pods again: $(words "$pods")"
+    pods=${pods%%$'\n'*}
+    echo "Delete them, and run the same command again: kubectl delete pod --namespace ${pods%/*} ${pods#*/}"
+  elif has_passed "$3"; then
+    echo "$1 could not be drained within $2 s; $(remaining_pods "$1")"
+    budgets=$(blocking_budgets "$1") || budgets=''
+    if [ -n "$budgets" ]; then echo "These PodDisruptionBudgets allow no eviction; add replicas, or relax them: $(words "$budgets")"; fi
+    pods=$(pods_to_evict "$1" terminating) || pods=''
+    if [ -n "$pods" ]; then echo "These pods were evicted, but have not terminated; check their finalizers and grace periods: $(words "$pods")"; fi
+    echo "To wait longer, add: --drain-timeout $(($2 * 2))"
+  else
+    echo "$1 could not be drained, because of the error above; $(remaining_pods "$1")"
+  fi
 }
 
-# Prints the PodDisruptionBudgets in the namespaces of these pods that allow no more evictions, as
-# NAMESPACE/NAME.
-blocking_budgets() { # PODS
-  kubectl_admin get poddisruptionbudgets --all-namespaces --no-headers \
-    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,ALLOWED:.status.disruptionsAllowed' |
-    awk 'NR == FNR { used[$1]; next } $3 == "0" && $1 in used { print $1 "/" $2 }' <(cut --delimiter=/ --fields=1 <<<"$1") -
+remaining_pods() { # NODE
+  local pods
+  pods=$(pods_to_evict "$1") || pods='unknown, the API server did not answer'
+  echo "pods still on $1: $(words "${pods:-none}")"
+}
+
+# Prints the PodDisruptionBudgets that allow no eviction and select a pod on the node, as NAMESPACE/NAME.
+blocking_budgets() { # NODE
+  local namespace name allowed selector evicted selected
+  evicted=$(pods_to_evict "$1") || return
+  budget_selectors | while read -r namespace name allowed selector; do
+    if [ "$allowed" != 0 ]; then continue; fi
+    selected=$(kubectl_admin get pods --namespace="$namespace" --selector="${selector%,}" --field-selector="spec.nodeName=$1" --output=name </dev/null)
+    if grep --quiet --line-regexp --fixed-strings "${selected//pod\//$namespace/}" <<<"${evicted:--}"; then echo "$namespace/$name"; fi
+  done
+}
+
+# Prints the namespace of each PodDisruptionBudget, its name, how many evictions it allows, and its selector with a comma
+# after each term. An empty selector selects all pods, and a missing one none.
+budget_selectors() {
+  # shellcheck disable=SC2016 # variables of the template
+  kubectl_admin get poddisruptionbudgets --all-namespaces --output=go-template --template='
+    {{- range .items}}{{if or .spec.selector (eq (printf "%v" .spec.selector) "map[]")}}
+      {{- .metadata.namespace}} {{.metadata.name}} {{.status.disruptionsAllowed}} {{range $key, $value := .spec.selector.matchLabels}}{{$key}}={{$value}},{{end}}
+      {{- range .spec.selector.matchExpressions}}
+        {{- if eq .operator "DoesNotExist"}}!{{end}}{{.key}}
+        {{- if .values}} {{if eq .operator "NotIn"}}not{{end}}in ({{range $index, $value := .values}}{{if $index}},{{end}}{{$value}}{{end}}){{end}},
+      {{- end}}{{"\n"}}
+    {{- end}}{{end}}'
 }
 
 words() { paste --serial --delimiters=' ' <<<"$1"; } # LINES
@@ -91,7 +130,7 @@ words() { paste --serial --delimiters=' ' <<<"$1"; } # LINES
 # drain
 
 drain_node() {
-  local node seconds
+  local node seconds end
   node=$(decision leaving) seconds=$(decision drainSeconds)
   if ! node_exists "$node"; then return 0; fi
   # If the machine is dead, the cluster marks its node as not ready within a minute. Its pods could not
@@ -99,7 +138,8 @@ drain_node() {
   # drained.
   if [ "$(decision reached)" = no ] && wait_for 70 "$node to become not ready" is_not_ready "$node"; then return 0; fi
   if [ "$(decision force)" != yes ]; then
-    evict_pods "$node" "$seconds" || fail_drain "$node"
+    end=$(in_seconds "$seconds")
+    evict_pods "$node" "$seconds" || fail_drain "$node" "$seconds" "$end"
   # --force also evicts pods without a controller, which are then lost.
   elif ! evict_pods "$node" "$seconds" --force; then
     echo "deleting the pods that could not be evicted within $seconds s, because of --force: $(remaining_pods "$node")"
@@ -107,9 +147,9 @@ drain_node() {
   fi
 }
 
-fail_drain() { # NODE
-  die "$1 could not be drained within $(decision drainSeconds) s; $(remaining_pods "$1")
-The node stays cordoned. Make it schedulable again with \"kubectl uncordon $1\", or use --force to delete these pods."
+fail_drain() { # NODE SECONDS END
+  die "$(drain_failure "$@")
+The node stays cordoned. Make it schedulable again with \"kubectl uncordon $1\", or delete these pods with \"hakube reset --force $1\"."
 }
 
 is_not_ready() { # NODE

@@ -128,7 +128,7 @@ remove_leftovers() {
   if grep --quiet /ca-certificates/ <<<"$files"; then update-ca-certificates --fresh; fi
   systemctl daemon-reload
   # containerd reads the proxy and the system's CAs only when it starts. Containers keep running.
-  if grep --quiet --extended-regexp '/(containerd|ca-certificates)' <<<"$files" &&
+  if grep --quiet --extended-regexp '/(containerd.service|ca-certificates)' <<<"$files" &&
     systemctl is-active --quiet containerd; then systemctl restart containerd; fi
 }
 

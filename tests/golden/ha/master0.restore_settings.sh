@@ -266,7 +266,8 @@ END_OF_FILE
 # running one stays: `hakube upgrade` changes it.
 stage_configuration() {
   local version
-  version=$(sed -n 's/^ *image: .*kube-apiserver://p' /etc/kubernetes/manifests/kube-apiserver.yaml)
+  # A person may have damaged one of the manifests.
+  version=$(sed -En 's/^ *image: .*kube-(apiserver|controller-manager|scheduler)://p' /etc/kubernetes/manifests/kube-*.yaml | sed -n 1p)
   control_plane_files stage
   sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $bundle/kubeadm-init.yaml
 }

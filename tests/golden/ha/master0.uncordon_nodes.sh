@@ -56,31 +56,70 @@ node_exists() { # NODE
 # PodDisruptionBudgets allow. Pods of DaemonSets and static pods stay, because they would return at once.
 
 # Prints NAMESPACE/NAME, one per line. Fails if the API server does not answer.
-pods_to_evict() { # NODE
+pods_to_evict() { # NODE [unmanaged | terminating]: only pods of this kind
   kubectl_admin get pods --all-namespaces --no-headers --field-selector="spec.nodeName=$1" \
-    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,OWNER:.metadata.ownerReferences[*].kind,PHASE:.status.phase' |
-    awk '$3 !~ /^(DaemonSet|Node)$/ && $4 !~ /^(Succeeded|Failed)$/ { print $1 "/" $2 }'
+    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,OWNER:.metadata.ownerReferences[?(@.controller==true)].kind,PHASE:.status.phase,DELETED:.metadata.deletionTimestamp' |
+    awk -v only="${2-}" '
+      $3 ~ /^(DaemonSet|Node)$/ || $4 ~ /^(Succeeded|Failed)$/ { next }
+      only == "unmanaged" && $3 != "<none>" || only == "terminating" && $5 == "<none>" { next }
+      { print $1 "/" $2 }'
 }
 
+# Users cannot pass options to this kubectl, so its advice is left out.
 evict_pods() { # NODE SECONDS [OPTION...]
-  kubectl_admin --request-timeout=0 drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout="$2s" "${@:3}"
+  kubectl_admin --request-timeout=0 drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout="$2s" "${@:3}" 2>&1 |
+    sed --unbuffered 's/ (use --[a-z-]* to [a-z]*)//g' >&2
 }
 
-# Prints the pods that were not evicted, and the budgets that may be the reason.
-remaining_pods() { # NODE
+# Prints why evict_pods has failed, and what to do.
+drain_failure() { # NODE SECONDS END: END is when its time was up, from in_seconds
   local pods budgets
-  pods=$(pods_to_evict "$1") || pods='unknown, the API server did not answer'
-  budgets=$(blocking_budgets "$pods") || budgets=''
-  echo "pods still on $1: $(words "$pods")"
-  if [ -n "$budgets" ]; then echo "PodDisruptionBudgets that allow no eviction now: $(words "$budgets")"; fi
+  pods=$(pods_to_evict "$1" unmanaged) || pods=''
+  if [ -n "$pods" ]; then
+    echo "$1 could not be drained, because no controller would create these pods again: $(words "$pods")"
+    pods=${pods%%$'\n'*}
+    echo "Delete them, and run the same command again: kubectl delete pod --namespace ${pods%/*} ${pods#*/}"
+  elif has_passed "$3"; then
+    echo "$1 could not be drained within $2 s; $(remaining_pods "$1")"
+    budgets=$(blocking_budgets "$1") || budgets=''
+    if [ -n "$budgets" ]; then echo "These PodDisruptionBudgets allow no eviction; add replicas, or relax them: $(words "$budgets")"; fi
+    pods=$(pods_to_evict "$1" terminating) || pods=''
+    if [ -n "$pods" ]; then echo "These pods were evicted, but have not terminated; check their finalizers and grace periods: $(words "$pods")"; fi
+    echo "To wait longer, add: --drain-timeout $(($2 * 2))"
+  else
+    echo "$1 could not be drained, because of the error above; $(remaining_pods "$1")"
+  fi
 }
 
-# Prints the PodDisruptionBudgets in the namespaces of these pods that allow no more evictions, as
-# NAMESPACE/NAME.
-blocking_budgets() { # PODS
-  kubectl_admin get poddisruptionbudgets --all-namespaces --no-headers \
-    --output='custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,ALLOWED:.status.disruptionsAllowed' |
-    awk 'NR == FNR { used[$1]; next } $3 == "0" && $1 in used { print $1 "/" $2 }' <(cut --delimiter=/ --fields=1 <<<"$1") -
+remaining_pods() { # NODE
+  local pods
+  pods=$(pods_to_evict "$1") || pods='unknown, the API server did not answer'
+  echo "pods still on $1: $(words "${pods:-none}")"
+}
+
+# Prints the PodDisruptionBudgets that allow no eviction and select a pod on the node, as NAMESPACE/NAME.
+blocking_budgets() { # NODE
+  local namespace name allowed selector evicted selected
+  evicted=$(pods_to_evict "$1") || return
+  budget_selectors | while read -r namespace name allowed selector; do
+    if [ "$allowed" != 0 ]; then continue; fi
+    selected=$(kubectl_admin get pods --namespace="$namespace" --selector="${selector%,}" --field-selector="spec.nodeName=$1" --output=name </dev/null)
+    if grep --quiet --line-regexp --fixed-strings "${selected//pod\//$namespace/}" <<<"${evicted:--}"; then echo "$namespace/$name"; fi
+  done
+}
+
+# Prints the namespace of each PodDisruptionBudget, its name, how many evictions it allows, and its selector with a comma
+# after each term. An empty selector selects all pods, and a missing one none.
+budget_selectors() {
+  # shellcheck disable=SC2016 # variables of the template
+  kubectl_admin get poddisruptionbudgets --all-namespaces --output=go-template --template='
+    {{- range .items}}{{if or .spec.selector (eq (printf "%v" .spec.selector) "map[]")}}
+      {{- .metadata.namespace}} {{.metadata.name}} {{.status.disruptionsAllowed}} {{range $key, $value := .spec.selector.matchLabels}}{{$key}}={{$value}},{{end}}
+      {{- range .spec.selector.matchExpressions}}
+        {{- if eq .operator "DoesNotExist"}}!{{end}}{{.key}}
+        {{- if .values}} {{if eq .operator "NotIn"}}not{{end}}in ({{range $index, $value := .values}}{{if $index}},{{end}}{{$value}}{{end}}){{end}},
+      {{- end}}{{"\n"}}
+    {{- end}}{{end}}'
 }
 
 words() { paste --serial --delimiters=' ' <<<"$1"; } # LINES
@@ -100,16 +139,22 @@ node_field() { # NODE JSONPATH
   kubectl_admin get node "$1" --output="jsonpath={$2}" || die "the API server did not return the state of node $1"
 }
 
-is_drained() { # NODE
-  local pods
+is_cordoned() { # NODE
   [ -n "$(node_field "$1" .metadata.annotations.hakube/upgrade)" ] || die "$1 is not marked as drained by hakube"
   [ "$(node_field "$1" .spec.unschedulable)" = true ] || die "$1 is not cordoned"
+}
+
+is_drained() { # NODE
+  local pods
+  is_cordoned "$1"
+  # Pods that tolerate the cordon, or name their node, can return at once. Each was evicted by this run.
+  if [ -e "$bundle/drained/$1" ]; then return 0; fi
   pods=$(pods_to_evict "$1") || die "the API server did not list the pods on $1"
   [ -z "$pods" ] || die "these pods are still on $1: $(words "$pods")"
 }
 
 drain() { # NODE
-  local mark unschedulable
+  local mark unschedulable seconds end failure
   mark=$(node_field "$1" .metadata.annotations.hakube/upgrade)
   unschedulable=$(node_field "$1" .spec.unschedulable)
   if [ -z "$mark" ]; then
@@ -117,9 +162,18 @@ drain() { # NODE
     kubectl_admin annotate node "$1" hakube/upgrade=$mark
   fi
   kubectl_admin cordon "$1"
-  if evict_pods "$1" "$(decision drainSeconds)"; then return 0; fi
-  echo "$1 could not be drained within $(decision drainSeconds) s, so it accepts pods again; $(remaining_pods "$1")" >&2
-  uncordon "$1"
+  seconds=$(decision drainSeconds)
+  end=$(in_seconds "$seconds")
+  if evict_pods "$1" "$seconds"; then
+    mkdir -p "$bundle/drained"
+    touch "$bundle/drained/$1"
+    return 0
+  fi
+  failure=$(drain_failure "$1" "$seconds" "$end")
+  echo "$failure" >&2
+  # Users see only the last lines.
+  uncordon "$1" >/dev/null
+  if [ "$mark" = cordoned ]; then echo "$1 accepts pods again." >&2; fi
   return 1
 }
 

@@ -112,6 +112,65 @@ runs_since() {
   [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
 }
 
+# ---------------------------------------------------------------------------------------------------------
+# Watching this node after a program has got new settings. "It has started" does not mean "it works".
+
+readonly state_before=$bundle/state-before
+
+note_node_state() { node_state >$state_before; }
+
+# watch_node PROGRAM SECONDS: succeeds if the program has run for that long, and the node is as well as it was at
+# note_node_state. Otherwise it prints why not.
+watch_node() {
+  local end troubles
+  end=$(in_seconds $(($2 + 45)))
+  echo "waiting for $1 to work for $2 seconds" >&2
+  # Look at the node after the time is up, and not before.
+  until troubles=$(is_too_young "$@"; node_state | new_troubles) && [ -z "$troubles" ]; do
+    # Do not wait while pods are lost.
+    if [[ $troubles =~ Pressure|'was stopped' ]] || has_passed "$end"; then
+      echo "$troubles" >&2
+      return 1
+    fi
+    sleep 2
+  done
+  echo "finished waiting for $1 to work for $2 seconds" >&2
+}
+
+is_too_young() { # PROGRAM SECONDS
+  local pid
+  if pid=$(host_process "$1") && [ "$(ps --no-headers --format etimes --pid "$pid")" -ge "$2" ]; then return 0; fi
+  echo "$1 has not run for $2 seconds"
+}
+
+# Prints the conditions that this node has, its pods, and whether a Service answers here.
+node_state() {
+  local kubectl=(kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=10s)
+  "${kubectl[@]}" get node $node_name \
+    --output='jsonpath={range .status.conditions[?(@.status=="True")]}condition,{.type}{"\n"}{end}' || true
+  "${kubectl[@]}" get pods --all-namespaces --field-selector=spec.nodeName=$node_name \
+    --output='jsonpath={range .items[*]}pod,{.metadata.namespace}/{.metadata.name},{.status.phase}{.metadata.deletionTimestamp},{.status.conditions[?(@.type=="Ready")].status},{.status.reason}{"\n"}{end}' || true
+  if curl --silent --output /dev/null --max-time 3 --noproxy '*' --cacert /etc/kubernetes/pki/ca.crt \
+    https://10.96.0.1/livez; then echo service; fi
+} 2>/dev/null
+
+# Compares the state on standard input with the one before. Pods that are deleted or complete do not count. The kubelet
+# gives a reason to those that it evicts or rejects. With pods_may_restart=yes, they need not be ready.
+new_troubles() {
+  awk -F, -v may_restart="${pods_may_restart-}" '
+    { key = $1 " " $2 }
+    FILENAME != "-" { before[key] = $3 " " $4; if ($1 != "service") known = 1; next }
+    { now[key] }
+    !known { next }
+    $2 ~ /Pressure$/ && $1 == "condition" && !(key in before) { print "the node has " $2 }
+    $3 == "Failed" && $5 != "" && $5 != "DeadlineExceeded" && before[key] !~ /^Failed/ { print "the " key " was stopped: " $5 }
+    $3 == "Running" && $4 != "True" && before[key] == "Running True" && !may_restart { print "the " key " is not ready" }
+    END {
+      if (("condition Ready" in before) && !("condition Ready" in now)) print "the node is not Ready, or cannot reach the API"
+      if (("service " in before) && !("service " in now)) print "the Service kubernetes does not answer on this node"
+    }' $state_before -
+}
+
 # stage FILE MODE: writes a file of the definition into the bundle, where kubeadm reads it
 stage() { cat >"$bundle/${1##*/}"; }
 
@@ -159,21 +218,27 @@ node:
 END_OF_FILE
 }
 
-# If the kubelet does not run with its new settings, it gets the old ones back.
+# If the node does not work with the new settings, it gets the old ones back.
 configure_kubelet() {
-  local old=$bundle/kubelet.yaml
+  local old=$bundle/kubelet.yaml seconds=12 # a kubelet that rejects its settings exits earlier
+  case $(decision kubelet) in
+    later) return 0 ;;    # another node tries them first
+    first) seconds=35 ;; # the kubelet measures its node every 10 seconds, and reports it every 10 seconds
+  esac
+  [ -e $kubelet_settings ] || touch $kubelet_settings # kubeadm makes a backup
   cp --archive $kubelet_settings $old
   download_kubelet_settings
   if cmp --silent $old $kubelet_settings; then cp --archive $old $kubelet_settings; fi # keeps its time
   if may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
   diff --unified=0 $old $kubelet_settings || true
+  note_node_state
   systemctl restart kubelet
-  if wait_for 60 'the kubelet to keep running' kubelet_keeps_running; then return 0; fi
-  journalctl --unit=kubelet --lines=5 --output=cat >&2 || true
+  if watch_node kubelet $seconds; then return 0; fi
+  if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   cp --archive $old $kubelet_settings
   systemctl restart kubelet
-  die 'the kubelet did not run with its new settings, so it has the old ones again'
+  die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
 }
 
 # The installed kubeadm counts: settings change before an upgrade to the version in the definition.
@@ -185,12 +250,6 @@ download_kubelet_settings() {
     upgrade_files stage
     kubeadm upgrade node phase kubelet-config --config=$bundle/kubeadm-upgrade.yaml
   fi
-}
-
-# A kubelet that rejects its settings exits within seconds, and systemd starts it again.
-kubelet_keeps_running() {
-  local pid
-  pid=$(host_process kubelet) && [ "$(ps --no-headers --format etimes --pid "$pid")" -ge 12 ]
 }
 
 # ---------------------------------------------------------------------------------------------------------

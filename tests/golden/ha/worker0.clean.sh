@@ -351,6 +351,8 @@ cluster_files() {
   "$1" /etc/systemd/system/kubelet.service.d/20-hakube.conf
   "$1" /etc/hakube/kubeadm-join.yaml
   "$1" /etc/hakube/kubeadm-upgrade.yaml
+  # After an interrupted change of settings, it would put a manifest back at the next boot.
+  "$1" /etc/tmpfiles.d/hakube-manifest.conf
 }
 
 files_are_gone() {

@@ -310,11 +310,21 @@ END_OF_FILE
 
 containerd_is_configured() {
   containerd_files file_matches
+  containerd_has_loaded_files
+}
+
+# It reads the files for registries at each pull, and these only when it starts.
+containerd_has_loaded_files() {
   systemctl is-active containerd
   has_loaded containerd /etc/containerd/config.toml
 }
 
 configure_containerd() {
+  write_containerd_files
+  systemctl restart containerd
+}
+
+write_containerd_files() {
   local file=/etc/containerd/config.toml directories=''
   # A person may have changed it, for example in a cluster that hakube takes over.
   if [ -f $file ] && ! grep --quiet --line-regexp '# Written by hakube.' $file; then
@@ -329,7 +339,6 @@ configure_containerd() {
   fi
   systemctl daemon-reload # its unit may have a drop-in
   systemctl enable --quiet containerd
-  systemctl restart containerd
 }
 
 containerd_directories() { containerd config dump | grep --extended-regexp '^(root|state) ='; }
