@@ -80,7 +80,7 @@ const damages: readonly (readonly [RegExp, Damage])[] = [
   }],
   [/w0: its kubelet has not loaded/, {
     node: "w0",
-    from: /1000(?=  \/var\/lib\/kubelet\/config.yaml)/,
+    from: /1000(?= {2}\/var\/lib\/kubelet\/config.yaml)/,
     to: "9000",
     repairedBy: "w0 apply_settings",
   }],

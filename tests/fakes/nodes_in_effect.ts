@@ -10,7 +10,7 @@ import { nodePaths } from "../../src/plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import { controlPlaneManifests } from "./observed_masters.ts";
 
-/** Answers of `templates/state.sh` about what is in effect, for a cluster in which nobody has changed anything. */
+/** Answers of `templates/state.sh` about what is in effect, for a cluster without changes by hand. */
 
 function documents({ definition, release }: ClusterPlan): string[] {
   return definition.masters.slice(0, 1).flatMap((first) =>

@@ -14,7 +14,7 @@ export function compareFiles(
   found: NodeInEffect,
   script: string,
 ): Difference[] {
-  // The plan is of today's definition and hakube. The script may be older.
+  // The plan comes from the current definition and hakube. The script may be older.
   const planned = nodePlan.files.filter(({ step, path, content }) =>
     !unevenSteps.includes(step) && script.includes(path) && script.includes(content)
   );

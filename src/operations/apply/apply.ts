@@ -181,7 +181,7 @@ async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
           inEffect.differences.filter(({ node }) => !differences.missing.includes(node ?? "")),
         ),
       ];
-    case "mend":
+    case "fix":
       return [explainedScripts(situation, "repair with the boot script", part.names)];
     case "remove": {
       const { drainSeconds } = request;

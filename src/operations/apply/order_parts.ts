@@ -3,7 +3,7 @@ import type { Differences, ExtraNode } from "./differences.ts";
 
 /** A part of `hakube apply`. Each becomes the stages of another operation. */
 export type Part =
-  | { readonly kind: "remove" | "install" | "mend" | "update"; readonly names: readonly string[] }
+  | { readonly kind: "remove" | "install" | "fix" | "update"; readonly names: readonly string[] }
   | { readonly kind: "start" | "repair" | "settings" | "upgrade" | "renew" };
 
 /**
@@ -29,7 +29,7 @@ export function orderParts(differences: Differences, removesNodes: boolean): Par
   const renewsEarly = upgrades && missing.length === 0;
   return [
     ...onlyIf("start", differences.startsServices),
-    ...forNodes("mend", differences.damaged),
+    ...forNodes("fix", differences.damaged),
     ...forNodes("remove", [...(installsLast ? replaced : []), ...names(leaving.filter(blocks))]),
     ...(installsLast ? [] : install),
     ...onlyIf("repair", differences.needsRepairs),
@@ -44,7 +44,7 @@ export function orderParts(differences: Differences, removesNodes: boolean): Par
 }
 
 function forNodes(
-  kind: "remove" | "install" | "mend" | "update",
+  kind: "remove" | "install" | "fix" | "update",
   names: readonly string[],
 ): Part[] {
   return names.length === 0 ? [] : [{ kind, names }];

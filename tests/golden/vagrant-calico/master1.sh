@@ -1993,7 +1993,7 @@ spread_dns() {
 # ---------------------------------------------------------------------------------------------------------
 # dns-rules: the two pods of CoreDNS run on different nodes. kubeadm drops these rules in each upgrade.
 
-# A cluster may have another DNS server, or rules of its own.
+# A cluster may have another DNS server, or its own rules.
 dns_has_rules() {
   local found
   found=$(kubectl_admin --namespace=kube-system get deployment coredns --ignore-not-found \
