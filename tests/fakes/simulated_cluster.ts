@@ -403,8 +403,10 @@ export class SimulatedCluster {
       name,
     );
     const nodes = answer.cluster.nodes.replaceAll(/^(\S+)\t.*/gm, (line, name) => {
-      const { isLost, kubernetesVersion } = this.#node(name);
+      const { isLost, kubernetesVersion, installed } = this.#node(name);
+      const known = installed.definition.masters.map(({ privateIP }) => privateIP);
       return line.replace(/"v[\d.]+"/, `"v${kubernetesVersion}"`)
+        .replace(/(?<="hakube\/masters":")[^"]*/, known.join())
         .replace('"True"', isLost ? '"Unknown"' : '"True"');
     });
     const health = JSON.stringify(masters.map(({ nodeName, privateIP }) => ({

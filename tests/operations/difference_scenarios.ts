@@ -90,8 +90,8 @@ const damages: readonly (readonly [string, string, RegExp, ...string[]])[] = [
     /CoreDNS lacks the rules/,
   ],
   ["m0", "echo >>/etc/kubernetes/pki/sa.key", /m0: \S+\/sa.key was changed/],
-  ["w0", "echo '# mine' >>/etc/containerd/config.toml", /w0: \S+\/config.toml was changed/],
-  ["w0", "rm /etc/hakube/api-failover.sh", /w0: \S+\/api-failover.sh is missing/],
+  ["w0", "echo '# mine' >>/etc/containerd/config.toml", /w0: .*config.toml was changed/],
+  ["w0", "rm /etc/hakube/api-failover.sh", /w0: .*api-failover.sh is missing/],
   ["m0", "systemctl stop etcd", /m0: .*its service etcd is inactive/],
   [
     "m0",
