@@ -103,7 +103,7 @@ function budgetRisks(pod: Pod, budgets: readonly Budget[]): DrainRisk[] {
   return [{ ...risk("disruption-budget", pod, "allows no eviction now", subject), blocks: true }];
 }
 
-/** Finds applications that have no ready pod during a drain. Nobody waits for the answer of a Job. */
+/** Finds applications that have no ready pod during a drain. Jobs answer no requests. */
 function replicaRisks(pods: readonly Pod[], batches: readonly (readonly string[])[]): DrainRisk[] {
   const batchOf = new Map(batches.flatMap((batch) => batch.map((name) => [name, batch] as const)));
   const serving = pods.filter(({ controller, isReady }) =>
@@ -129,7 +129,7 @@ function localVolumeRisks(pod: Pod, byClaim: ReadonlyMap<string, PersistentVolum
   return pod.claims.flatMap((claim) => {
     const volume = byClaim.get(`${pod.namespace}/${claim}`);
     if (volume === undefined) return [];
-    // CSI drivers for local disks name the node in a label of their own.
+    // CSI drivers for local disks use their own label for the name of the node.
     const isPinned = volume.nodeTerms.length > 0 &&
       volume.nodeTerms.every((term) => term.some(namesOnlyItsNode));
     if (!volume.isLocal && !isPinned) return [];
