@@ -241,9 +241,10 @@ function findProblem({ result, to }: ProbeOutcome, isOurs = false): string | und
 export function checkVirtualAddress(
   measurement: NodeMeasurement,
   measurements: Measurements,
-  { definition: { loadBalancer, masterLoadBalancerAddress: { host }, masters } }: CheckContext,
+  { definition, hasFormerMaster = false }: CheckContext,
   findings: NodeFindings,
 ): void {
+  const { loadBalancer, masterLoadBalancerAddress: { host }, masters } = definition;
   const { node, facts } = measurement;
   if (loadBalancer.type !== "keepalived" || node.role !== "master" || !isIpv4(host)) return;
   const own = loadBalancer.interface === undefined
@@ -257,9 +258,8 @@ export function checkVirtualAddress(
     findings.add("virtual-address", `${host} is not a usable address in the network of ${network}`);
   }
   const measured = new Set(measurements.nodes.map((one) => one.node.nodeName));
-  if (hasHolder(host, measurements) || !masters.every(({ nodeName }) => measured.has(nodeName))) {
-    return;
-  }
+  const knowsAll = !hasFormerMaster && masters.every(({ nodeName }) => measured.has(nodeName));
+  if (hasHolder(host, measurements) || !knowsAll) return;
   const [answer] = measurements.loadBalancer.get(node.nodeName) ?? [];
   if (answer?.state === "open" || answer?.state === "refused") {
     findings.add("virtual-address", `${host} is in use by another machine`);

@@ -109,6 +109,8 @@ export interface CheckContext {
     | undefined;
   /** Whether hakube adds the missing rules afterwards. */
   readonly opensFirewall: boolean;
+  /** Whether a master that is not in the definition may have the virtual IP, and gives it up first. */
+  readonly hasFormerMaster?: boolean;
 }
 
 /**

@@ -55,6 +55,7 @@ export interface PreflightOptions extends NetworkOptions {
   readonly program: string;
   readonly assets: CheckContext["assets"];
   readonly opensFirewall: CheckContext["opensFirewall"];
+  readonly hasFormerMaster?: boolean;
   /** Names of nodes that get the versions of the definition before their boot scripts run. */
   readonly upgraded?: readonly string[];
   /** Returns a connection. Preflight does not close it. */

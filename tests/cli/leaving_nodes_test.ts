@@ -30,6 +30,8 @@ async function withKeepalived(...numbers: readonly number[]): Promise<SimulatedC
 Deno.test("a former master gives up the virtual IP before any other master changes", async () => {
   for (const words of ["apply --remove-nodes", "apply", "install m3", "reset m2"]) {
     const cluster = await withKeepalived(0, 1, 3);
+    // Then preflight finds that the address answers, although no master in the definition has it.
+    await cluster.edit({ ignorePreflight: ["sources", "etcd-disk"] });
     const { code, stderr } = await cluster.hakube(...words.split(" "), "--yes");
     assert.equal(code, 0, stderr);
     assert.match(stderr, /1\. stop keepalived on masters .*:\n +m2 \(10\.88\.0\.12\)\n/);

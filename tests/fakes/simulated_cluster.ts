@@ -369,6 +369,7 @@ export class SimulatedCluster {
       clock: { clock: this.clock.now().getTime() / 1000 },
       facts,
       resolve: { address: "10.88.0.9" },
+      probe: { probe: [{ state: "open", node: "" }] },
       accepted: { firewall: "", rules: [] },
       firewall: { commands: [], error: "" },
     };

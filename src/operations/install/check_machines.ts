@@ -1,7 +1,7 @@
 import { readPreflightScript } from "../../assets/templates.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
-import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { formatCount } from "../../definition/quote.ts";
 import { completeFirewall } from "../../preflight/firewall.ts";
 import { preflightInputs, runPreflight } from "../../preflight/preflight.ts";
@@ -31,6 +31,7 @@ export async function quickPreflight(
 ): Promise<PreflightReport | undefined> {
   const ignored = ignoredChecks(definition, choices.ignored);
   if (checkIds.every((id) => ignored.has(id))) return undefined;
+  const defined = new Set(namesOf(allNodes(definition)));
   return await runPreflight({
     ...await preflightInputs(definition, assets, ports),
     credentials: userSecrets.credentials,
@@ -38,6 +39,8 @@ export async function quickPreflight(
     ignored,
     upgraded,
     opensFirewall: choices.opensFirewall ?? false,
+    // hakube logs in to other machines only to stop their keepalived.
+    hasFormerMaster: runs.nodes.keys().some((name) => !defined.has(name)),
     connect: ({ nodeName }) => {
       const connected = runs.nodes.get(nodeName);
       if (connected === undefined) throw new Error(`not connected to "${nodeName}"`);
