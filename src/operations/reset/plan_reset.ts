@@ -105,7 +105,7 @@ function leavingNodes(
         : members.find((one) => !isDefined && [one.name, one.id].includes(name))?.peerUrl ?? "",
       unreachable: isDefined
         ? failures.get(name)?.message
-        : "the definition does not contain it anymore, so hakube cannot log in",
+        : "the definition does not contain it anymore",
       isOfOtherCluster: foreign.has(name),
     };
   });
