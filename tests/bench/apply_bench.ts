@@ -2,15 +2,14 @@ import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { hakubeCommand } from "../../scripts/hakube_command.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { inNetwork, machines, masters, onMachine } from "../e2e/lab.ts";
-import { labVersion } from "../e2e/lab_versions.ts";
-import { until } from "../e2e/timeline.ts";
+import { inNetwork, masters, onMachine } from "../e2e/lab.ts";
 import { print } from "../lab_runs/run_chosen.ts";
-import { inheritedDefinition } from "../operations/inherited_cluster.ts";
 import { ReleasedHakube } from "../operations/released_hakube.ts";
 import { measureSeconds, withSettings } from "../operations/running_cluster.ts";
 import { assertNothingLost, SteadyClient } from "../operations/steady_client.ts";
+import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
 import { markdownTable } from "./bench_tables.ts";
+import { benchIdleCluster } from "./idle_cluster_bench.ts";
 import { median } from "./median.ts";
 
 /**
@@ -18,13 +17,14 @@ import { median } from "./median.ts";
  * API servers, while a client reads and writes. An earlier release and the current code take turns. Each installs three
  * masters and two workers in the lab, and changes the flag CHANGES times; the default is 2. Needs root, and a lab that is
  * already built.
+ *
+ * `deno task bench:apply --idle [RUNS] [--profile DIRECTORY]` measures `status`, and `apply` without changes; the default
+ * is 3 runs. `--profile` also writes CPU profiles of the current code.
  */
 
-const commit = "efc52e53";
-
-const { values: { only }, positionals: [changes = "2"] } = parseArgs({
+const { values: { only, idle, profile }, positionals: [count] } = parseArgs({
   args: Deno.args,
-  options: { only: { type: "string" } },
+  options: { only: { type: "string" }, idle: { type: "boolean" }, profile: { type: "string" } },
   allowPositionals: true,
 });
 
@@ -38,21 +38,11 @@ async function measure(command: readonly string[]): Promise<Results> {
   await using admin = await Administrator.withFreshMachines();
   const hakube = (...words: string[]) =>
     expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
-  const origin = {
-    commit,
-    kubernetesVersion: labVersion("kubernetes"),
-    etcdVersion: labVersion("etcd"),
-  };
-  const definition = await inheritedDefinition(admin.key, origin, Object.keys(machines));
-  await admin.define(definition);
-  await hakube("render", "cluster.json");
-  await hakube("install", "cluster.json", "--accept-new-host-keys");
-  await hakube("kubeconfig", "cluster.json", "--output", "kubeconfig");
-  await until(120, "all pods Running", () => admin.findPodProblem());
+  const definition = await installBenchCluster(admin, command);
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   const seconds: number[] = [];
-  for (let hours = 2; hours < 2 + Number(changes); hours++) {
+  for (let hours = 2; hours < 2 + Number(count ?? 2); hours++) {
     await admin.define(withSettings(definition, { arguments: { "event-ttl": `${hours}h` } }));
     await hakube("render", "cluster.json");
     seconds.push(await measureSeconds(() => hakube("apply", "cluster.json", "--yes")));
@@ -68,12 +58,17 @@ async function measure(command: readonly string[]): Promise<Results> {
   return { seconds, failed: report.failed.length, requests: report.requests };
 }
 
-await using release = await ReleasedHakube.fromCommit(commit);
-const programs = [[commit, release.command], ["current", hakubeCommand()]] as const;
-const rows = [["hakube", "each change", "median", "failed requests"]];
-for (const [name, command] of programs.filter(([name]) => (only ?? name) === name)) {
-  const { seconds, failed, requests } = await measure(command);
-  const each = seconds.map((one) => one.toFixed(0)).join(", ");
-  rows.push([name, `${each} s`, `${median(seconds).toFixed(0)} s`, `${failed} of ${requests}`]);
+async function benchChanges(release: ReleasedHakube): Promise<void> {
+  const programs = [[comparedCommit, release.command], ["current", hakubeCommand()]] as const;
+  const rows = [["hakube", "each change", "median", "failed requests"]];
+  for (const [name, command] of programs.filter(([name]) => (only ?? name) === name)) {
+    const { seconds, failed, requests } = await measure(command);
+    const each = seconds.map((one) => one.toFixed(0)).join(", ");
+    rows.push([name, `${each} s`, `${median(seconds).toFixed(0)} s`, `${failed} of ${requests}`]);
+  }
+  await print(markdownTable(rows));
 }
-await print(markdownTable(rows));
+
+assert.match(count ?? "1", /^[1-9]\d*$/, `not a number of runs: ${count}`);
+await using release = await ReleasedHakube.fromCommit(comparedCommit);
+await (idle ? benchIdleCluster(release, Number(count ?? 3), profile) : benchChanges(release));

@@ -42,7 +42,7 @@ function medianOf(samples: Samples, name: string, of: keyof Measurement): number
 }
 
 /** The time of one measurement relative to another. */
-function ratio(samples: Samples, one: string, other: string): number | undefined {
+export function ratio(samples: Samples, one: string, other: string): number | undefined {
   const wall = medianOf(samples, one, "wall");
   const otherWall = medianOf(samples, other, "wall");
   return wall === undefined || otherWall === undefined ? undefined : wall / otherWall;

@@ -1,0 +1,33 @@
+import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
+import { inNetwork, machines } from "../e2e/lab.ts";
+import { labVersion } from "../e2e/lab_versions.ts";
+import { until } from "../e2e/timeline.ts";
+import { inheritedDefinition } from "../operations/inherited_cluster.ts";
+
+/** The release that `deno task bench:apply` compares the current code with. */
+export const comparedCommit = "efc52e53";
+
+/**
+ * Installs three masters and two workers in the lab, with a definition that the release accepts too.
+ * @param command starts hakube
+ * @returns the definition
+ */
+export async function installBenchCluster(
+  admin: Administrator,
+  command: readonly string[],
+): Promise<object> {
+  const hakube = (...words: string[]) =>
+    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
+  const origin = {
+    commit: comparedCommit,
+    kubernetesVersion: labVersion("kubernetes"),
+    etcdVersion: labVersion("etcd"),
+  };
+  const definition = await inheritedDefinition(admin.key, origin, Object.keys(machines));
+  await admin.define(definition);
+  await hakube("render", "cluster.json");
+  await hakube("install", "cluster.json", "--accept-new-host-keys");
+  await hakube("kubeconfig", "cluster.json", "--output", "kubeconfig");
+  await until(120, "all pods Running", () => admin.findPodProblem());
+  return definition;
+}

@@ -1,0 +1,114 @@
+import { resolve } from "node:path";
+import { hakubeFromSource } from "../../scripts/hakube_command.ts";
+import { Administrator, expectSuccess } from "../e2e/administrator.ts";
+import { inNetwork } from "../e2e/lab.ts";
+import { until } from "../e2e/timeline.ts";
+import { print } from "../lab_runs/run_chosen.ts";
+import type { ReleasedHakube } from "../operations/released_hakube.ts";
+import { outputOf } from "../run_program.ts";
+import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
+import { type Goal, ratio } from "./bench_goals.ts";
+import { goalsTable, samplesTable } from "./bench_tables.ts";
+import { type IdleCommand, idleCommands } from "./idle_commands.ts";
+import { type Measurement, measurementOf, timed } from "./measure.ts";
+
+/** A version of hakube, and the directory with its own assets. */
+interface Contestant {
+  readonly name: string;
+  readonly command: readonly string[];
+  readonly cwd: string;
+}
+
+type Turn = readonly [IdleCommand, Contestant];
+
+/**
+ * Measures `status`, and `apply` without changes, on one cluster in the lab. Both versions run from source.
+ *
+ * Each version has its own boot scripts, so only one at a time can find nothing to apply. The release therefore installs
+ * the cluster, and is measured. Then the current code updates the cluster, and takes turns with the release's `status`.
+ * That command is measured in both halves, which shows whether the speed of the machine has changed.
+ * @param profiles a directory for CPU profiles of the current code
+ */
+export async function benchIdleCluster(
+  release: ReleasedHakube,
+  runs: number,
+  profiles: string | undefined,
+): Promise<void> {
+  await using admin = await Administrator.withFreshMachines();
+  const { directory } = admin;
+  const old = { name: comparedCommit, command: release.command, cwd: directory };
+  const before = { ...old, name: `${old.name}, before the update` };
+  const current = { name: "current", command: hakubeFromSource(), cwd: `${directory}/current` };
+  await installBenchCluster(admin, old.command);
+  await untilIdle(["status", before]);
+  await untilIdle(["apply", before]);
+  const first = await takeTurns(runs, [["status", before], ["apply", before]]);
+
+  await Deno.mkdir(current.cwd);
+  await outputOf(["cp", "--archive", "cluster.json", "assets", current.cwd], { cwd: directory });
+  await update(current);
+  await until(120, "all pods Running", () => admin.findPodProblem());
+  await untilIdle(["status", current]);
+  await untilIdle(["apply", current]);
+  const second = await takeTurns(runs, [["status", current], ["apply", current], ["status", old]]);
+
+  const samples = new Map([...first, ...second]);
+  const goals = [goal("status", current, old), goal("apply", current, before)];
+  await print(`\n${samplesTable(samples)}\n${goalsTable(goals, samples)}`);
+  if (profiles !== undefined) await writeProfiles(current, resolve(profiles));
+}
+
+function goal(command: IdleCommand, one: Contestant, other: Contestant): Goal {
+  return {
+    what: `\`${command}\`, relative to ${comparedCommit}`,
+    unit: "x",
+    atMost: 0.4,
+    measured: (samples) => ratio(samples, nameOf([command, one]), nameOf([command, other])),
+  };
+}
+
+function nameOf([command, { name }]: Turn): string {
+  return `${command}, ${name}`;
+}
+
+async function update({ command, cwd }: Contestant): Promise<void> {
+  const settings = { cwd, seconds: 1200 };
+  await expectSuccess(inNetwork([...command, "render", "cluster.json"], settings));
+  await expectSuccess(inNetwork([...command, "apply", "cluster.json", "--yes"], settings));
+}
+
+/** GNU time runs inside the lab's network, so entering it does not count. */
+async function measureTurn([word, { command, cwd }]: Turn): Promise<Measurement> {
+  const line = [...command, word, "cluster.json"];
+  return measurementOf(line, await inNetwork(timed(line), { cwd }), idleCommands[word]);
+}
+
+/** Waits until the cluster has settled. This also fills Deno's caches. */
+async function untilIdle(turn: Turn): Promise<void> {
+  await until(120, nameOf(turn), () => measureTurn(turn).then(() => undefined, String));
+}
+
+/** Prints each result at once, so that a later failure does not lose it. */
+async function takeTurns(
+  runs: number,
+  turns: readonly Turn[],
+): Promise<Map<string, Measurement[]>> {
+  const samples = new Map<string, Measurement[]>();
+  for (let run = 0; run < runs; run++) {
+    for (const turn of turns) {
+      const [name, one] = [nameOf(turn), await measureTurn(turn)];
+      samples.set(name, [...samples.get(name) ?? [], one]);
+      await print(`${name}: ${one.wall.toFixed(2)} s, CPU time of hakube ${one.cpu.toFixed(2)} s`);
+    }
+  }
+  return samples;
+}
+
+async function writeProfiles(current: Contestant, directory: string): Promise<void> {
+  for (const word of ["status", "apply"] as const) {
+    const options = ["--cpu-prof", "--cpu-prof-md", `--cpu-prof-dir=${directory}/${word}`];
+    // They belong after `deno run`.
+    await measureTurn([word, { ...current, command: current.command.toSpliced(2, 0, ...options) }]);
+  }
+  await print(`CPU profiles: ${directory}`);
+}
