@@ -157,6 +157,10 @@ Deno.test("apply removes an added setting only with --remove-settings", async ()
   const { code, stderr } = await cluster.hakube("apply");
   assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
   assert.match(stderr, /maxPods=250 in the ConfigMap kubelet-config[^]*--remove-settings/);
+  // It does not stand in the way of a lost master.
+  cluster.wipe("m2");
+  const replaced = await cluster.hakube("apply");
+  assert.deepEqual([replaced.code, cluster.runs], [0, ["m2 node", "m2 cluster"]], replaced.stderr);
 });
 
 Deno.test("apply fails if a difference is still there after all stages", async () => {

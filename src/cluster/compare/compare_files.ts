@@ -20,8 +20,11 @@ export function compareFiles(
   );
   return [
     ...planned.flatMap(({ step, path, mode, content }) =>
-      compareFile(path, found.files.get(path), { mode, sha256: sha256(content) })
-        // Its member has to restart, which only an upgrade does safely.
+      // The member of etcd has to restart for its files. Only an upgrade does that safely, and only for other content.
+      compareFile(path, found.files.get(path), {
+        sha256: sha256(content),
+        ...(step !== "etcd" && { mode }),
+      })
         .map((one): Difference => step === "etcd" ? { ...one, repair: "etcd" } : one)
     ),
     ...compareServiceScripts(nodePlan, found, script),

@@ -112,14 +112,13 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   const inEffect = await observeLiveCluster(cluster);
   const corrected = findCorrectedSettings(cluster, inEffect.settings);
   const settings = corrected ?? assets.clusterRecord ?? {};
-  const differences = await findDifferences(cluster, inEffect, settings, request.maxUnavailable);
+  const differences = await findDifferences(cluster, inEffect, settings, request);
   const parts = orderParts(differences, request.removesNodes);
   const later = namesIn(parts.slice(parts.findIndex(changesCluster) + 1), "install");
   // A worker that misses a new address of the API could not return.
   const canWait = isEmpty(differences.upgrade) && !differences.changesAddress;
-  const present = allNodes(plan.definition).filter(({ nodeName, role }) =>
-    !later.includes(nodeName) &&
-    !(canWait && role === "worker" && cluster.runs.failures.has(nodeName))
+  const present = allNodes(plan.definition).filter((node) =>
+    !later.includes(node.nodeName) && !(canWait && isOff(cluster, node))
   );
   const situation = { cluster, request, settings, inEffect, differences, present };
 
@@ -136,11 +135,15 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     preflight,
     leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),
-    verify: () => assertAllInEffect(cluster),
+    verify: () => assertAllInEffect(cluster, request.removesSettings),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
     },
   };
+}
+
+function isOff({ runs }: LiveCluster, { role, nodeName }: NodeDefinition): boolean {
+  return role === "worker" && runs.failures.has(nodeName);
 }
 
 function changesCluster({ kind }: Part): boolean {
@@ -213,7 +216,9 @@ async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
     case "upgrade":
       return [upgradeStage(cluster, differences.upgrade, present, request)];
     case "renew":
-      return [renewalStage(cluster, allNodes(plan.definition))];
+      return [
+        renewalStage(cluster, allNodes(plan.definition).filter((node) => !isOff(cluster, node))),
+      ];
   }
 }
 

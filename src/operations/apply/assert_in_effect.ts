@@ -5,13 +5,18 @@ import { PreconditionError } from "../../errors.ts";
 
 /**
  * Reads the cluster once more, because scripts without errors do not prove that a change is in effect.
+ * @param removesSettings otherwise, settings that a person has added may stay
  * @throws PreconditionError with everything that still differs on the nodes that answer
  */
-export async function assertAllInEffect(cluster: LiveCluster): Promise<void> {
+export async function assertAllInEffect(
+  cluster: LiveCluster,
+  removesSettings: boolean,
+): Promise<void> {
   await cluster.assets.reload();
   const { differences } = await observeLiveCluster(cluster);
-  const left = differences.filter(({ isNote, node }) =>
-    !isNote && !cluster.runs.failures.has(node ?? "")
+  const left = differences.filter((one) =>
+    !one.isNote && !cluster.runs.failures.has(one.node ?? "") &&
+    (removesSettings || !(one.repair === "settings" && one.isManual))
   );
   if (left.length === 0) return;
   const { clusterName } = cluster.plan.definition;

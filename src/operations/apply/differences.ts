@@ -17,6 +17,7 @@ import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
+import type { SettingsRequest } from "../settings/settings.ts";
 import { isEmpty, planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
 
 /** What differs between a running cluster and its definition. All lists have the names of nodes. */
@@ -53,7 +54,7 @@ export async function findDifferences(
   cluster: LiveCluster,
   { state, observed, differences }: ClusterInEffect,
   settings: RecordedSettings,
-  maxUnavailable: number,
+  { maxUnavailable, removesSettings }: Pick<SettingsRequest, "maxUnavailable" | "removesSettings">,
 ): Promise<Differences> {
   const { plan, assets, runs } = cluster;
   const { definition } = plan;
@@ -87,7 +88,8 @@ export async function findDifferences(
         isReady: ready === "True",
       })),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
-    changesSettings: hasOtherSettings(settings, plan) || inSettings(own).length > 0,
+    changesSettings: hasOtherSettings(settings, plan) ||
+      inSettings(own).some(({ isManual }) => removesSettings || !isManual),
     changesAddress,
     upgrade,
     isRenewalDue: isRenewalDue(await observedCertificates(cluster, observed), definition),
