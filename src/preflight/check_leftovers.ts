@@ -54,6 +54,8 @@ function checkOtherCluster(
   }
   if (!etcdData) return;
   if (!journal) {
+    // On a master that is being adopted, this is the data of the cluster itself.
+    if (node.role === "master" && isPartOfCluster(measurement, context)) return;
     findings.add("etcd-data", "/var/lib/etcd/member exists, but not from hakube");
   } else if (node.role === "worker") {
     findings.add("etcd-data", "/var/lib/etcd/member exists on a worker");

@@ -128,6 +128,7 @@ const machines: readonly Row[] = [
   [{ caSha256: "b".repeat(64) }, w0, /^error other-cluster w0: .* not from hakube$/],
   [{ joined: true }, w0, /^error other-cluster w0: /],
   [{ etcdData: true }, m0, /^error etcd-data m0: .* not from hakube$/],
+  [{ ...memberFacts, etcdData: true, journal: false }, m0, null],
   [{ etcdData: true, journal: true }, m0, null],
   [{ etcdData: true, journal: true, etcdClusterId: "1234" }, m0, null],
   [{ etcdData: true, journal: true, etcdClusterId: "99" }, m0, /^error etcd-data m0: .* 99$/],
