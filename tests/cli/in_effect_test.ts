@@ -90,6 +90,13 @@ const damages: readonly (readonly [RegExp, Damage])[] = [
     to: "failSwapOn: false\ncgroupDriver:",
     repairedBy: "w0 apply_settings",
   }],
+  // An earlier release did not set it, but this cluster has had it.
+  [/w0: kubelet.podPidsLimit has no value instead of 4096/, {
+    node: "w0",
+    from: "podPidsLimit: 4096",
+    to: "",
+    repairedBy: "w0 apply_settings",
+  }],
   // Only the running program has it, and not the manifest.
   [/m1: apiServer.extraArgs.audit-log-maxage has 1 instead of 30/, {
     node: "m1",

@@ -105,7 +105,7 @@ Deno.test("kube-proxy that crashes on the first master gets its old settings bac
       *'get daemonset'*) echo kube-proxy ;;
       *'get configmap'*) echo '{"config.conf":"old"}' ;;
       *'get nodes'*) echo worker0 Ready ;;
-      *'get pods --selector'*) echo "own master0 $(grep --count new /run/stored) true"; echo other worker0 0 true ;;
+      *'get pods --selector'*) echo "own master0 $(grep --count new /run/stored) true deleted="; echo other worker0 0 true deleted= ;;
       *' apply '* | *' patch '*) tee /run/stored >>/run/changes ;;
       *' delete '*) echo "delete \${*: -1}" >>/run/changes ;;
     esac`,

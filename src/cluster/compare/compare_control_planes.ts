@@ -90,10 +90,13 @@ function compareMaster(
   const storedSettings = controlPlaneSettings(stored);
   return [
     ...new Map(changes.toReversed().map((change) => [change.name, change])).values()
-      .map((change) => ({
-        ...wrongValue(program, plan, "", change),
-        isOwn: !common.some(({ name, from }) => name === change.name && from === change.from),
-      })),
+      .map((change) => {
+        const inCluster = common.find(({ name }) => name === change.name);
+        const difference = wrongValue(program, plan, "", change, inCluster === undefined);
+        const isShared = inCluster !== undefined &&
+          (difference.isNote || inCluster.from === change.from);
+        return { ...difference, isOwn: !isShared };
+      }),
     ...[
       ...missing,
       ...additional(removedSettings(found.manifests), written, place, comparison),

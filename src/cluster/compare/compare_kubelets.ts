@@ -46,7 +46,7 @@ function compareFile(
   stored: unknown,
   { plan, wanted }: Comparison,
 ): SettingDifference[] {
-  if (!isObject(actual)) {
+  if (!isObject(actual) || actual["kind"] === undefined) {
     return [differs(`${nodePaths.kubeletConfiguration} is missing or damaged`)];
   }
   const [onNode, inCluster, defined] = [leaves(actual), leaves(stored), leaves(wanted["kubelet"])];
@@ -65,7 +65,7 @@ function compareFile(
       name: `kubelet.${shorten(path)}`,
       from: actual as JsonValue,
       to: planned as JsonValue,
-    })
+    }, isObject(stored))
   );
 }
 

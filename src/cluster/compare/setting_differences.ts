@@ -39,15 +39,20 @@ export function inConfigMap(program: Program): string {
   return ` in the ConfigMap ${names[program]}`;
 }
 
-/** A setting of the definition has another value, or none. @param place empty, or words after a space */
+/**
+ * A setting of the definition has another value, or none.
+ * @param place empty, or words after a space
+ * @param isStored the cluster stores the right value, so no earlier default explains the wrong one
+ */
 export function wrongValue(
   program: Program,
   plan: ClusterPlan,
   place: string,
   change: SettingChange,
+  isStored = false,
 ): SettingDifference {
   const { name, from, to } = change;
-  const isNote = isNewDefault(change, plan);
+  const isNote = !isStored && isNewDefault(change, plan);
   return {
     rule: isNote ? newDefaultRule : settingRules[program],
     message: `${name}${place} has ${shorten(formatSetting(from))} instead of ${formatSetting(to)}`,

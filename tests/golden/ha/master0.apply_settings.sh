@@ -895,22 +895,29 @@ restart_other_kube_proxies() { # NODES
 restart_kube_proxy() { # NODE...
   sleep 2 # the kubelets have to learn about the ConfigMap
   kube_proxy_pods "$@" | cut --delimiter=' ' --fields=1 |
-    xargs --no-run-if-empty kubectl --kubeconfig=$admin_conf --server=https://$private_ip:6443 --namespace=kube-system delete pod --timeout=90s &&
-    wait_for 90 "kube-proxy on $*" kube_proxy_has_settled "$@" && [ "$(kube_proxy_pods "$@" | grep --count ' 0 ')" = $# ]
+    xargs --no-run-if-empty kubectl --kubeconfig=$admin_conf --server=https://$private_ip:6443 --namespace=kube-system delete pod --wait=false ||
+    return 1
+  # A node is Ready for most of a minute after it has failed.
+  wait_for 45 "the old kube-proxy on $* to stop" old_kube_proxy_is_gone "$@" || echo 'a node does not answer, and gets a new pod when it returns'
+  wait_for 90 "kube-proxy on $*" kube_proxy_has_settled "$@" && ! has_crashed "$(kube_proxy_pods "$@")"
 }
+
+old_kube_proxy_is_gone() { [[ $(kube_proxy_pods "$@") != *deleted=[0-9]* ]]; } # NODE...
+
+has_crashed() { grep --invert-match 'deleted=[0-9]' <<<"$1" | grep --extended-regexp '^\S+ \S+ [1-9]'; } # PODS
 
 # A wrong setting ends kube-proxy within a second, and the kubelet reports that a moment later.
 kube_proxy_has_settled() { # NODE...
   local pods
   pods=$(kube_proxy_pods "$@")
-  if grep --quiet --extended-regexp '^\S+ \S+ [1-9]' <<<"$pods"; then return 0; fi
-  [ "$(grep --count ' true$' <<<"$pods")" = $# ] && sleep 3
+  if has_crashed "$pods"; then return 0; fi
+  [ "$(grep --count --extended-regexp ' true |deleted=[0-9]' <<<"$pods")" -ge $# ] && sleep 3
 }
 
-# Prints the name, the node and the restarts of each pod, and whether it runs.
+# Prints the name, the node and the restarts of each pod, whether it runs, and when it was deleted.
 kube_proxy_pods() { # NODE...
   kubectl_admin --namespace=kube-system get pods --selector=k8s-app=kube-proxy \
-    --output='jsonpath={range .items[*]}{.metadata.name} {.spec.nodeName} {.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].started}{"\n"}{end}' |
+    --output='jsonpath={range .items[*]}{.metadata.name} {.spec.nodeName} {.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].started} deleted={.metadata.deletionTimestamp}{"\n"}{end}' |
     awk -v nodes=" $* " 'index(nodes, " " $2 " ")'
 }
 
