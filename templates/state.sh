@@ -353,6 +353,7 @@ in_effect() { # PATTERN...
   local on_master=(true)
   if [ -e /etc/kubernetes/admin.conf ]; then on_master=(); fi
   answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml -- sysctls wrong_sysctls \
+    -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env \
     -- kubeletCertificate openssl x509 -in /var/lib/kubelet/pki/kubelet.crt -noout -enddate \
     -- running "${on_master[@]}" running_control_plane -- controlPlane "${on_master[@]}" control_plane_manifests \
     -- manifests "${on_master[@]}" manifest_changes -- keepalived "${on_master[@]}" expected_keepalived \

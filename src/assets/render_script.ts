@@ -17,7 +17,7 @@ import {
   helmDownload,
   networkFile,
 } from "../plan/network/network_downloads.ts";
-import { findNetworkProvider } from "../plan/network/network_providers.ts";
+import { findNetworkProvider, needsKubeProxy } from "../plan/network/network_providers.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
 import { etcdDownload, packageSources } from "../plan/package_sources.ts";
 import {
@@ -120,6 +120,7 @@ function renderer(
     validityDays: Math.ceil(leafValidityHours(plan.definition) / 24),
     renewalDays: clusterRenewalDays(plan.definition),
     keepsSwap: keepsSwap(plan.definition),
+    needsKubeProxy: needsKubeProxy(plan.definition),
     usesKubeProxy: usesKubeProxy(plan.definition),
     etcd: etcdDownload(plan.definition),
     network: networkData(plan.definition),

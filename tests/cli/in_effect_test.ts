@@ -42,6 +42,12 @@ Deno.test("install names the flag that it leaves out, and no command calls it do
   await assertMatches(cluster);
 });
 
+Deno.test("a value of the definition that is false counts as a difference", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit(kubelet({ cpuCFSQuota: false }));
+  await assertEveryCommandSays(cluster, /kubelet.cpuCFSQuota has no value instead of false/);
+});
+
 const unit = (name: string, property: string) =>
   new RegExp(`(?<=Id=${name}\\.service\\n(?:.+\\n)*?${property}=)\\w+`);
 const digest = (path: string) => new RegExp(`^\\w{64}(?=  ${path}$)`, "m");
@@ -96,6 +102,17 @@ const damages: readonly (readonly [RegExp, Damage])[] = [
     from: "podPidsLimit: 4096",
     to: "",
     repairedBy: "w0 apply_settings",
+  }],
+  [/w0: --anonymous-auth in its kubeadm-flags.env overrides/, {
+    node: "w0",
+    from: "--node-ip",
+    to: "--anonymous-auth=true --v=2 --node-ip",
+    repairedBy: "w0 apply_settings",
+  }],
+  [/the DaemonSet kube-proxy is missing/, {
+    from: '"DaemonSet"',
+    to: '"Other"',
+    repairedBy: "m0 apply_settings",
   }],
   // Only the running program has it, and not the manifest.
   [/m1: apiServer.extraArgs.audit-log-maxage has 1 instead of 30/, {

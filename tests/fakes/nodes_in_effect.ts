@@ -73,6 +73,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     ).join("\n"),
     files: describeFiles(nodeName, history),
     kubelet: documents(settings)[2] ?? "",
+    kubeletFlags: `KUBELET_KUBEADM_ARGS="--node-ip=${nodePlan.node.privateIP}"\n`,
     sysctls: "",
     kubeletCertificate: "notAfter=Nov  1 00:00:00 2037 GMT\n",
     keepalived: "",

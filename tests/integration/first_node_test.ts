@@ -118,3 +118,16 @@ Deno.test("kube-proxy that crashes on the first master gets its old settings bac
     'kind: ConfigMap\nnew\ndelete own\n{"data":{"config.conf":"old"}}\ndelete own\n',
   );
 });
+
+Deno.test("remove_kubelet_flags removes only the named flags, in each of their forms", async () => {
+  await using worker = await ScriptedNode.make("apply_settings", "worker");
+  await worker.writeDecisions({ kubeletFlags: "max-pods anonymous-auth" });
+  const file = "/var/lib/kubelet/kubeadm-flags.env";
+  await worker.write(
+    file,
+    'A="--max-pods=20 --max-pods-x=1 --max-pods 3 --v=2 --anonymous-auth"\n',
+  );
+  assert.equal((await worker.call("remove_kubelet_flags")).code, 0);
+  assert.equal((await worker.node.shell(`cat ${file}`)).stdout, 'A="--max-pods-x=1 --v=2 "\n');
+  assert.equal((await worker.call("remove_kubelet_flags")).code, 1);
+});

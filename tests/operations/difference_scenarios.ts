@@ -83,6 +83,13 @@ const damages: readonly (readonly [string, string, RegExp, ...string[]])[] = [
     editConfigMap("kube-proxy", "s/127.0.0.1:10249/0.0.0.0:10249/"),
     /kubeProxy.metricsBindAddress in the ConfigMap kube-proxy has 0.0.0.0:10249/,
   ],
+  [
+    "w0",
+    `sed -i 's/ARGS="/&--anonymous-auth=true /' /var/lib/kubelet/kubeadm-flags.env && systemctl restart kubelet`,
+    /w0: --anonymous-auth in its kubeadm-flags.env/,
+  ],
+  ["m0", `rm ${manifests}/kube-scheduler.yaml`, /its manifest of kube-scheduler is missing/],
+  ["m0", `${system} delete daemonset kube-proxy`, /the DaemonSet kube-proxy is missing/],
   ["m0", `${system} delete configmap kubeadm-config`, /ConfigMap kubeadm-config are missing/],
   [
     "m0",

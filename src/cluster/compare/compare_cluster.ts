@@ -31,6 +31,14 @@ export async function compareCluster(
     ...compareSettings(plan, { ...observed, nodes }, assets?.clusterRecord ?? {}),
     ...compareDns(plan, observed),
     ...compareKnownMasters(plan, observed),
+    ...observedNodes(observed.masters)
+      .filter(({ name }) => observed.nodes.has(name) && !nodes.has(name))
+      .map(({ name }): Difference => ({
+        rule: "not-joined",
+        node: name,
+        message: `${nodePaths.kubeletKubeconfig} is missing, so it has to join again`,
+        repair: "install",
+      })),
     ...onNodes,
   ];
 }

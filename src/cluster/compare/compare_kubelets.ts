@@ -7,7 +7,14 @@ import { hasPatches } from "../settings/settings_in_effect.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import { hasMissed } from "./compare_services.ts";
 import type { SettingDifference } from "./difference.ts";
-import { type Comparison, settingRules, shorten, wrongValue } from "./setting_differences.ts";
+import { overridingFlags } from "./kubelet_flags.ts";
+import {
+  type Comparison,
+  inConfigMap,
+  settingRules,
+  shorten,
+  wrongValue,
+} from "./setting_differences.ts";
 
 /** kubeadm sets these on each node. */
 const ownFields: readonly string[] = ["containerRuntimeEndpoint", "resolvConf"];
@@ -22,7 +29,7 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
   const stored = parseYaml(observed.stored?.kubelet ?? "");
   // Most nodes have the same file.
   const byText = new Map<string, SettingDifference[]>();
-  return plan.nodes.flatMap(({ node: { nodeName } }) => {
+  const onNodes = plan.nodes.flatMap(({ node: { nodeName } }) => {
     const found = observed.nodes.get(nodeName);
     if (found === undefined) return [];
     const differences = hasPatches(plan) || patches !== undefined
@@ -33,7 +40,25 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
     const unread = differences.length === 0 && hasMissed(found, "kubelet", path)
       ? [differs(`its kubelet has not loaded ${path} since it changed`)]
       : [];
-    return [...differences, ...unread].map((one) => ({ ...one, node: nodeName, isOwn: true }));
+    const flags = overridingFlags(found.kubeletFlags, comparison).map((kubeletFlag) => ({
+      ...differs(`--${kubeletFlag} in its kubeadm-flags.env overrides a setting of the definition`),
+      kubeletFlag,
+    }));
+    return [...differences, ...unread, ...flags].map((one) => ({
+      ...one,
+      node: nodeName,
+      isOwn: true,
+    }));
+  });
+  return isObject(stored) ? blameConfigMap(onNodes, observed.nodes.size) : onNodes;
+}
+
+/** If all nodes have the same other value than the cluster stores, someone has probably changed the ConfigMap. */
+function blameConfigMap(differences: SettingDifference[], nodes: number): SettingDifference[] {
+  return [...Map.groupBy(differences, ({ message }) => message).values()].flatMap((group) => {
+    const setting = group[0]?.setting;
+    if (setting === undefined || nodes < 2 || group.length < nodes) return group;
+    return [differs(`${setting}${inConfigMap("kubelet")} is not what all nodes have`)];
   });
 }
 
@@ -60,7 +85,12 @@ function compareFile(
     // What the cluster stores in addition to the definition is reported once, and not for each node.
     .filter(({ path, planned }) => unknownFields(planned, [], path).length === 0)
     .filter(({ actual, planned }) => isChanged(actual, planned));
-  return [...planned, ...others].slice(0, maxPerNode).map(({ path, actual, planned }) =>
+  // Without these lines, the kubelet has its default, which is true.
+  const lost = [...defined.keys()].filter((path) =>
+    inCluster.get(path) === false && !onNode.has(path)
+  )
+    .map((path) => ({ path, actual: undefined, planned: false }));
+  return [...planned, ...lost, ...others].slice(0, maxPerNode).map(({ path, actual, planned }) =>
     wrongValue("kubelet", plan, "", {
       name: `kubelet.${shorten(path)}`,
       from: actual as JsonValue,

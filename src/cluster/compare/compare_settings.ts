@@ -2,12 +2,14 @@ import {
   appliedSettings,
   clusterSettings,
   type RecordedSettings,
+  settingChanges,
 } from "../../assets/cluster_settings.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
+import { needsKubeProxy } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import { differentFields, withValuesOf } from "../settings/compare_fields.ts";
+import { differentFields, isSameValue, withValuesOf } from "../settings/compare_fields.ts";
 import { givenSettings } from "../settings/given_settings.ts";
 import { unknownFields } from "../settings/manual_settings.ts";
 import type { ObservedState } from "../state/observe_cluster.ts";
@@ -34,13 +36,39 @@ export function compareSettings(
     .map(givenSettings);
   const wanted = clusterSettings(plan);
   const comparison = { plan, observed, wanted, earlier: [...appliedSettings(record), ...given] };
-  return [
+  const found = [
     ...compareControlPlanes(comparison),
     ...compareDocument("kubelet", comparison),
     ...compareKubelets(comparison),
-    ...(observed.stored?.runsKubeProxy ? compareDocument("kubeProxy", comparison) : []),
+    ...compareKubeProxy(comparison),
     ...compareAddress(comparison),
   ];
+  const named = new Set(found.map(({ setting }) => setting));
+  return [
+    ...found,
+    ...compareEmptyValues(plan, record).filter(({ setting }) => !named.has(setting)),
+  ];
+}
+
+function compareKubeProxy(comparison: Comparison): SettingDifference[] {
+  const { plan, observed: { stored } } = comparison;
+  if (stored === undefined) return [];
+  if (stored.runsKubeProxy) return compareDocument("kubeProxy", comparison);
+  if (!needsKubeProxy(plan.definition)) return [];
+  const message = "the DaemonSet kube-proxy is missing, so new Services do not work";
+  return [{ rule: settingRules.kubeProxy, message, repair: "settings", program: "kubeProxy" }];
+}
+
+/** kubeadm stores some values such as `false`, and drops others. So only the record shows whether the cluster has got them. */
+function compareEmptyValues(plan: ClusterPlan, record: RecordedSettings): SettingDifference[] {
+  return settingChanges(record, plan).flatMap((change) => {
+    const program = (["kubelet", "kubeProxy"] as const).find((one) =>
+      change.name.startsWith(`${one}.`)
+    );
+    return program && isSameValue(change.from, change.to)
+      ? [wrongValue(program, plan, "", change)]
+      : [];
+  });
 }
 
 /** Compares the KubeletConfiguration or the KubeProxyConfiguration that the cluster stores. */

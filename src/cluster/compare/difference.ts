@@ -19,7 +19,7 @@ export type Difference =
   }
   & (
     | { readonly repair: "start"; readonly unit: string }
-    | { readonly repair: "boot-script" | "changed-script" | "etcd" | "dns" }
+    | { readonly repair: "boot-script" | "changed-script" | "install" | "etcd" | "dns" }
     | SettingRepair
   );
 
@@ -28,6 +28,8 @@ export interface SettingRepair {
   readonly program: "controlPlane" | "kubelet" | "kubeProxy";
   /** For example `apiServer.extraArgs.event-ttl`. */
   readonly setting?: string;
+  /** The name of a flag of the kubelet that has to go. */
+  readonly kubeletFlag?: string;
   /** A person has added it, and it would be lost. */
   readonly isManual?: boolean;
   /** The node differs from the others, too. So this may be why it does not work. */

@@ -14,6 +14,8 @@ export interface NodeInEffect {
   readonly sysctls: readonly (readonly [string, string])[];
   /** The text of the kubelet's configuration. */
   readonly kubelet: string;
+  /** The names of the flags in kubeadm's file for the kubelet. */
+  readonly kubeletFlags: readonly string[];
   /** undefined: it cannot be read. */
   readonly kubeletCertificateEnd: Date | undefined;
   /** The checksum that keepalived's configuration should have; empty if unknown. */
@@ -72,6 +74,7 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
     sysctls: parsePairs(answer.sysctls, " ")
       .filter((words) => words.every((word) => /^[\w.-]{1,64}$/.test(word))).slice(0, 20),
     kubelet: answer.kubelet,
+    kubeletFlags: [...answer.kubeletFlags.matchAll(/(?<=[" ]--)[a-z-]{1,64}(?=[= "])/g)].flat(),
     kubeletCertificateEnd: parseNotAfter(answer.kubeletCertificate.trim()),
     keepalivedSha256: /^[0-9a-f]{64}/.exec(answer.keepalived)?.[0] ?? "",
     controlPlane: { manifests, controlPlane, given, network, running },

@@ -87,6 +87,8 @@ export const stateAnswers = {
     files: shortOutput,
     /** `/var/lib/kubelet/config.yaml`. */
     kubelet: shortOutput,
+    /** `/var/lib/kubelet/kubeadm-flags.env`. */
+    kubeletFlags: shortOutput,
     /** `KEY VALUE` for each of hakube's kernel settings that has another value, one per line. */
     sysctls: shortOutput,
     /** `notAfter=DATE` of the certificate that the kubelet shows to API servers. */

@@ -182,7 +182,11 @@ function checkControlPlane(name: string, pods: readonly SystemPod[]): StatusFind
 function checkDns({ pods, nodes }: ClusterState, ready: ReadonlySet<string>): StatusFinding[] {
   const dnsPods = pods.filter(({ app }) => app === "kube-dns");
   // The cluster may use another DNS server, without this label.
-  if (dnsPods.length === 0) return [];
+  if (dnsPods.length === 0) {
+    return [
+      note("no-coredns", "CoreDNS has no pods, so names resolve only with another DNS server"),
+    ];
+  }
   const hosts = new Set(
     dnsPods.filter(({ isReady, nodeName }) => isReady && ready.has(nodeName))
       .map(({ nodeName }) => nodeName),

@@ -15,6 +15,8 @@ export interface SettingsRollout {
   /** Whether the settings of all kubelets change, and those of kube-proxy. */
   readonly changesKubelet: boolean;
   readonly changesKubeProxy: boolean;
+  /** Names of flags that the kubelets lose. */
+  readonly kubeletFlags?: readonly string[];
   /** undefined: Secrets are encrypted already, or stay unencrypted. */
   readonly encryption: EncryptionStart | undefined;
 }
@@ -45,19 +47,22 @@ export async function applySettings(
     for (const name of masters) await sequence.run(name, "api_address");
     await sequence.runAll(workers, "api_address");
   }
-  const addresses = { oldAddresses: oldAddresses.join(" ") };
+  const removed = {
+    oldAddresses: oldAddresses.join(" "),
+    kubeletFlags: rollout.kubeletFlags?.join(" ") ?? "",
+  };
   for (const [index, name] of masters.entries()) {
     await sequence.run(name, "apply_settings", {
       first: index === 0 ? "yes" : "no",
       kubeProxy: changesKubeProxy || oldAddresses.length > 0 ? "yes" : "no",
       ...(changesKubelet && { kubelet: "later" }),
-      ...addresses,
+      ...removed,
     });
   }
   if (encryption !== undefined && sequence.failed === undefined) {
     await encryptSecrets(sequence, masters, encryption);
   }
-  await changeKubelets(sequence, rollout, { first: "no", ...addresses });
+  await changeKubelets(sequence, rollout, { first: "no", ...removed });
 }
 
 /** The first node is watched for longer. It is a worker if there is one, because pods there feel a wrong setting. */

@@ -5,6 +5,10 @@ import { assertAllReady } from "../../cluster/preconditions.ts";
 import { affectedNodes, describeDifference, inSettings } from "../../cluster/compare/difference.ts";
 import type { ClusterInEffect } from "../../cluster/observe_live_cluster.ts";
 import { correctedSettings, hasPatches } from "../../cluster/settings/settings_in_effect.ts";
+import {
+  controlPlanePrograms,
+  parseControlPlaneFlags,
+} from "../../cluster/state/control_plane_flags.ts";
 import type { QueryResults } from "../../cluster/state/query_nodes.ts";
 import { targetVersions } from "../../cluster/state/upgrade_state.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
@@ -68,9 +72,12 @@ export function assertNothingIsLost(
   { plan }: LiveCluster,
   { differences, settings, observed: { stored } }: ClusterInEffect,
 ): void {
-  // Without its ConfigMap, kubeadm cannot compare.
+  // Without its ConfigMap or one of the manifests, kubeadm cannot compare.
   const unknown = !stored?.cluster || hasPatches(plan) ? [] : [...settings]
-    .filter(([, { manifests, controlPlane }]) => manifests === "" && controlPlane !== "");
+    .filter(([, { manifests, controlPlane }]) =>
+      manifests === "" &&
+      Object.keys(parseControlPlaneFlags(controlPlane)).length === controlPlanePrograms.length
+    );
   const found = [
     ...inSettings(differences).filter(({ isManual }) => isManual).map(describeDifference),
     ...unknown.map(([name]) => `${name}: unknown, because kubeadm upgrade diff failed`),

@@ -187,6 +187,7 @@ async function changeSettings(
     maxUnavailable,
     oldAddresses: oldAddresses(before, plan),
     needsNodeCertificates: startsCheckingKubelets(before, plan),
+    kubeletFlags: [...new Set(differences.flatMap(({ kubeletFlag }) => kubeletFlag ?? []))],
     changesKubelet: changes("kubelet"),
     changesKubeProxy: changes("kubeProxy"),
     encryption,

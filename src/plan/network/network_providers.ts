@@ -1,4 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { usesKubeProxy } from "../kubeadm_documents.ts";
 import type { KnownNetwork } from "../../definition/definition_facts.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { calico } from "./calico.ts";
@@ -44,3 +45,9 @@ export const knownNetworks: Readonly<Record<string, KnownNetwork>> = Object.from
     release: (kubernetesVersion) => networkRelease(provider, kubernetesVersion),
   }]),
 );
+
+/** Whether Services need kube-proxy. With Cilium or another network than hakube's, a user may have replaced it. */
+export function needsKubeProxy(definition: ClusterDefinition): boolean {
+  const name = findNetworkProvider(definition)?.name;
+  return usesKubeProxy(definition) && name !== undefined && name !== "cilium";
+}
