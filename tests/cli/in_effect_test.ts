@@ -45,6 +45,7 @@ Deno.test("install names the flag that it leaves out, and no command calls it do
 Deno.test("a value of the definition that is false counts as a difference", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.edit(kubelet({ cpuCFSQuota: false }));
+  await cluster.hakube("install");
   await assertEveryCommandSays(cluster, /kubelet.cpuCFSQuota has no value instead of false/);
 });
 

@@ -37,8 +37,9 @@ export function withValuesOf(actual: unknown, planned: unknown): unknown {
 /** Whether Kubernetes treats both values alike. It writes some differently. */
 export function isSameValue(planned: unknown, actual: unknown): boolean {
   if (planned === actual || (isEmpty(planned) && isEmpty(actual))) return true;
-  const seconds = parseDuration(planned);
-  return seconds !== undefined && seconds === parseDuration(actual);
+  return [parseDuration, parseBytes].some((parse) =>
+    parse(planned) !== undefined && parse(planned) === parse(actual)
+  );
 }
 
 function isEmpty(value: unknown): boolean {
@@ -56,4 +57,12 @@ function parseDuration(value: unknown): number | undefined {
     (sum, [, number, unit = ""]) => sum + Number(number) * (unitSeconds[unit] ?? 0),
     0,
   );
+}
+
+/** Kubernetes writes `1024Mi` as `1Gi`. @returns undefined when the value is not such a quantity */
+function parseBytes(value: unknown): number | undefined {
+  const [, number, prefix = "", binary] =
+    /^(\d+(?:\.\d+)?)([kKMGT])(i?)$/.exec(typeof value === "string" ? value : "") ?? [];
+  if (number === undefined) return undefined;
+  return Number(number) * (binary ? 1024 : 1000) ** ("KMGT".indexOf(prefix.toUpperCase()) + 1);
 }

@@ -20,6 +20,7 @@ Deno.test("differentFields() ignores what kubeadm only writes differently", () =
     paths({ syncFrequency: "1h30m" }, { syncFrequency: "1h30m0s" }),
     [],
   );
+  assert.deepEqual(paths({ a: "1024Mi", b: "1G" }, { a: "1Gi", b: "1Gi" }), ["b"]);
   assert.deepEqual(paths({ failSwapOn: false, x: null, y: "" }, {}), []);
   assert.deepEqual(paths({ syncFrequency: "1h" }, { syncFrequency: "1m" }), [
     "syncFrequency",

@@ -72,18 +72,19 @@ async function changeKubelets(
   inputs: ScriptInputs,
 ): Promise<void> {
   const [first, ...others] = changesKubelet ? [...workers, ...masters] : [];
-  if (first !== undefined && sequence.failed === undefined) {
+  const hasStored = changesKubelet && sequence.failed === undefined;
+  if (first !== undefined) {
     await sequence.run(first, "apply_settings", { ...inputs, kubelet: "first" });
-    const [coordinator = ""] = masters;
-    if (sequence.outcomes.some(({ state }) => state === "failed")) {
-      sequence.add(await sequence.runs.run(coordinator, "undo_settings"));
-    }
   }
   const batches = [
     ...others.filter((name) => masters.includes(name)).map((name) => [name]),
     ...splitIntoBatches(workers.filter((name) => name !== first), maxUnavailable),
   ];
   for (const batch of batches) await sequence.runAll(batch, "apply_settings", inputs);
+  if (hasStored && sequence.outcomes.some(({ state }) => state === "failed")) {
+    const [coordinator = ""] = masters;
+    sequence.add(await sequence.runs.run(coordinator, "undo_settings"));
+  }
 }
 
 /** Now all masters can read encrypted Secrets, so they may write them. */
