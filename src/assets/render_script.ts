@@ -65,8 +65,10 @@ export function scriptRenderer(plan: ClusterPlan, templates: Templates): ScriptR
 
 /** Like {@link scriptRenderer}, but for operations. Their scripts share functions with the boot scripts. */
 export function operationRenderer(plan: ClusterPlan, templates: Templates): OperationRenderer {
-  const render = renderer(plan, templates);
+  let render: ReturnType<typeof renderer> | undefined;
   return (operation, nodePlan) => {
+    // Compiling the templates takes time, and a command that finds nothing to change needs none.
+    render ??= renderer(plan, templates);
     const secrets = operationSecrets(operation, nodePlan);
     return render(`operations/${operation}`, { ...nodePlan, secrets }, { steps: operation });
   };

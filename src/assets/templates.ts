@@ -106,7 +106,12 @@ export async function readTemplates(files: Files): Promise<Templates> {
   const texts = await Promise.all(
     names.map(async (name) => [name, await readText(files, `${name}.sh.eta`)] as const),
   );
-  return { texts: new Map(texts), launcher: await readParts(files, launcherParts) };
+  return { texts: new Map(texts), launcher: await readLauncher(files) };
+}
+
+/** Reads the launcher, `templates/launcher.sh`. */
+export async function readLauncher(files: Files): Promise<string> {
+  return await readParts(files, launcherParts);
 }
 
 /** In the order in which bash reads them. */

@@ -1,5 +1,5 @@
 import { readAssetsUnverified, type UnverifiedAssets } from "../../assets/check_assets.ts";
-import { readStateScript, readTemplates } from "../../assets/templates.ts";
+import { readLauncher, readStateScript } from "../../assets/templates.ts";
 import { observeCluster, type ObservedState } from "../../cluster/state/observe_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -36,7 +36,7 @@ export async function reachNodes(
     assets,
     concurrency,
     connect: (node) => login.connect(node),
-    launcher: (await readTemplates(files)).launcher,
+    launcher: await readLauncher(files),
     runner: runnerFromEnvironment(context.environment),
     onEvent: () => {},
     [Symbol.asyncDispose]: () => Promise.resolve(login[Symbol.asyncDispose]()),
