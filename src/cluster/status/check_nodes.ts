@@ -15,9 +15,9 @@ export function nodeStatuses(
   { plan: { definition }, cluster, now }: ObservedCluster,
 ): NodeStatus[] {
   const defined = allNodes(definition);
-  const names = defined.map(({ nodeName }) => nodeName);
+  const names = new Set(defined.map(({ nodeName }) => nodeName));
   const known = new Map((cluster?.nodes ?? []).map((node) => [node.name, node]));
-  const extra = [...known.values()].filter(({ name }) => !names.includes(name));
+  const extra = [...known.values()].filter(({ name }) => !names.has(name));
   return [
     ...defined.map(({ nodeName, role }): NodeStatus => {
       const membership = cluster === undefined || known.has(nodeName) ? "both" : "missing";
