@@ -1,6 +1,5 @@
 import type { ClusterDefinition, Mirror } from "../../src/definition/cluster_definition.ts";
 import { compareVersions } from "../../src/definition/version.ts";
-import { registryApi } from "../../src/plan/containerd_config.ts";
 import type { Architecture } from "../../src/plan/etcd_checksums.ts";
 import { packageSources } from "../../src/plan/package_sources.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
@@ -10,10 +9,11 @@ import type { VersionedPackage } from "../../src/plan/sources/packages.ts";
 import {
   type ContainerImage,
   type Download,
-  type PackageRepository,
+  imageLocation,
   plannedSources,
 } from "../../src/plan/sources/planned_sources.ts";
-import type { System } from "./systems.ts";
+import { systemRepositories } from "../../src/plan/sources/system_repositories.ts";
+import type { System } from "../../src/plan/sources/systems.ts";
 
 /** The machines for which the sources must be complete. */
 export interface Scope {
@@ -88,59 +88,29 @@ function fileChecks(files: readonly Download[], wanted: Architecture): FileCheck
 }
 
 function imageCheck(
-  { image, registry, tagged, digest }: ContainerImage,
+  source: ContainerImage,
   { mirrors }: ClusterDefinition,
   architecture: Architecture,
 ): ImageCheck {
-  const mirror = mirrors.images[registry];
-  const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
-  const [name, tag = ""] = tagged.slice(registry.length + 1).split(":");
-  const url = `${registryApi(mirror?.url ?? `https://${host}`)}/${name}`;
-  return { kind: "image", url, mirror, image, tag, digest, architecture };
+  const { image, registry, digest } = source;
+  const { url, tag } = imageLocation(source);
+  return { kind: "image", url, mirror: mirrors.images[registry], image, tag, digest, architecture };
 }
 
 function repositoryChecks(
-  plan: ClusterPlan,
+  { definition }: ClusterPlan,
   system: System,
-  architecture: Architecture,
+  wanted: Architecture,
 ): SourceCheck[] {
-  const { packageManager } = system;
-  const masters = plan.definition.masters.map((master) => ({ ...master, packageManager }));
-  const definition = { ...plan.definition, masters, workers: [] };
-  const { kubernetesPackages, containerdPackages } = definition.mirrors;
-  return plannedSources({ ...plan, definition }).repositories.flatMap((repository) => {
-    const isKubernetes = repository.name === "Kubernetes";
-    if (!isKubernetes && !repository.origin.endsWith(`/${system.distribution}`)) return [];
-    const mirror = isKubernetes ? kubernetesPackages : containerdPackages;
-    const newerUrls = isKubernetes ? newerKeyUrls(definition, system) : [];
-    const { keyUrl: url, keyFingerprint: fingerprint } = repository;
+  return systemRepositories(definition, system, wanted).flatMap((repository): SourceCheck[] => {
+    const { url, mirror, suite, architecture, packages, keyUrl, hasSignedList } = repository;
+    const newerUrls = repository.name === "Kubernetes" ? newerKeyUrls(definition, system) : [];
+    const list = { url, mirror, suite, architecture, packages };
     return [
-      { kind: "key", url, mirror, fingerprint, newerUrls },
-      { ...packagesCheck(repository, system, architecture), mirror },
+      { kind: "key", url: keyUrl, mirror, fingerprint: repository.keyFingerprint, newerUrls },
+      { kind: system.packageManager, ...list, keyUrl: hasSignedList ? keyUrl : undefined },
     ];
   });
-}
-
-/** The same places as in `templates/steps/apt.sh.eta` and `dnf.sh.eta`. */
-function packagesCheck(
-  { name, url, keyUrl, packages: pinned, dependencies }: PackageRepository,
-  { packageManager: kind, release }: System,
-  architecture: Architecture,
-): Omit<PackagesCheck, "mirror"> {
-  const packages = [...pinned, ...dependencies.map((name) => ({ name, version: "*" }))];
-  const isFlat = name === "Kubernetes";
-  if (kind === "apt") {
-    return { kind, url, suite: isFlat ? undefined : release, architecture, packages, keyUrl };
-  }
-  const machine = { amd64: "x86_64", arm64: "aarch64" }[architecture];
-  return {
-    kind,
-    url: isFlat ? url : `${url}/${release}/${machine}/stable`,
-    suite: undefined,
-    architecture: machine,
-    packages,
-    keyUrl: isFlat ? keyUrl : undefined,
-  };
 }
 
 function newerKeyUrls(definition: ClusterDefinition, { packageManager }: System): string[] {

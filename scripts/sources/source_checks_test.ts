@@ -6,7 +6,7 @@ import { releases, repositoryKeys } from "../../src/plan/release_catalog.ts";
 import { preflightChecks } from "../../src/preflight/preflight_checks.ts";
 import { defaultDefinitions } from "./default_definitions.ts";
 import { sourceChecks } from "./source_checks.ts";
-import { systems } from "./systems.ts";
+import { systems } from "../../src/plan/sources/systems.ts";
 
 Deno.test("sourceChecks() of defaultDefinitions() contain every pin", async () => {
   const architectures = ["amd64", "arm64"] as const;

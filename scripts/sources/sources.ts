@@ -12,7 +12,7 @@ import { defaultDefinitions } from "./default_definitions.ts";
 import { runChecks } from "./run_checks.ts";
 import { reason } from "./server.ts";
 import { type SourceCheck, sourceChecks } from "./source_checks.ts";
-import { systems } from "./systems.ts";
+import { systems } from "../../src/plan/sources/systems.ts";
 
 const usage =
   `Checks that the packages, keys, files and images that nodes download exist and are correct.

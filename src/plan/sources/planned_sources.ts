@@ -6,6 +6,7 @@ import {
 } from "../../definition/cluster_definition.ts";
 import { hookKinds } from "../../definition/hook_references.ts";
 import { cloudImages } from "../cloud/cloud_files.ts";
+import { registryApi } from "../containerd_config.ts";
 import type { Architecture } from "../etcd_checksums.ts";
 import { helmDownload, networkFile } from "../network/network_downloads.ts";
 import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
@@ -63,7 +64,8 @@ export function plannedSources(plan: ClusterPlan): PlannedSources {
   };
 }
 
-function repositories(
+/** The repositories for one package manager. */
+export function repositories(
   definition: ClusterDefinition,
   packageManager: PackageManager,
 ): PackageRepository[] {
@@ -167,6 +169,15 @@ export function resolveImage(image: string, { mirrors }: ClusterDefinition): Con
     mirror,
     mirrored: host?.pathname === "/" ? `${host.host}${tagged.slice(slash)}` : undefined,
   };
+}
+
+/** Where the API of a registry, or of its mirror, has an image. */
+export function imageLocation(
+  { registry, tagged, mirror }: ContainerImage,
+): { readonly url: string; readonly name: string; readonly tag: string } {
+  const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
+  const [name = "", tag = ""] = tagged.slice(registry.length + 1).split(":");
+  return { url: `${registryApi(mirror ?? `https://${host}`)}/${name}`, name, tag };
 }
 
 /** A file that masters download with curl and verify by its checksum. */

@@ -1,4 +1,4 @@
-import type { PackageManager } from "../../src/definition/cluster_definition.ts";
+import type { PackageManager } from "../../definition/cluster_definition.ts";
 
 /** An operating system of nodes. */
 export interface System {

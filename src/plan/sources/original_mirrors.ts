@@ -1,0 +1,29 @@
+import type { ClusterDefinition, Mirror, Mirrors } from "../../definition/cluster_definition.ts";
+import { helmDownload } from "../network/network_downloads.ts";
+import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
+import { defaultUrls } from "../release_catalog.ts";
+
+/** The projects' own servers in the form of `mirrors`. Checksums and fingerprints of the definition stay. */
+export function originalMirrors(definition: ClusterDefinition): Mirrors {
+  const { mirrors, kubernetesVersion } = definition;
+  const original = (key: keyof typeof defaultUrls): Mirror => moved(mirrors[key], defaultUrls[key]);
+  const provider = findNetworkProvider(definition);
+  return {
+    kubernetesPackages: original("kubernetesPackages"),
+    containerdPackages: original("containerdPackages"),
+    etcdReleases: original("etcdReleases"),
+    helmReleases: helmDownload(definition) && original("helmReleases"),
+    manifests: provider === undefined ? {} : {
+      [provider.name]: moved(
+        mirrors.manifests[provider.name],
+        networkRelease(provider, kubernetesVersion).url,
+      ),
+    },
+    images: {},
+  };
+}
+
+function moved(mirror: Mirror | undefined, url: string): Mirror {
+  const { keyFingerprint, sha256 = {} } = mirror ?? {};
+  return { url, keyFingerprint, sha256, ca: undefined, credentialsFile: undefined };
+}
