@@ -13,6 +13,7 @@
 #              get AUTHORITIES CONFIGURATION          a small file, such as the key of a repository
 #              versions AUTHORITIES CONFIGURATION deb|rpm ARCHITECTURE PACKAGE…
 #                                                     the versions of these packages in a repository's list
+#              absent PACKAGE…                         those that are not installed
 #              resolve HOST                            its address
 #              listen NAME TOKEN PROTOCOL/PORT…        listens until the end, and answers with the token and the name
 #              probe TOKEN PROTOCOL/ADDRESS/PORT…      whether something answers there
@@ -36,7 +37,7 @@ main() {
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
       clock) printf '{"clock":%s}\n' "$EPOCHREALTIME" ;;
-      facts | fsync | fetch | get | versions | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
+      facts | fsync | fetch | get | versions | absent | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -21,7 +21,7 @@ const maxListedTargets = 5;
 
 /** Checks whether a node can download what it needs. */
 export function checkSources(
-  { sources, blockedLayers }: NodeMeasurement,
+  { sources, blockedLayers, absentPackages }: NodeMeasurement,
   findings: NodeFindings,
 ): void {
   if (sources.length > 0 && sources.every(({ result }) => result === undefined)) {
@@ -42,6 +42,9 @@ export function checkSources(
   }
   for (const { image, problem } of blockedLayers) {
     findings.add("sources", `cannot download the layers of ${image}: ${problem}`);
+  }
+  if (absentPackages.length > 0) {
+    findings.add("distribution-packages", `not installed: ${absentPackages.join(", ")}`);
   }
 }
 

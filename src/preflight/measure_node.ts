@@ -1,4 +1,5 @@
-import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import { neededDistributionPackages } from "../plan/sources/packages.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
 import { completeFirewall } from "./firewall.ts";
@@ -49,11 +50,24 @@ export async function measureNode(
     clock,
     etcdDisk,
     ...downloads,
+    absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, definition),
     firewall: ignored.has("firewall")
       ? { name: "", commands: [] }
       : await completeFirewall("show", session, node, definition),
     loadBalancerAddress: (await session.ask("resolve", host)).address,
   };
+}
+
+/** `mirrors` has no key for the distribution, so a site with mirrors can overlook these packages. */
+async function findAbsentPackages(
+  { packageManager }: NodeDefinition,
+  session: PreflightSession,
+  definition: ClusterDefinition,
+): Promise<string[]> {
+  if (definition.mirrors.kubernetesPackages === undefined) return [];
+  const needed = neededDistributionPackages(definition, packageManager);
+  const { packages } = await session.ask("absent", ...needed);
+  return needed.filter((name) => packages.includes(name));
 }
 
 async function readClock(session: PreflightSession, clock: Clock): Promise<ClockReading> {

@@ -50,6 +50,8 @@ export interface NodeMeasurement {
   readonly repositories: readonly RepositoryMeasurement[];
   /** Images whose registry answers, but whose layers do not arrive. */
   readonly blockedLayers: readonly { readonly image: string; readonly problem: string }[];
+  /** Packages of the distribution that are not installed. Only measured if the definition has a mirror for packages. */
+  readonly absentPackages: readonly string[];
   readonly firewall: FirewallState;
   /** The load balancer's address, as this node resolves it; empty when it cannot. */
   readonly loadBalancerAddress: string;

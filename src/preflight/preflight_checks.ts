@@ -150,6 +150,10 @@ export const preflightChecks = {
     "the versions of the definition in the repositories",
     "check that the repository has packages for this system, or set mirrors in the definition",
   ),
+  "distribution-packages": info(
+    "the distribution's packages, if there are mirrors",
+    "the node needs a source for them; see: hakube help pack",
+  ),
   "load-balancer-name": error(
     "a name for masterLoadBalancerAddress that every node can resolve",
     "add the name to the DNS that the nodes use, or set an IP address",

@@ -132,6 +132,7 @@ export const answers = {
   fetch: z.object({ fetch: z.array(fetchResult).max(100).nullable() }),
   get: z.object({ download: fileDownload.nullable() }),
   versions: z.object({ download: listDownload.nullable() }),
+  absent: z.object({ packages: z.array(shortText).max(100) }),
   resolve: z.object({ address: z.string().regex(/^[0-9a-f.:]{0,45}$/) }),
   listen: z.object({ listen: z.array(shortText).max(100) }),
   /** null: the node could not open connections. */

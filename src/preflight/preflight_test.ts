@@ -327,3 +327,10 @@ Deno.test("checkMeasurements() reports the same reason for nodes that fail alike
     "error reachable w1: refused",
   ]);
 });
+
+Deno.test("checkMeasurements() lists the packages that must come from the distribution", () => {
+  const measurement = { ...nodeMeasurement(w0), absentPackages: ["conntrack", "socat"] };
+  assert.deepEqual(found([measurement]), [
+    "info distribution-packages w0: not installed: conntrack, socat",
+  ]);
+});

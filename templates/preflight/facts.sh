@@ -250,6 +250,20 @@ relevant_packages() {
     grep --extended-regexp '^installed ((kubeadm|kubelet|kubectl|docker\.io|docker-ce|cri-o) |(.* )?(containerd|runc)(,| |$))'
 }
 
+absent() { # PACKAGE…
+  local package installed missing=()
+  if uses_dnf; then
+    installed=$(rpm --query --queryformat='installed %{NAME}\n' "$@" 2>/dev/null)
+  else
+    # shellcheck disable=SC2016 # dpkg-query's own variables
+    installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' "$@" 2>/dev/null)
+  fi
+  for package; do
+    [[ $'\n'$installed$'\n' == *$'\n'"installed $package"$'\n'* ]] || missing+=("$package")
+  done
+  printf '{"absent":true' && list packages "${missing[@]}" && printf '}\n'
+}
+
 relevant_rpms() {
   local format='installed %{NAME} %{VERSION}-%{RELEASE}\n'
   {

@@ -197,6 +197,7 @@ class HostileNode implements SshConnection {
       fetch: ([count]) => ({
         fetch: Array.from({ length: Number(count) }, () => ({ status: 0, message: words })),
       }),
+      absent: () => ({ packages: [words] }),
       resolve: () => ({ address: "10.88.0.9" }),
       listen: () => ({ listen: [words] }),
       probe: ([, ...targets]) => ({

@@ -79,6 +79,7 @@ export function nodeMeasurement(
     sources: [],
     repositories: [],
     blockedLayers: [],
+    absentPackages: [],
     firewall: { name: "", commands: [] },
     loadBalancerAddress: "10.88.0.9",
     ...overrides,
