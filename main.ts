@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { denoClock } from "./src/adapters/deno_clock.ts";
 import { denoFiles, readStream } from "./src/adapters/deno_files.ts";
+import { denoHttp } from "./src/adapters/deno_http.ts";
 import { denoRandom } from "./src/adapters/deno_random.ts";
 import { lazyInstalledSsh, lazySsh } from "./src/adapters/lazy_ssh.ts";
 import { terminalPrompter } from "./src/adapters/terminal_prompter.ts";
@@ -13,6 +14,7 @@ import { processTerminal } from "./src/cli/output/terminal.ts";
 const context: CliContext = {
   ports: {
     files: denoFiles,
+    http: denoHttp,
     ssh: lazySsh(Deno.env.get("SSH_AUTH_SOCK")),
     installedSsh: lazyInstalledSsh(Deno.env.get("XDG_RUNTIME_DIR"), Deno.env.get("TMPDIR")),
     prompter: terminalPrompter,

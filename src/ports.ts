@@ -34,8 +34,11 @@ export interface Files {
    * @returns the content of the file; undefined if it does not exist
    */
   read(path: string, maxBytes?: number): Promise<Uint8Array | undefined>;
-  /** Reads a file that is too large for memory. Fails if it does not exist. */
-  readChunks(path: string): AsyncIterable<Uint8Array>;
+  /**
+   * Reads a file that is too large for memory. Fails if it does not exist.
+   * @param buffer is used for every chunk, so each is only valid until the next. This leaves no garbage
+   */
+  readChunks(path: string, buffer?: Uint8Array): AsyncIterable<Uint8Array>;
   /** Opens a large file, to read parts of it. Fails if it does not exist. */
   open(path: string): Promise<FileReader>;
   /** Does not follow symbolic links. @returns undefined if nothing exists at the path */
@@ -226,8 +229,40 @@ export interface Ssh {
   agentKeys(socket?: string): Promise<LoginKey[]>;
 }
 
+export interface HttpOptions {
+  readonly headers: Readonly<Record<string, string>>;
+  /** PEM of CAs to trust in addition to the public ones. */
+  readonly authorities: readonly string[];
+  /** URL; undefined: the proxy in the environment, if there is one. */
+  readonly proxy: string | undefined;
+  /** How long the server may be silent, before its answer and in the middle of it. */
+  readonly timeoutSeconds: number;
+  readonly signal: AbortSignal;
+}
+
+/** Disposing it ends the transfer. */
+export interface HttpResponse extends Disposable {
+  readonly status: number;
+  readonly headers: Headers;
+  /** Each chunk is only valid until the next. @throws HttpFailure */
+  readonly body: AsyncIterable<Uint8Array>;
+}
+
+/** A server gave no answer, or only a part of it. The message has the reason, without the URL. */
+export class HttpFailure extends Error {
+  constructor(reason: string, readonly isTimeout = false) {
+    super(reason);
+  }
+}
+
+export interface Http {
+  /** Sends one request, and follows no redirect. @throws HttpFailure */
+  get(url: string, options: HttpOptions): Promise<HttpResponse>;
+}
+
 export interface Ports {
   readonly files: Files;
+  readonly http: Http;
   readonly ssh: Ssh;
   readonly installedSsh: InstalledSsh;
   readonly prompter: Prompter;

@@ -16,6 +16,7 @@ export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("diff"), home: "src/cli/output/" },
   { library: specifierPattern("age-encryption"), home: "src/assets/archive/" },
   { library: specifierPattern("@noble/ciphers"), home: "src/cluster/snapshot/" },
+  { library: specifierPattern("xz-decompress"), home: "src/pack/" },
 ];
 
 function specifierPattern(library: string): RegExp {

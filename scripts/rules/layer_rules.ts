@@ -28,7 +28,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { assets: ["src/assets/"] },
   { kubeconfig: ["src/kubeconfig/"], ssh: ["src/ssh/"], runs: ["src/runs/"] },
   { preflight: ["src/preflight/"], cluster: ["src/cluster/"] },
-  { importers: ["src/importers/"] },
+  { importers: ["src/importers/"], pack: ["src/pack/"] },
   { operations: ["src/operations/"] },
   {
     "cli/output": ["src/cli/output/", "src/cli/cli_context.ts", "src/cli/options.ts"],

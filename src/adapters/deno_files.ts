@@ -14,7 +14,7 @@ import {
 export const denoFiles: Files = {
   read: (path, maxBytes) =>
     withReadableErrors("read", path, () => absentAs(undefined, readFile(path, maxBytes))),
-  readChunks: (path) => readChunks(path),
+  readChunks,
   open: (path) => withReadableErrors("read", path, () => open(path)),
   stat: (path) =>
     withReadableErrors("read", path, () => absentAs(undefined, asPromise(() => stat(path)))),
@@ -216,10 +216,10 @@ async function sync(file: Deno.FsFile): Promise<void> {
   }
 }
 
-async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
+async function* readChunks(path: string, shared?: Uint8Array): AsyncGenerator<Uint8Array> {
   using file = await withReadableErrors("read", path, () => Deno.open(path));
   for (;;) {
-    const buffer = new Uint8Array(chunkSize);
+    const buffer = shared ?? new Uint8Array(chunkSize);
     const length = await withReadableErrors("read", path, () => file.read(buffer));
     if (length === null) return;
     yield buffer.subarray(0, length);

@@ -32,6 +32,7 @@ import { addInitCommand } from "./commands/init/init_command.ts";
 import { addInspectCommand } from "./commands/inspect/inspect_command.ts";
 import { addInstallCommand } from "./commands/install_command.ts";
 import { addLogsCommand } from "./commands/logs/logs_command.ts";
+import { addPackCommand } from "./commands/pack/pack_command.ts";
 import { addPreflightCommand } from "./commands/preflight/preflight_command.ts";
 import { addRebootCommand } from "./commands/reboot_command.ts";
 import { addResetCommand } from "./commands/reset_command.ts";
@@ -221,6 +222,7 @@ function addCommands(program: Program, context: CommandContext): void {
   addDiffCommand(program, context);
   addInspectCommand(program, context);
   addImagesCommand(program, context);
+  addPackCommand(program, context);
   addPreflightCommand(program, context);
   addInstallCommand(program, context);
   addUserDataCommand(program, context);

@@ -6,11 +6,12 @@ import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
+import { benchPack } from "./pack_bench.ts";
 import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
 
 /**
- * `deno task bench [render|install|start ...] [--write]` measures hakube and compares it with its targets and with
+ * `deno task bench [render|install|start|pack ...] [--write]` measures hakube and compares it with its targets and with
  * other tools. `--write` updates the tables in `docs/performance.md`. A missed target is not a failure, because other
  * programs on the machine affect every result.
  */
@@ -21,6 +22,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   start: benchStart,
   render: benchRender,
   install: benchInstall,
+  pack: benchPack,
 };
 
 function isPart(word: string): word is BenchPart {

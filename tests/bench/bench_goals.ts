@@ -35,6 +35,9 @@ export function startName(command: string, program: "binary" | "source"): string
   return `hakube ${command}, ${program}`;
 }
 
+/** The name of the measurement of `pack`. */
+export const packName = "pack, 2 GB";
+
 /** The median of one value over all runs. */
 function medianOf(samples: Samples, name: string, of: keyof Measurement): number | undefined {
   const measurements = samples.get(name);
@@ -124,6 +127,14 @@ export const benchGoals = {
       unit: "MB",
       atMost: maxMegabytes,
       measured: (samples) => maxMemory(samples, installName(500, "hakube")),
+    },
+  ],
+  pack: [
+    {
+      what: "`pack`, 2 GB, memory",
+      unit: "MB",
+      atMost: maxMegabytes,
+      measured: (samples) => maxMemory(samples, packName),
     },
   ],
   start: [

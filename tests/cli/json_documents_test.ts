@@ -52,6 +52,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   AdoptionPlan: "tests/cli/adopt_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",
   Cancellation: "tests/integration/cancel_test.ts",
+  Pack: "tests/cli/pack_test.ts",
   ProgressEvent: "below",
   RunSummary: "below",
   PreflightReport: "tests/integration/preflight_sshd_test.ts",

@@ -6,6 +6,7 @@ import { definitionErrors } from "./provoke_definition.ts";
 import { initErrors } from "./provoke_init.ts";
 import { machineErrors } from "./provoke_machines.ts";
 import { operationErrors } from "./provoke_operations.ts";
+import { packErrors } from "./provoke_pack.ts";
 import { snapshotErrors } from "./provoke_snapshots.ts";
 import { installationErrors } from "./provoke_installation.ts";
 import { releaseErrors } from "./provoke_releases.ts";
@@ -24,6 +25,7 @@ const groups: Readonly<Record<string, readonly Provocation[]>> = {
   installation: installationErrors,
   machines: machineErrors,
   operations: operationErrors,
+  pack: packErrors,
   releases: releaseErrors,
   snapshots: snapshotErrors,
   usage: usageErrors,

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import type { CliContext } from "../../src/cli/cli_context.ts";
 import { runProgram } from "../../src/cli/program.ts";
-import type { Files, Ports, Prompter, Ssh } from "../../src/ports.ts";
+import type { Files, Http, Ports, Prompter, Ssh } from "../../src/ports.ts";
 import { FakeTerminal } from "./fake_terminal.ts";
 import { FixedClock } from "./fixed_clock.ts";
 import { MemoryFiles } from "./memory_files.ts";
@@ -37,6 +37,8 @@ export interface ProgramEnvironment {
   readonly now?: string;
   /** Default: no machine can be reached. */
   readonly ssh?: Ssh;
+  /** Default: no server can be reached. */
+  readonly http?: Http;
 }
 
 /** Runs hakube in this process, without a terminal and without a network. */
@@ -50,11 +52,12 @@ export async function runInProcess(
     prompter = noTerminal,
     now,
     ssh = noNetwork,
+    http = { get: rejectConnection },
   }: ProgramEnvironment,
 ): Promise<ProgramResult> {
   const terminal = new FakeTerminal();
   const context: CliContext = {
-    ports: { ...offlinePorts(files, now), ssh, prompter },
+    ports: { ...offlinePorts(files, now), ssh, http, prompter },
     openTerminal: () => terminal,
     readInput,
     startedBy: () => "me@here",
@@ -72,6 +75,7 @@ export async function runInProcess(
 export function offlinePorts(files: Files, now?: string): Ports {
   return {
     files,
+    http: { get: rejectConnection },
     ssh: noNetwork,
     installedSsh: { connect: rejectConnection },
     prompter: noTerminal,

@@ -20,10 +20,14 @@ export class MemoryFiles implements Files {
     return Promise.resolve(this.files.get(normalize(path))?.bytes.slice());
   }
 
-  async *readChunks(path: string): AsyncGenerator<Uint8Array> {
+  async *readChunks(path: string, buffer?: Uint8Array): AsyncGenerator<Uint8Array> {
     const bytes = await this.read(path);
     if (bytes === undefined) throw new Error(`no file ${path}`);
-    for (let at = 0; at < bytes.length; at += 1000) yield bytes.subarray(at, at + 1000);
+    for (let at = 0; at < bytes.length; at += 1000) {
+      const chunk = bytes.subarray(at, at + 1000);
+      buffer?.set(chunk);
+      yield buffer?.subarray(0, chunk.length) ?? chunk;
+    }
   }
 
   async open(path: string): Promise<FileReader> {
@@ -89,7 +93,7 @@ export class MemoryFiles implements Files {
     pieces: AsyncIterable<Uint8Array>,
     { mode, replace }: { readonly mode: number; readonly replace: boolean },
   ): Promise<boolean> {
-    const bytes = Buffer.concat(await Array.fromAsync(pieces));
+    const bytes = Buffer.concat(await Array.fromAsync(pieces, (piece) => Buffer.from(piece)));
     if (!replace) return await this.createNew(path, bytes, mode);
     await this.writeAtomically(path, bytes, mode);
     return true;

@@ -10,7 +10,7 @@ const access = {
   }),
   credentialsFile: optional(text("key-path"), {
     meaning: "File with `user:password` and mode 0600, next to the definition or in `~/`. Only " +
-      "`hakube install` reads it.",
+      "`hakube install` and `hakube pack` read it.",
     example: "~/.config/mirror.login",
   }),
 };

@@ -10,6 +10,7 @@ const otherVariables = [
   ],
   ["`NO_COLOR`", "If it is set, hakube prints no colors."],
   ["`CI`", "If it is set, long-running commands print plain lines instead of a live view."],
+  ["`HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`", "The proxy for `hakube pack`."],
   ["`SSH_AUTH_SOCK`", "The socket of your SSH agent."],
 ];
 

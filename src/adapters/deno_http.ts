@@ -1,0 +1,65 @@
+import { type Http, HttpFailure, type HttpOptions, type HttpResponse } from "../ports.ts";
+
+/** Downloads with Deno's own client, which reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
+export const denoHttp: Http = { get };
+
+const chunkSize = 256 * 1024;
+
+/** Kept, so that requests share their connections. */
+const clients = new Map<string, Deno.HttpClient>();
+
+function clientFor({ authorities, proxy }: HttpOptions): Deno.HttpClient | undefined {
+  if (authorities.length === 0 && proxy === undefined) return undefined;
+  const settings = { caCerts: [...authorities], ...(proxy && { proxy: { url: proxy } }) };
+  const key = JSON.stringify(settings);
+  const client = clients.get(key) ?? Deno.createHttpClient(settings);
+  clients.set(key, client);
+  return client;
+}
+
+async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
+  const { timeoutSeconds, signal } = options;
+  const transfer = new AbortController();
+  const wait = async <Result>(work: Promise<Result>): Promise<Result> => {
+    const timer = setTimeout(
+      () => transfer.abort(new HttpFailure(`no answer for ${timeoutSeconds} seconds`, true)),
+      timeoutSeconds * 1000,
+    );
+    try {
+      return await work;
+    } catch (error) {
+      throw transfer.signal.aborted ? transfer.signal.reason : new HttpFailure(reason(error));
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+  const client = clientFor(options);
+  const { status, headers, body } = await wait(fetch(url, {
+    ...(client && { client }),
+    // A checksum is that of the file as it is stored.
+    headers: { "accept-encoding": "identity", ...options.headers },
+    redirect: "manual",
+    signal: AbortSignal.any([transfer.signal, signal]),
+  }));
+  const reader = body?.getReader({ mode: "byob" });
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let buffer = new ArrayBuffer(chunkSize); reader !== undefined;) {
+      const { done, value } = await wait(reader.read(new Uint8Array(buffer)));
+      if (done) return;
+      yield value;
+      buffer = value.buffer;
+    }
+  }
+  const cancel = (): void => void reader?.cancel().catch(() => {});
+  return { status, headers, body: chunks(), [Symbol.dispose]: cancel };
+}
+
+/** The innermost cause. Deno's whole message has the URL, which can be a signature that grants access. */
+function reason(error: unknown): string {
+  if (error instanceof Error && error.cause !== undefined) return reason(error.cause);
+  const text = (error instanceof Error ? error.message : String(error))
+    .replace(/^.*?\bfor (?:url \()?https?:\/\/\S+(?: \(\S+\))?:? /, "")
+    .replace(/^client error \(\w+\): /, "")
+    .replaceAll(/ \(os error \d+\)/g, "");
+  return [...new Set(text.split(": "))].join(": ");
+}

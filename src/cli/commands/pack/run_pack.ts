@@ -1,0 +1,129 @@
+import { dirname } from "node:path";
+import { z } from "zod";
+import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import { quote } from "../../../definition/quote.ts";
+import { UsageError } from "../../../errors.ts";
+import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
+import { writePack } from "../../../pack/write_pack.ts";
+import { originalMirrors } from "../../../plan/sources/original_mirrors.ts";
+import type { Files } from "../../../ports.ts";
+import { safeLines, type SafeText } from "../../../safe_text.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import type { ClusterFlags } from "../../options.ts";
+import { printDocument, warn } from "../../output/terminal.ts";
+import { fileExistsError } from "../../output/write_output.ts";
+import { plainWork } from "../../session/connect_masters.ts";
+import { loadPlan } from "../../session/load_cluster.ts";
+import { readCredentials } from "../../session/user_secrets.ts";
+import { packScope, type ScopeFlags } from "./pack_scope.ts";
+
+export const packDocument = jsonDocument("Pack", {
+  commands: ["pack"],
+  meaning: "A pack was written.",
+}, {
+  path: z.string().describe("The file."),
+  size: z.int().describe("In bytes."),
+  sha256: z.string().describe("SHA-256 of the file."),
+  architectures: z.array(z.string()).describe("Its architectures."),
+  systems: z.array(z.string()).describe("Its systems."),
+  systemsWithoutPackages: z.array(z.string()).describe("Systems that need their own sources too."),
+  warnings: z.array(z.string()).describe("What it lacks, or what expires soon."),
+});
+
+type PackFlags = ClusterFlags & ScopeFlags & {
+  readonly force?: true | undefined;
+  readonly public?: true | undefined;
+};
+
+/** `hakube pack`: load, download, write one file, report. */
+export async function runPack(
+  definitionPath: string,
+  options: PackFlags,
+  context: CommandContext,
+): Promise<void> {
+  const { ports, terminal } = context;
+  const plan = await loadPlan(definitionPath, options, context, "next");
+  const definition = withRoute(plan.definition, options, context);
+  const scope = packScope(definition, options);
+  const path = options.output ?? `${definition.clusterName}-${definition.kubernetesVersion}.tar`;
+  const replace = options.force ?? false;
+  await assertWritable(ports.files, path, replace);
+  // The keys for snapshots need not be on this computer.
+  const withoutSnapshots = { ...definition, snapshots: undefined };
+  const credentials = await readCredentials(withoutSnapshots, definitionPath, context);
+
+  using work = plainWork(options, context);
+  const warnings = new Set<string>();
+  const written = await writePack(
+    { ...plan, definition },
+    { ...scope, path, replace, credentials },
+    {
+      ...work,
+      ports,
+      warn: (text) => warnings.add(text),
+    },
+  );
+  if (written === undefined) throw fileExistsError(path);
+
+  const { size, sha256, index: { architectures, systems, suites } } = written;
+  const systemsWithoutPackages = systems.filter((name) =>
+    !suites.some((one) => one.system === name)
+  );
+  const report = {
+    ...{
+      kind: "Pack",
+      path,
+      size,
+      sha256,
+      architectures,
+      systems,
+      systemsWithoutPackages,
+    } as const,
+    warnings: [...warnings],
+  };
+  if (options.json) return printDocument<typeof packDocument>(terminal, report);
+  if (options.quiet) return;
+  for (const text of warnings) warn(terminal, text);
+  terminal.err(summary(report));
+}
+
+/** The definition describes the network of the nodes. This computer can be in another one. */
+function withRoute(
+  definition: ClusterDefinition,
+  options: PackFlags,
+  { environment }: CommandContext,
+): ClusterDefinition {
+  const hasOwnProxy = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"]
+    .some((name) => environment(name) || environment(name.toLowerCase()));
+  return {
+    ...definition,
+    mirrors: options.public ? originalMirrors(definition) : definition.mirrors,
+    proxy: options.public || hasOwnProxy ? undefined : definition.proxy,
+  };
+}
+
+/** Checks the path before the downloads start. */
+async function assertWritable(files: Files, path: string, replace: boolean): Promise<void> {
+  const kind = path === "" ? undefined : (await files.stat(path))?.kind;
+  const isInDirectory = dirname(path) === "." || await files.stat(dirname(path)) !== undefined;
+  if (/^-?$|\/$/.test(path) || !isInDirectory || (kind !== undefined && kind !== "file")) {
+    throw new UsageError(`--output ${quote(path)} is not a file in an existing directory`, [
+      "name a regular file, for example site.tar",
+    ]);
+  }
+  if (kind !== undefined && !replace) throw fileExistsError(path);
+}
+
+function summary(report: DocumentFields<typeof packDocument>): SafeText {
+  const { path, size, sha256, systems, architectures, systemsWithoutPackages: without } = report;
+  return safeLines([
+    `${path}: ${Math.ceil(size / 2 ** 20)} MiB for ${systems.join(", ")} on ${
+      architectures.join(", ")
+    }`,
+    `sha256 ${sha256}`,
+    ...(without.length === 0 ? [] : [
+      `Nodes with ${without.join(", ")} also need the package sources of their distribution.`,
+    ]),
+    "At the site, unpack it and serve it with its nginx.conf. Its mirrors.yaml has the keys for the definition.",
+  ]);
+}

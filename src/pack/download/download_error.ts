@@ -1,0 +1,51 @@
+import { HakubeError } from "../../errors.ts";
+
+/** Why a request failed. */
+export interface DownloadFailure {
+  readonly reason: string;
+  /** undefined if the server gave no complete answer. */
+  readonly status?: number | undefined;
+  /** Whether another attempt can help. */
+  readonly isTemporary: boolean;
+}
+
+/** A server cannot be reached, or does not give a file. */
+export class DownloadError extends HakubeError {
+  readonly kind = "connection";
+
+  constructor(message: string, hints: readonly string[], readonly request: DownloadFailure) {
+    super(message, hints);
+  }
+
+  /** Whether the server says that it has no such file. S3 says this with 403. */
+  get isMissing(): boolean {
+    return [403, 404, 410].includes(this.request.status ?? 0);
+  }
+}
+
+/** Makes the error for a request. @param url as in the definition, not after a redirect */
+export function downloadError(url: string, failure: DownloadFailure): DownloadError {
+  const message = `cannot download ${url.replace(/\?.*/, "")}: ${failure.reason}`;
+  return new DownloadError(message, [hint(failure)], failure);
+}
+
+function hint({ status, reason }: DownloadFailure): string {
+  if (status === undefined) {
+    return /certificate/i.test(reason)
+      ? "if the server or your proxy has its own CA, add it to trustedCAs in the definition"
+      : "check the network of this computer; if it needs a proxy, set HTTPS_PROXY and HTTP_PROXY";
+  }
+  if (status === 401) return "if the mirror needs a login, check its credentialsFile";
+  if (status === 429 || status >= 500) return "try again later";
+  return "check the versions and the mirrors in the definition";
+}
+
+/** Waits for a download. @returns undefined if the server has no such file */
+export async function ifPresent<Result>(download: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await download;
+  } catch (error) {
+    if (error instanceof DownloadError && error.isMissing) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,45 @@
+import { z } from "zod";
+import { type LoadedPart, textPart } from "./parts.ts";
+
+/** The name of the index. It is the first entry of the tar file, so a reader can refuse a file without reading on. */
+export const indexPath = "hakube-pack.json";
+
+/** Describes a pack. New fields may be added. `formatVersion` changes if an older hakube must refuse the file. */
+export const packIndexShape = z.object({
+  kind: z.literal("PackIndex"),
+  formatVersion: z.literal(1),
+  hakubeVersion: z.string(),
+  created: z.iso.datetime(),
+  kubernetesVersion: z.string(),
+  etcdVersion: z.string(),
+  containerdVersion: z.string(),
+  architectures: z.array(z.string()),
+  systems: z.array(z.string()),
+  images: z.array(z.object({ image: z.string(), digest: z.string() })),
+  /** The suites of distributions, as apt's sources name them. */
+  suites: z.array(z.object({
+    system: z.string(),
+    architecture: z.string(),
+    path: z.string(),
+    suite: z.string(),
+    components: z.array(z.string()).readonly(),
+  })).readonly(),
+  /** Every file but the index and `SHA256SUMS`. In the tar file, a repeated content is a hard link. */
+  parts: z.array(z.object({
+    path: z.string(),
+    size: z.int(),
+    sha256: z.string(),
+    /** The Content-Type that a web server must send. */
+    mediaType: z.string().optional(),
+  })),
+});
+
+export type PackIndex = z.infer<typeof packIndexShape>;
+
+/** The index, and the same checksums for `sha256sum --check`. */
+export function indexFiles(index: PackIndex): LoadedPart[] {
+  return [
+    textPart(indexPath, `${JSON.stringify(index, undefined, 2)}\n`),
+    textPart("SHA256SUMS", index.parts.map(({ sha256, path }) => `${sha256}  ${path}\n`).join("")),
+  ];
+}

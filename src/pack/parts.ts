@@ -1,0 +1,86 @@
+import type { Mirror } from "../definition/cluster_definition.ts";
+import { quote } from "../definition/quote.ts";
+import { PreconditionError } from "../errors.ts";
+
+/** Something to ask a server for. */
+export interface Source {
+  readonly url: string;
+  /** The mirror in the definition that the URL belongs to. It may need a CA and a login. */
+  readonly mirror: Mirror | undefined;
+}
+
+/** A directory on a server, and its place in the pack. */
+export interface Directory extends Source {
+  readonly path: string;
+}
+
+interface PartBase {
+  /** Relative to the root of the site. */
+  readonly path: string;
+  /** The Content-Type, for the manifests of images: clients do not work with another one. */
+  readonly mediaType?: string | undefined;
+}
+
+/** A small file that hakube has read or written already. */
+export interface LoadedPart extends PartBase {
+  readonly content: Uint8Array;
+}
+
+/** A file with a known checksum. It can be too large for memory. */
+export interface RemotePart extends PartBase, Source {
+  /** `ALGORITHM:HEX` */
+  readonly checksum: string;
+  /** In bytes; undefined if its list does not say. */
+  readonly size: number | undefined;
+}
+
+/** A file in a pack. */
+export type Part = LoadedPart | RemotePart;
+
+/** A part with text. */
+export function textPart(path: string, text: string): LoadedPart {
+  return { path, content: new TextEncoder().encode(text) };
+}
+
+/** The place of a URL in a pack: its host and its path. So files of different projects and versions never collide. */
+export function pathOf(url: string): string {
+  const { host, pathname } = new URL(url);
+  return `${host.replaceAll(/[[\]]/g, "")}${pathname}`.replace(/\/$/, "");
+}
+
+/**
+ * Finds something below a directory.
+ * @param name a relative path, usually from a server's list
+ * @throws PreconditionError if it could leave the directory when the pack is unpacked
+ */
+export function below({ url, mirror, path }: Directory, name: string): Directory {
+  const words = name.replace(/^(\.\/)+/, "").split("/");
+  if (words.some((word) => !/^(?!\.\.?$)[\w.~:+%^@=-]+$/.test(word))) {
+    throw unusableError(url, `it names the path ${quote(name)}`);
+  }
+  // S3 reads a plus sign as a space.
+  const encoded = words.map((word) => word.replaceAll(/[%+^]/g, encodeURIComponent));
+  return { url: [url, ...encoded].join("/"), mirror, path: [path, ...words].join("/") };
+}
+
+/** A file that a list names. @throws PreconditionError if the list has no checksum for it */
+export function listedPart(file: Directory, checksum: string, size?: string | number): RemotePart {
+  if (!/^(sha1:[0-9a-f]{40}|sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$/.test(checksum)) {
+    throw unusableError(file.url, "its list has no checksum for it");
+  }
+  return { ...file, checksum, size: Number(size) || undefined };
+}
+
+/** The error for an answer that is not what a repository or a registry has at this URL. */
+export function unusableError(url: string, problem: string): PreconditionError {
+  return new PreconditionError(`cannot use ${url}: ${problem}`, [
+    "check the URL of the mirror, and that no proxy answers in its place",
+  ]);
+}
+
+/** The error for a download that is not the expected one. */
+export function checksumError(url: string, found: string, expected: string): PreconditionError {
+  return new PreconditionError(`${url} has the checksum ${found}, not ${expected}`, [
+    "if the server is being updated, try again later; otherwise, find out what has changed the file",
+  ]);
+}
