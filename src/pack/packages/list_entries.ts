@@ -1,4 +1,3 @@
-import { Buffer } from "node:buffer";
 import { pipeline, Readable, type Transform } from "node:stream";
 import zlib from "node:zlib";
 import xz from "xz-decompress";
@@ -24,12 +23,11 @@ export async function readEntries(
   onEntry: (entry: string) => void,
 ): Promise<void> {
   const { file } = await downloads.get(list);
+  const decoder = new TextDecoder();
   let rest = "";
   try {
     for await (const chunk of decompress(list.path, files.readChunks(file))) {
-      // The fields that hakube reads are ASCII.
-      const text = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString("latin1");
-      const entries = (rest + text).split(separator);
+      const entries = (rest + decoder.decode(chunk, { stream: true })).split(separator);
       rest = entries.pop() ?? "";
       if (rest.length > maxEntryLength) throw new Error("an entry has no end");
       entries.forEach((entry) => onEntry(entry));

@@ -1,4 +1,3 @@
-import { Buffer } from "node:buffer";
 import { field } from "./apt_suite.ts";
 import { comparePackageVersions, newest } from "./package_versions.ts";
 
@@ -41,7 +40,7 @@ export class PackageCatalog {
     const name = copy(field(entry, "Package"));
     const lines = [`Suite:${suite}`, ...keptFields.map((one) => `${one}:${field(entry, one)}`)];
     const others = this.#packages.get(name);
-    this.#packages.set(name, [...(others ? [others, ""] : []), ...lines].join("\n"));
+    this.#packages.set(name, copy([...(others ? [others, ""] : []), ...lines].join("\n")));
     for (const [, provided = ""] of field(entry, "Provides").matchAll(/(?:^|,)\s*([^\s,(]+)/g)) {
       const providers = this.#providers.get(provided);
       if (providers === undefined) this.#providers.set(copy(provided), [name]);
@@ -108,7 +107,10 @@ export class PackageCatalog {
   }
 }
 
-/** A piece of a string keeps the whole string in memory. */
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** A piece of a string keeps the whole string in memory, and may have two bytes per character. */
 function copy(text: string): string {
-  return Buffer.from(text).toString();
+  return decoder.decode(encoder.encode(text));
 }
