@@ -18,28 +18,15 @@ function clientFor({ authorities, proxy }: HttpOptions): Deno.HttpClient | undef
 }
 
 async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
-  const { timeoutSeconds, signal } = options;
   const transfer = new AbortController();
-  const wait = async <Result>(work: Promise<Result>): Promise<Result> => {
-    const timer = setTimeout(
-      () => transfer.abort(new HttpFailure(`no answer for ${timeoutSeconds} seconds`, true)),
-      timeoutSeconds * 1000,
-    );
-    try {
-      return await work;
-    } catch (error) {
-      throw transfer.signal.aborted ? transfer.signal.reason : new HttpFailure(reason(error));
-    } finally {
-      clearTimeout(timer);
-    }
-  };
+  const wait = <Result>(work: Promise<Result>): Promise<Result> => waitFor(work, transfer, options);
   const client = clientFor(options);
   const { status, headers, body } = await wait(fetch(url, {
     ...(client && { client }),
     // A checksum is that of the file as it is stored.
     headers: { "accept-encoding": "identity", ...options.headers },
     redirect: "manual",
-    signal: AbortSignal.any([transfer.signal, signal]),
+    signal: transfer.signal,
   }));
   const reader = body?.getReader({ mode: "byob" });
   async function* chunks(): AsyncGenerator<Uint8Array> {
@@ -52,6 +39,33 @@ async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
   }
   const cancel = (): void => void reader?.cancel().catch(() => {});
   return { status, headers, body: chunks(), [Symbol.dispose]: cancel };
+}
+
+/** Waits for a step of a transfer. It does not rely on the abort, which does not end a read into a given buffer. */
+async function waitFor<Result>(
+  work: Promise<Result>,
+  transfer: AbortController,
+  { timeoutSeconds, signal }: HttpOptions,
+): Promise<Result> {
+  const { promise, resolve, reject } = Promise.withResolvers<Result>();
+  const giveUp = (error: unknown): void => {
+    reject(error);
+    transfer.abort();
+  };
+  const timer = setTimeout(
+    () => giveUp(new HttpFailure(`no answer for ${timeoutSeconds} seconds`, true)),
+    timeoutSeconds * 1000,
+  );
+  const onAbort = (): void => giveUp(signal.reason);
+  signal.addEventListener("abort", onAbort);
+  if (signal.aborted) onAbort();
+  work.then(resolve, (error) => reject(new HttpFailure(reason(error))));
+  try {
+    return await promise;
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", onAbort);
+  }
 }
 
 /** The innermost cause. Deno's whole message has the URL, which can be a signature that grants access. */

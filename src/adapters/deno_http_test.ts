@@ -42,3 +42,17 @@ Deno.test("denoHttp says why a request failed, without its URL", async () => {
   );
   await closed;
 });
+
+Deno.test("denoHttp stops in the middle of a body", async () => {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const stop = new AbortController();
+  const url = `http://127.0.0.1:${listener.addr.port}/`;
+  const request = denoHttp.get(url, { ...options, signal: stop.signal });
+  using connection = await listener.accept();
+  await connection.read(new Uint8Array(4096));
+  await connection.write(Buffer.from("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\n"));
+  using response = await request;
+  const reading = Array.fromAsync(response.body);
+  stop.abort(new Error("stopped"));
+  await assert.rejects(reading, /stopped/);
+});
