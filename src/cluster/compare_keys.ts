@@ -103,7 +103,6 @@ export function keyMismatchError(mismatches: readonly AssetsMismatch[]): AssetsE
     `these assets are an old copy; what has been replaced on ${quoteAll(masters)}: ${keys}`,
     [
       "after hakube rotate, you need a new copy: hakube assets import FILE",
-      "if no key was replaced, a file in /etc/kubernetes/pki may be damaged: move it away, then run: hakube apply DEFINITION",
       "to see whether the masters agree with each other: hakube status DEFINITION",
     ],
   );
