@@ -827,7 +827,7 @@ print_last_messages() { # PROGRAM
 # cluster: stores the settings for nodes that join, and for upgrades. One master does it, after its own control plane
 # works with them.
 
-# The old settings of the kubelets stay in a file, in case the new ones fail on the first node.
+# The old settings of the kubelets stay in a file, in case the new ones fail on a node.
 store_settings() {
   local old
   if [ "$(decision first)" = no ]; then return 0; fi
@@ -852,7 +852,13 @@ restore_configmap() { # NAME DATA
 
 change_kube_proxy() {
   local old nodes restarted=("$node_name")
-  if [ "$(decision first)" = no ] || [ "$(decision kubeProxy)" = no ] || ! runs_kube_proxy; then return 0; fi
+  if [ "$(decision first)" = no ] || [ "$(decision kubeProxy)" = no ]; then return 0; fi
+  if ! runs_kube_proxy; then
+    stage_configuration
+    upload_kube_proxy
+    wait_for 90 "kube-proxy on $node_name" kube_proxy_has_settled $node_name
+    return 0
+  fi
   old=$(stored_configmap kube-proxy)
   nodes=$(other_kube_proxy_nodes)
   note_node_state
@@ -924,7 +930,7 @@ kube_proxy_pods() { # NODE...
 # ---------------------------------------------------------------------------------------------------------
 # kubelet: gets its settings from the cluster, like the kubelet of a node that joins
 
-readonly kubelet_settings=/var/lib/kubelet/config.yaml
+readonly kubelet_settings=/var/lib/kubelet/config.yaml kubelet_flags=/var/lib/kubelet/kubeadm-flags.env
 
 upgrade_files() {
   "$1" /etc/hakube/kubeadm-upgrade.yaml 0644 <<'END_OF_FILE'
@@ -949,7 +955,7 @@ configure_kubelet() {
   cp --archive $kubelet_settings $old
   download_kubelet_settings
   if cmp --silent $old $kubelet_settings; then cp --archive $old $kubelet_settings; fi # keeps its time
-  if may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
+  if ! remove_kubelet_flags && may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
   diff --unified=0 $old $kubelet_settings || true
   note_node_state
@@ -957,8 +963,18 @@ configure_kubelet() {
   if watch_node kubelet $seconds; then return 0; fi
   if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   cp --archive $old $kubelet_settings
+  if [ -e $bundle/kubeadm-flags.env ]; then cp --archive $bundle/kubeadm-flags.env $kubelet_flags; fi
   systemctl restart kubelet
   die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
+}
+
+# Removes the flags that override settings of the definition. Fails if this node has none.
+remove_kubelet_flags() {
+  local names
+  names=$(decision kubeletFlags)
+  if [ -z "$names" ] || ! grep --quiet --extended-regexp -- "--(${names// /|})[= \"]" $kubelet_flags; then return 1; fi
+  cp --archive $kubelet_flags $bundle
+  sed --in-place --regexp-extended ":again; s/--(${names// /|})(=[^ \"]*| [^- \"][^ \"]*)?( |(\"))/\4/; t again" $kubelet_flags
 }
 
 # The installed kubeadm counts: settings change before an upgrade to the version in the definition.

@@ -204,7 +204,7 @@ update_kubeconfigs() {
 # ---------------------------------------------------------------------------------------------------------
 # kubelet: gets its settings from the cluster, like the kubelet of a node that joins
 
-readonly kubelet_settings=/var/lib/kubelet/config.yaml
+readonly kubelet_settings=/var/lib/kubelet/config.yaml kubelet_flags=/var/lib/kubelet/kubeadm-flags.env
 
 upgrade_files() {
   "$1" /etc/hakube/kubeadm-upgrade.yaml 0644 <<'END_OF_FILE'
@@ -229,7 +229,7 @@ configure_kubelet() {
   cp --archive $kubelet_settings $old
   download_kubelet_settings
   if cmp --silent $old $kubelet_settings; then cp --archive $old $kubelet_settings; fi # keeps its time
-  if may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
+  if ! remove_kubelet_flags && may_fail /bin/bash "$script" runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
   diff --unified=0 $old $kubelet_settings || true
   note_node_state
@@ -237,8 +237,18 @@ configure_kubelet() {
   if watch_node kubelet $seconds; then return 0; fi
   if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   cp --archive $old $kubelet_settings
+  if [ -e $bundle/kubeadm-flags.env ]; then cp --archive $bundle/kubeadm-flags.env $kubelet_flags; fi
   systemctl restart kubelet
   die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
+}
+
+# Removes the flags that override settings of the definition. Fails if this node has none.
+remove_kubelet_flags() {
+  local names
+  names=$(decision kubeletFlags)
+  if [ -z "$names" ] || ! grep --quiet --extended-regexp -- "--(${names// /|})[= \"]" $kubelet_flags; then return 1; fi
+  cp --archive $kubelet_flags $bundle
+  sed --in-place --regexp-extended ":again; s/--(${names// /|})(=[^ \"]*| [^- \"][^ \"]*)?( |(\"))/\4/; t again" $kubelet_flags
 }
 
 # The installed kubeadm counts: settings change before an upgrade to the version in the definition.
