@@ -202,6 +202,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "overlayfs",
     "systemctl",
   ],
+  "tests/integration/idle_site_test.ts": [...node, ...sshServer, "openssl"],
   "tests/integration/install_script_test.ts": ["curl", "wget", "unshare"],
   "tests/integration/install_sshd_test.ts": [...node, ...sshServer],
   "tests/integration/interactive_install_test.ts": [...node, ...sshServer, "script"],

@@ -4,6 +4,7 @@ import { benchGoals, type BenchPart } from "./bench_goals.ts";
 import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
+import { benchIdle } from "./idle_bench.ts";
 import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
 import { benchPack } from "./pack_bench.ts";
@@ -11,7 +12,7 @@ import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
 
 /**
- * `deno task bench [render|install|start|pack ...] [--write]` measures hakube and compares it with its targets and with
+ * `deno task bench [render|install|idle|start|pack ...] [--write]` measures hakube and compares it with its targets and with
  * other tools. `--write` updates the tables in `docs/performance.md`. A missed target is not a failure, because other
  * programs on the machine affect every result.
  */
@@ -23,6 +24,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   render: benchRender,
   install: benchInstall,
   pack: benchPack,
+  idle: benchIdle,
 };
 
 function isPart(word: string): word is BenchPart {

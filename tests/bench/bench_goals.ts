@@ -1,3 +1,4 @@
+import type { IdleCommand } from "./idle_commands.ts";
 import { median } from "./median.ts";
 import type { Measurement, Samples } from "./measure.ts";
 
@@ -28,6 +29,11 @@ export const installers = ["hakube", "ssh", "ssh (login only)", "Ansible"] as co
 /** The name of a measurement of an installation. */
 export function installName(nodes: number, installer: typeof installers[number]): string {
   return `install, ${nodes} nodes: ${installer}`;
+}
+
+/** The name of a measurement on a cluster that matches its definition. */
+export function idleName(command: IdleCommand, nodes: number): string {
+  return `${command}, ${nodes} nodes`;
 }
 
 /** The name of a measurement of a short command. */
@@ -116,6 +122,24 @@ function installGoals(nodes: number): readonly Goal[] {
   ];
 }
 
+/** Time must grow no faster than the number of nodes. */
+function idleGoals(command: IdleCommand): readonly Goal[] {
+  return [
+    {
+      what: `\`${command}\`, 500 nodes relative to 100`,
+      unit: "x",
+      atMost: 5,
+      measured: (samples) => ratio(samples, idleName(command, 500), idleName(command, 100)),
+    },
+    {
+      what: `\`${command}\`, 500 nodes, memory`,
+      unit: "MB",
+      atMost: maxMegabytes,
+      measured: (samples) => maxMemory(samples, idleName(command, 500)),
+    },
+  ];
+}
+
 /** All goals, by part of the benchmark. */
 export const benchGoals = {
   render: renderGoals,
@@ -137,6 +161,7 @@ export const benchGoals = {
       measured: (samples) => maxMemory(samples, packName),
     },
   ],
+  idle: [...idleGoals("status"), ...idleGoals("apply")],
   start: [
     {
       what: "`hakube --version`, binary",
