@@ -18,7 +18,7 @@ export interface AptSuite {
   readonly directory: Directory;
   /** The files that they list, by relative path. */
   readonly files: ReadonlyMap<string, { readonly sha256: string; readonly size: string }>;
-  /** Whether apt reads the packages for all architectures from a list of their own. */
+  /** Whether apt reads the packages for all architectures from a separate list. */
   readonly hasListForAll: boolean;
 }
 
