@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { formatEndpoint } from "../../src/definition/endpoint.ts";
 import { ApiSite } from "./api_site.ts";
-import { labProgram } from "./lab_program.ts";
 
 const old = "10.9.9.9:6443";
 
@@ -20,13 +19,8 @@ Deno.test("a running master and its cluster get a new address of the API", async
   const decisions = { runId: "r1", oldAddresses: old, first: "yes", kubeProxy: "yes" };
   const runJson = new TextEncoder().encode(JSON.stringify(decisions, null, 2));
   await api.site.member.addFile("/run/hakube/bundle/run.json", runJson);
-  // There is no systemd, and no kubelet that starts pods.
-  await run(`cd /usr/local/bin; rm kubectl
-    echo '#!/bin/bash' | tee systemctl >kubectl
-    echo 'case " $* " in *" rollout status "*) ;; *) exec ${await labProgram(
-    "kubectl",
-  )} "$@" ;; esac' >>kubectl
-    chmod +x kubectl systemctl`);
+  // There is no systemd.
+  await run("cd /usr/local/bin; echo '#!/bin/bash' >systemctl; chmod +x systemctl");
 
   // The cluster still has its old address, and the certificate does not contain the new one.
   const phase = (name: string) => `kubeadm init phase ${name} --config=/run/old.yaml\n`;
@@ -42,9 +36,9 @@ Deno.test("a running master and its cluster get a new address of the API", async
   );
   await run("bash /run/api_address.sh api_certificate_has_all_names");
 
-  await run(
-    "bash /run/apply_settings.sh update_kubeconfigs; bash /run/apply_settings.sh store_settings",
-  );
+  for (const step of ["update_kubeconfigs", "store_settings", "upload_kube_proxy_settings"]) {
+    await run(`bash /run/apply_settings.sh ${step}`);
+  }
   const get = "kubectl get configmap --output=yaml --kubeconfig=/etc/kubernetes/admin.conf";
   const stored = await run(`grep server: /etc/kubernetes/*.conf
     ${get} --namespace=kube-system kubeadm-config kube-proxy; ${get} --namespace=kube-public cluster-info`);

@@ -9,6 +9,7 @@ const pki = "/etc/kubernetes/pki";
 async function joinedMaster(damage: string): Promise<ScriptedNode> {
   const master = await ScriptedNode.make();
   await master.write("/etc/kubernetes/kubelet.conf", "");
+  await master.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "");
   await master.write("/etc/hakube/kubeadm-init.yaml", "kind: ClusterConfiguration\n");
   await master.write(`${pki}/ca.crt`, "");
   await master.write("/etc/ssl/openssl.cnf", await Deno.readTextFile("/etc/ssl/openssl.cnf"));
@@ -53,6 +54,14 @@ Deno.test("a master keeps an existing API server certificate", async () => {
   const { code, stderr } = await master.call("join_control_plane");
   assert.equal(code, 0, stderr);
   assert.equal((await master.node.shell("cat /run/done")).stdout, "systemctl start kubelet\n");
+});
+
+Deno.test("a master that has lost the manifest of its API server gets a new one", async () => {
+  await using master = await joinedMaster("rm ../manifests/kube-apiserver.yaml");
+  await master.addProgram("kubeadm", 'echo "kubeadm $3 $4" >>/run/done');
+  assert.equal((await master.call("join_control_plane")).code, 0);
+  const { stdout } = await master.node.shell("cat /run/done");
+  assert.equal(stdout, "kubeadm control-plane apiserver\nsystemctl start kubelet\n");
 });
 
 /** The cluster's configuration. Its pod network differs from the definition's. */
