@@ -310,21 +310,21 @@ END_OF_FILE
 
 containerd_is_configured() {
   containerd_files file_matches
-  containerd_has_loaded_files
+  containerd_has_loaded_settings
 }
 
 # It reads the files for registries at each pull, and these only when it starts.
-containerd_has_loaded_files() {
+containerd_has_loaded_settings() {
   systemctl is-active containerd
   has_loaded containerd /etc/containerd/config.toml
 }
 
 configure_containerd() {
-  write_containerd_files
+  write_containerd_settings
   systemctl restart containerd
 }
 
-write_containerd_files() {
+write_containerd_settings() {
   local file=/etc/containerd/config.toml directories=''
   # A person may have changed it, for example in a cluster that hakube takes over.
   if [ -f $file ] && ! grep --quiet --line-regexp '# Written by hakube.' $file; then

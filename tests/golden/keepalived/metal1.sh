@@ -520,21 +520,21 @@ END_OF_FILE
 
 containerd_is_configured() {
   containerd_files file_matches
-  containerd_has_loaded_files
+  containerd_has_loaded_settings
 }
 
 # It reads the files for registries at each pull, and these only when it starts.
-containerd_has_loaded_files() {
+containerd_has_loaded_settings() {
   systemctl is-active containerd
   has_loaded containerd /etc/containerd/config.toml
 }
 
 configure_containerd() {
-  write_containerd_files
+  write_containerd_settings
   systemctl restart containerd
 }
 
-write_containerd_files() {
+write_containerd_settings() {
   local file=/etc/containerd/config.toml directories=''
   # A person may have changed it, for example in a cluster that hakube takes over.
   if [ -f $file ] && ! grep --quiet --line-regexp '# Written by hakube.' $file; then
@@ -562,9 +562,9 @@ update_containerd() {
   fi
   mkdir -p $old
   for file in "${files[@]}"; do [ ! -e "$file" ] || cp --archive "$file" $old; done
-  write_containerd_files
+  write_containerd_settings
   for file in "${files[@]}"; do ! cmp --silent "$file" "$old/${file##*/}" || touch --reference="$old/${file##*/}" "$file"; done
-  if may_fail /bin/bash "$script" containerd_has_loaded_files; then return 0; fi
+  if may_fail /bin/bash "$script" containerd_has_loaded_settings; then return 0; fi
   note_node_state
   if systemctl restart containerd && watch_node containerd 15; then return 0; fi
   journalctl --unit=containerd --lines=5 --output=cat >&2 || true
