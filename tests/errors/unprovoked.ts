@@ -38,8 +38,8 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
   ],
   "src/operations/apply/assert_in_effect.ts": [1, "a whole change: tests/cli/in_effect_test.ts"],
   "src/operations/settings/check_settings.ts": [
-    2,
-    "a cluster with an etcd member that is not in the definition; settings by hand: tests/cli/in_effect_test.ts",
+    1,
+    "a cluster with an etcd member that is not in the definition",
   ],
   "src/cli/commands/etcd/run_etcd_verify.ts": [
     3,
@@ -54,6 +54,7 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     2,
     "nodes that accept a password: tests/integration/init_test.ts",
   ],
+  "src/pack/write_pack.ts": [1, "Ctrl-C during a download"],
   "src/operations/upgrade/check_packages.ts": [
     1,
     "nodes that answer: tests/operations/source_scenarios.ts",

@@ -24,7 +24,7 @@ import type { SettingDifference } from "./difference.ts";
 import {
   type Comparison,
   inConfigMap,
-  settingRules,
+  settingDifference,
   shorten,
   unwanted,
   wrongValue,
@@ -49,7 +49,7 @@ export function compareControlPlanes(comparison: Comparison): SettingDifference[
 }
 
 function lacking(message: string): SettingDifference {
-  return { rule: settingRules[program], message, repair: "settings", program };
+  return settingDifference(program, message);
 }
 
 function compareStored(

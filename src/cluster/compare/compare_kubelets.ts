@@ -11,7 +11,7 @@ import { overridingFlags } from "./kubelet_flags.ts";
 import {
   type Comparison,
   inConfigMap,
-  settingRules,
+  settingDifference,
   shorten,
   wrongValue,
 } from "./setting_differences.ts";
@@ -63,7 +63,7 @@ function blameConfigMap(differences: SettingDifference[], nodes: number): Settin
 }
 
 function differs(message: string): SettingDifference {
-  return { rule: settingRules.kubelet, message, repair: "settings", program: "kubelet" };
+  return settingDifference("kubelet", message);
 }
 
 function compareFile(

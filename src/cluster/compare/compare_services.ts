@@ -37,16 +37,20 @@ export function compareServices(
   script: string,
 ): Difference[] {
   return [...plannedUnits(definition, nodePlan)].flatMap(([unit, paths]): Difference[] => {
-    const rule = "service";
     const name = unit.endsWith(".timer") ? `its timer ${unit}` : `its service ${unit}`;
     const { state, isDisabled } = found.units.get(unit) ?? {};
     if (state === undefined) {
       // An earlier definition or release may not have had it.
-      return [{ rule, message: `${name} is missing`, repair: "boot-script", isNote: !script }];
+      return [{
+        rule: "service",
+        message: `${name} is missing`,
+        repair: "boot-script",
+        isNote: !script,
+      }];
     }
     if (state !== "active" || isDisabled) {
       const message = state === "active" ? "will not start after a boot" : `is ${state}`;
-      const difference = { rule, message: `${name} ${message}` };
+      const difference = { rule: "service", message: `${name} ${message}` };
       // Only the boot script checks whether the data of a member still belongs to the cluster.
       if (unit === "etcd" && state !== "active") return [{ ...difference, repair: "boot-script" }];
       return [{ ...difference, repair: "start", unit }];
@@ -54,6 +58,6 @@ export function compareServices(
     const missed = paths.filter((path) => script !== "" && hasMissed(found, unit, path));
     if (missed.length === 0) return [];
     const message = `${name} has not loaded ${missed.join(", ")} since it changed`;
-    return [{ rule, message, repair: "boot-script" }];
+    return [{ rule: "service", message, repair: "boot-script" }];
   });
 }

@@ -20,7 +20,7 @@ import type { SettingDifference } from "./difference.ts";
 import {
   type Comparison,
   inConfigMap,
-  settingRules,
+  settingDifference,
   unwanted,
   wrongValue,
 } from "./setting_differences.ts";
@@ -56,7 +56,7 @@ function compareKubeProxy(comparison: Comparison): SettingDifference[] {
   if (stored.runsKubeProxy) return compareDocument("kubeProxy", comparison);
   if (!needsKubeProxy(plan.definition)) return [];
   const message = "the DaemonSet kube-proxy is missing, so new Services do not work";
-  return [{ rule: settingRules.kubeProxy, message, repair: "settings", program: "kubeProxy" }];
+  return [settingDifference("kubeProxy", message)];
 }
 
 /** kubeadm stores some values such as `false`, and drops others. So only the record shows whether the cluster has got them. */
@@ -81,7 +81,7 @@ function compareDocument(
   const place = inConfigMap(program);
   if (!isObject(stored)) {
     const message = `the settings${place} are missing`;
-    return [{ rule: settingRules[program], message, repair: "settings", program }];
+    return [settingDifference(program, message)];
   }
   // Another value for a key of the definition is no additional setting.
   const defined = withValuesOf(stored, wanted[program]);

@@ -20,23 +20,23 @@ export interface Comparison {
 
 type Program = SettingDifference["program"];
 
-export const settingRules: Readonly<Record<Program, string>> = {
-  controlPlane: "control-plane-configuration",
-  kubelet: "kubelet-configuration",
-  kubeProxy: "kube-proxy-configuration",
-};
+const programs = {
+  controlPlane: { rule: "control-plane-configuration", configMap: "kubeadm-config" },
+  kubelet: { rule: "kubelet-configuration", configMap: "kubelet-config" },
+  kubeProxy: { rule: "kube-proxy-configuration", configMap: "kube-proxy" },
+} as const;
+
+/** Something in the settings of a program differs. */
+export function settingDifference(program: Program, message: string): SettingDifference {
+  return { rule: programs[program].rule, message, repair: "settings", program };
+}
 
 /** The rule of a setting that differs only because hakube has a new default. */
 export const newDefaultRule = "new-defaults";
 
 /** Says where the cluster stores the settings of a program. It starts with a space. */
 export function inConfigMap(program: Program): string {
-  const names = {
-    controlPlane: "kubeadm-config",
-    kubelet: "kubelet-config",
-    kubeProxy: "kube-proxy",
-  };
-  return ` in the ConfigMap ${names[program]}`;
+  return ` in the ConfigMap ${programs[program].configMap}`;
 }
 
 /**
@@ -54,7 +54,7 @@ export function wrongValue(
   const { name, from, to } = change;
   const isNote = !isStored && isNewDefault(change, plan);
   return {
-    rule: isNote ? newDefaultRule : settingRules[program],
+    rule: isNote ? newDefaultRule : programs[program].rule,
     message: `${name}${place} has ${shorten(formatSetting(from))} instead of ${formatSetting(to)}`,
     repair: "settings",
     program,
@@ -71,7 +71,7 @@ export function unwanted(
   isManual: boolean,
 ): SettingDifference {
   return {
-    rule: isManual ? "manual-setting" : settingRules[program],
+    rule: isManual ? "manual-setting" : programs[program].rule,
     message: `${shorten(setting)}${place} is not in the definition`,
     repair: "settings",
     program,
