@@ -857,6 +857,7 @@ change_kube_proxy() {
     stage_configuration
     upload_kube_proxy
     wait_for 90 "kube-proxy on $node_name" kube_proxy_has_settled $node_name
+    if has_crashed "$(kube_proxy_pods $node_name)"; then die 'the new kube-proxy does not keep running'; fi
     return 0
   fi
   old=$(stored_configmap kube-proxy)
