@@ -47,12 +47,25 @@ export function manualSettings({ answers, plan, applied }: ManualSettingsOptions
 export function assertNoManualSettings(clusterName: string, options: ManualSettingsOptions): void {
   const found = manualSettings(options);
   if (found.length === 0) return;
-  throw new PreconditionError(
+  throw lostSettingsError(
+    clusterName,
+    found,
+    "to remove them, delete them in the files and ConfigMaps above",
+  );
+}
+
+/** @param found one line per setting @param removal the hint that says how to remove them */
+export function lostSettingsError(
+  clusterName: string,
+  found: readonly string[],
+  removal: string,
+): PreconditionError {
+  return new PreconditionError(
     `"${clusterName}" has settings that are not in the definition, and would be lost`,
     [
       ...found,
       "to keep them, add them to kubeadm in the definition, then run: hakube render DEFINITION",
-      "to remove them, delete them in the files and ConfigMaps above",
+      removal,
     ],
   );
 }

@@ -4,6 +4,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertAllReady } from "../../cluster/preconditions.ts";
 import { affectedNodes, describeDifference, inSettings } from "../../cluster/compare/difference.ts";
 import type { ClusterInEffect } from "../../cluster/observe_live_cluster.ts";
+import { lostSettingsError } from "../../cluster/settings/manual_settings.ts";
 import { correctedSettings, hasPatches } from "../../cluster/settings/settings_in_effect.ts";
 import {
   controlPlanePrograms,
@@ -83,14 +84,8 @@ export function assertNothingIsLost(
     ...unknown.map(([name]) => `${name}: unknown, because kubeadm upgrade diff failed`),
   ];
   if (found.length === 0) return;
-  throw new PreconditionError(
-    `"${plan.definition.clusterName}" has settings that are not in the definition, and would be lost`,
-    [
-      ...found,
-      "to keep them, add them to kubeadm in the definition, then run: hakube render DEFINITION",
-      "to remove them: hakube apply --remove-settings DEFINITION",
-    ],
-  );
+  const removal = "to remove them: hakube apply --remove-settings DEFINITION";
+  throw lostSettingsError(plan.definition.clusterName, found, removal);
 }
 
 /** Whether the encryption of Secrets has to be turned on, or is not complete. */
