@@ -46,6 +46,6 @@ function parseMirror(text: string): string {
   if (url !== null) return url.href.replace(/\/+$/, "");
   // Without the value, which may contain a password.
   throw new UsageError("--distribution-mirror needs an http or https URL without login and query", [
-    "for example: --distribution-mirror https://deb.debian.org/debian",
+    "for example: --distribution-mirror https://mirror.example/debian",
   ]);
 }
