@@ -155,5 +155,24 @@ async function readParts(files: Files, parts: readonly string[]): Promise<string
 }
 
 async function readText(files: Files, path: string): Promise<string> {
-  return await readBundledText(files, `templates/${path}`);
+  const name = path.replace(/\.sh(\.eta)?$/, "");
+  for (const place of [path, ...placesInLibrary(name).map((place) => `lib/${place}.sh`)]) {
+    const text = await readBundledText(files, `templates/${place}`).catch(() => undefined);
+    if (text !== undefined) return text;
+  }
+  throw new Error(`the template "${path}" is missing`);
+}
+
+/** Where a template may be in `templates/lib/`. */
+function placesInLibrary(name: string): string[] {
+  const base = name.replace(/.*\//, "");
+  const renamed: Readonly<Record<string, string>> = {
+    "steps/cluster": "steps/dns",
+    "steps/load_balancer": "steps/keepalived",
+    "steps/run": "run",
+    "hooks/network/bundled": "steps/network_bundled",
+    "hooks/preinstall/aws": "steps/aws",
+  };
+  const folders = ["shared", "repair", "services", "sessions", "operations/parts"];
+  return [renamed[name] ?? name, `${name}/main`, ...folders.map((folder) => `${folder}/${base}`)];
 }
