@@ -9,7 +9,7 @@ const openStep = `
   const steps = [...document.querySelectorAll(".steps > li")];
   steps[2].querySelector("details").open = true;
   steps.slice(3).forEach((step) => step.remove());
-  document.querySelectorAll("header > :not(h1, .kicker), .pictures, .nodes, #master-master0 > p")
+  document.querySelectorAll("header > :not(h1, .kicker), .pictures, .nodes, #master-master0 > :is(p, details)")
     .forEach((element) => element.remove());
   document.querySelectorAll("main > :not(#master-master0), footer")
     .forEach((element) => element.remove());

@@ -157,6 +157,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/hidden_failures_test.ts": [...node, "openssl"],
   "tests/integration/hostile_answers_test.ts": [...node],
   "tests/integration/leftovers_test.ts": [...node],
+  "tests/integration/library_test.ts": [...node],
   "tests/integration/moved_member_test.ts": [...node],
   "tests/integration/old_assets_test.ts": node,
   "tests/integration/reboot_script_test.ts": [...node],

@@ -11,7 +11,7 @@ import type { SharedKeyOptions } from "./rotate_shared_keys.ts";
 export interface AcceptedKeys {
   /** The name of a CA, `service-account` or `encryption`. */
   readonly kind: string;
-  /** As `templates/shared_keys.sh` calculates them. The first key is in use. */
+  /** As `lib/sessions/shared_keys.sh` calculates them. The first key is in use. */
   readonly digests: readonly string[];
   /** Whether a rotation has made its new key the first one. Masters may still use the old one. */
   readonly hasSwitched: boolean;

@@ -7,9 +7,9 @@ export interface AssetFile {
   readonly path: string;
   /**
    * `source`: cannot be recreated, so it is never replaced. `derived`: created from sources. `script`: a boot script.
-   * `note`: not used on nodes.
+   * `shared`: a file that boot scripts and operations load. `note`: not used on nodes.
    */
-  readonly kind: "source" | "derived" | "script" | "note";
+  readonly kind: "source" | "derived" | "script" | "shared" | "note";
   readonly mode: 0o600 | 0o644;
 }
 
@@ -20,8 +20,11 @@ export const publicMode = 0o644;
 /** Mode of all directories. */
 export const directoryMode = 0o700;
 
-/** Lists all files of the assets, except for the manifest and those that only `install` writes. */
-export function assetInventory(plan: ClusterPlan): AssetFile[] {
+/**
+ * Lists all files of the assets, except for the manifest and those that only `install` writes.
+ * @param shared the paths of the library, which depend on the hakube that renders
+ */
+export function assetInventory(plan: ClusterPlan, shared: readonly string[] = []): AssetFile[] {
   const file = (path: string, kind: AssetFile["kind"], mode: AssetFile["mode"]) => ({
     path,
     kind,
@@ -40,6 +43,7 @@ export function assetInventory(plan: ClusterPlan): AssetFile[] {
       file(certificate.keyPath, "derived", secretMode),
       file(certificate.certificatePath, "derived", publicMode),
     ]),
+    ...shared.map((path) => file(path, "shared", publicMode)),
     ...plan.nodes.flatMap(({ node: { nodeName } }) => [
       file(sshKeyPath(plan.definition, nodeName), "source", secretMode),
       file(`${sshKeyPath(plan.definition, nodeName)}.pub`, "derived", publicMode),

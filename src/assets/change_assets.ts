@@ -72,6 +72,9 @@ export function changeableAssets(
     get clusterRecord() {
       return current.clusterRecord;
     },
+    get edited() {
+      return current.edited;
+    },
     read: (path) => current.read(path),
     readLine: (path) => current.readLine(path),
     script: (nodeName) => current.script(nodeName),

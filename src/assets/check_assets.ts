@@ -15,7 +15,7 @@ import type { ClusterRecord } from "./cluster_record.ts";
 import { assertFixedSettings } from "./cluster_settings.ts";
 import { isRenderedFrom } from "./definition_digest.ts";
 import { sha256 } from "./digest.ts";
-import type { Manifest } from "./manifest.ts";
+import { type Manifest, sharedScripts } from "./manifest.ts";
 
 /** Assets that match the definition. Paths are relative to the directory. */
 export interface CheckedAssets {
@@ -23,6 +23,8 @@ export interface CheckedAssets {
   readonly manifest: Manifest;
   /** Defined if a cluster was created from these assets. */
   readonly clusterRecord: ClusterRecord | undefined;
+  /** The scripts that were edited by hand, if that is allowed. A missing file of the library counts too. */
+  readonly edited: readonly string[];
   /** Reads a file. @throws AssetsError if it is missing or has changed since the check */
   read(path: string): Promise<Uint8Array>;
   /** Reads a file with one line, such as the encryption key, without the line feed. */
@@ -36,7 +38,7 @@ export class OutdatedAssetsError extends AssetsError {}
 
 /**
  * Checks that the assets were rendered from this definition and have not changed since.
- * @param options.allowEdited accepts boot scripts that were edited by hand
+ * @param options.allowEdited accepts scripts that were edited by hand
  * @throws AssetsError if they do not match
  */
 export async function checkAssets(
@@ -60,11 +62,12 @@ export async function checkAssets(
     );
   }
   const reader = new AssetReader(files, directory, manifest, plan, options.allowEdited);
-  await reader.checkAll();
+  const edited = await reader.checkAll();
   return {
     directory,
     manifest,
     clusterRecord: state.cluster,
+    edited,
     read: (path) => reader.read(path),
     readLine: async (path) => decode(await reader.read(path)).trimEnd(),
     script: async (nodeName) => decode(await reader.read(scriptPath(plan.definition, nodeName))),
@@ -83,10 +86,13 @@ class AssetReader {
     plan: ClusterPlan,
     readonly allowEdited: boolean,
   ) {
-    this.#inventory = new Map(assetInventory(plan).map((file) => [file.path, file]));
+    this.#inventory = new Map(
+      assetInventory(plan, sharedScripts(manifest)).map((file) => [file.path, file]),
+    );
   }
 
-  async checkAll(): Promise<void> {
+  /** @returns the paths of the edited scripts */
+  async checkAll(): Promise<string[]> {
     const all = [...this.#inventory.values()];
     const modes = await mapLimit(all, fileConcurrency, (file) => this.#isTooOpen(file));
     const open = all.filter((_, index) => modes[index]).map(({ path }) =>
@@ -103,7 +109,9 @@ class AssetReader {
       ]);
     }
     const changes = await mapLimit(all, fileConcurrency, (file) => this.#hasChanged(file));
-    this.#assertNoChanges(all.filter((_, index) => changes[index]));
+    const changed = all.filter((_, index) => changes[index]);
+    this.#assertNoChanges(changed);
+    return changed.map(({ path }) => path);
   }
 
   /** Compares the digest again, so that only checked content is used. */
@@ -126,6 +134,7 @@ class AssetReader {
   async #hasChanged(file: AssetFile): Promise<boolean> {
     const bytes = await this.files.read(join(this.directory, file.path));
     if (bytes === undefined) {
+      if (file.kind === "shared" && this.allowEdited) return true;
       throw new AssetsError(`${join(this.directory, file.path)} is missing`, [renderHint]);
     }
     return !this.#hasDigest(file, bytes);
@@ -134,14 +143,13 @@ class AssetReader {
   #hasDigest(file: AssetFile, bytes: Uint8Array): boolean {
     // hakube does not use these files on nodes, so users may change them.
     if (file.kind === "note") return true;
-    if (file.kind === "script" && this.allowEdited) return true;
     return this.manifest.files[file.path] === sha256(bytes);
   }
 
-  /** @throws AssetsError if there are changed files */
+  /** @throws AssetsError if there are changed files, other than scripts that may be edited */
   #assertNoChanges(changed: readonly AssetFile[]): void {
     const paths = (scripts: boolean) =>
-      changed.filter(({ kind }) => (kind === "script") === scripts)
+      changed.filter(({ kind }) => (kind === "script" || kind === "shared") === scripts)
         .map(({ path }) => join(this.directory, path));
     const others = paths(false);
     if (others.length > 0) {
@@ -155,16 +163,20 @@ class AssetReader {
       );
     }
     const scripts = paths(true);
-    if (scripts.length === 0) return;
-    throw new AssetsError(`${listPaths(scripts)} ${scripts.length === 1 ? "was" : "were"} edited`, [
-      "to discard the edits, run: hakube render DEFINITION",
-      "to use the edited scripts, add: --allow-edited",
-    ]);
+    if (scripts.length > 0 && !this.allowEdited) throw editedError(scripts);
   }
 }
 
+/** @param paths of scripts, with the assets directory */
+export function editedError(paths: readonly string[]): AssetsError {
+  return new AssetsError(`${listPaths(paths)} ${paths.length === 1 ? "was" : "were"} edited`, [
+    "to discard the edits, run: hakube render DEFINITION",
+    "to use the edited scripts, add: --allow-edited",
+  ]);
+}
+
 /** The first two paths and the number of the others. */
-function listPaths(paths: readonly string[]): string {
+export function listPaths(paths: readonly string[]): string {
   const [first, second] = paths;
   if (paths.length <= 2) return paths.join(" and ");
   return `${first}, ${second} and ${paths.length - 2} more`;

@@ -115,10 +115,10 @@ Deno.test("CheckedAssets.read() rejects files that changed after the check", asy
 Deno.test("checkAssets() rejects damaged manifests and unsupported formats", async () => {
   const rendering = await renderAssets();
   const manifest = JSON.parse(rendering.files.text("/assets/manifest.json"));
-  rendering.files.edit("/assets/manifest.json", JSON.stringify({ ...manifest, formatVersion: 3 }));
+  rendering.files.edit("/assets/manifest.json", JSON.stringify({ ...manifest, formatVersion: 4 }));
   await assert.rejects(
     rendering.check(),
-    refused(/has format 3, but this hakube only reads formats up to 2/, /update hakube/),
+    refused(/has format 4, but this hakube only reads formats up to 3/, /update hakube/),
   );
   await assert.rejects(rendering.render(), AssetsError);
   rendering.files.edit("/assets/manifest.json", "{");

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { z } from "zod";
 import { AssetsError } from "../errors.ts";
 import { parseJson, sortKeys } from "../json.ts";
@@ -6,11 +6,11 @@ import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
 import { assertNotNewer, versionsSchema } from "./versions.ts";
 
-/** The format that this hakube writes. It reads format 1 too. */
-export const manifestFormat = 2;
+/** The format that this hakube writes. It reads the earlier ones too. With format 3, boot scripts need their library. */
+export const manifestFormat = 3;
 
 const manifestSchema = z.looseObject({
-  formatVersion: z.literal([1, manifestFormat]),
+  formatVersion: z.literal([1, 2, manifestFormat]),
   hakubeVersion: z.string(),
   clusterName: z.string(),
   clusterId: z.string(),
@@ -73,4 +73,23 @@ export function manifestText(manifest: Manifest): string {
     nodes: sortKeys(nodes),
   };
   return `${JSON.stringify(ordered, undefined, 2)}\n`;
+}
+
+/** The paths of the library and of the other files that boot scripts share. An earlier hakube rendered none. */
+export function sharedScripts({ files }: Pick<Manifest, "files">): string[] {
+  const paths = Object.keys(files).filter(isInside);
+  // The definition may have moved the scripts since.
+  const directories = paths.flatMap((path) =>
+    /^(.+\/)lib\/launcher\/main\.sh$/.exec(path)?.[1] ?? []
+  );
+  return paths.filter((path) =>
+    directories.some((start) =>
+      path.startsWith(`${start}lib/`) || path.startsWith(`${start}cluster/`)
+    )
+  );
+}
+
+/** The manifest may come from a shared repository, so never trust a path that leaves the assets directory. */
+export function isInside(path: string): boolean {
+  return !posix.isAbsolute(path) && posix.normalize(path) === path && !path.startsWith("..");
 }

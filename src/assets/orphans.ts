@@ -4,7 +4,7 @@ import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
 import { type AssetFile, fileConcurrency, publicMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
-import type { Manifest } from "./manifest.ts";
+import { isInside, type Manifest, sharedScripts } from "./manifest.ts";
 import { newSecretPath } from "./new_secrets.ts";
 
 /** Files from earlier renders that the definition no longer needs. */
@@ -17,32 +17,37 @@ export interface Orphans {
   readonly digests: Readonly<Record<string, string>>;
 }
 
-/** Finds orphans and deletes them if `prune` is set. It never deletes files that are not in the last manifest. */
+/**
+ * Finds orphans and deletes them if `prune` is set. It never deletes files that are not in the last manifest. Files of
+ * an earlier library go with the scripts that used them.
+ */
 export async function handleOrphans(
   writer: AssetWriter,
   before: Manifest | undefined,
   plan: ClusterPlan,
-  prune: boolean,
+  { prune, overwriteScripts }: { readonly prune: boolean; readonly overwriteScripts: boolean },
 ): Promise<Orphans> {
   const candidates = Object.entries(before?.files ?? {})
     .filter(([path]) => !writer.digests.has(path) && isInside(path));
   const exists = await mapLimit(candidates, fileConcurrency, ([path]) => writer.hasFile(path));
   const orphans = candidates.filter((_, index) => exists[index]);
   const paths = orphans.map(([path]) => path).sort();
-  const nodes = nodesWithoutPlan(paths, plan);
-  if (!prune) return { remaining: paths, pruned: [], nodes, digests: Object.fromEntries(orphans) };
-  await mapLimit(paths, fileConcurrency, (path) => writer.files.remove(writer.fullPath(path)));
-  return { remaining: [], pruned: paths, nodes, digests: {} };
-}
-
-/** The manifest may come from a shared repository, so never delete anything outside the assets directory. */
-function isInside(path: string): boolean {
-  return !posix.isAbsolute(path) && posix.normalize(path) === path && !path.startsWith("..");
+  const shared = new Set(before && sharedScripts(before));
+  const goes = (path: string): boolean => prune || overwriteScripts && shared.has(path);
+  const pruned = paths.filter(goes);
+  await mapLimit(pruned, fileConcurrency, (path) => writer.files.remove(writer.fullPath(path)));
+  return {
+    remaining: paths.filter((path) => !goes(path)),
+    pruned,
+    nodes: nodesWithoutPlan(paths.filter((path) => !shared.has(path)), plan),
+    digests: Object.fromEntries(orphans.filter(([path]) => !goes(path))),
+  };
 }
 
 /** Names of nodes that have a script from an earlier render but are no longer in the definition. */
 export function removedNodes({ files }: Pick<Manifest, "files">, plan: ClusterPlan): string[] {
-  return nodesWithoutPlan(Object.keys(files).sort(), plan);
+  const shared = new Set(sharedScripts({ files }));
+  return nodesWithoutPlan(Object.keys(files).filter((path) => !shared.has(path)).sort(), plan);
 }
 
 function nodesWithoutPlan(paths: readonly string[], plan: ClusterPlan): string[] {

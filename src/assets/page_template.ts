@@ -14,7 +14,7 @@ interface PageFiles {
 
 const pages = {
   inspect: {
-    parts: ["page", "picture", "group", "step", "file", "certificates"],
+    parts: ["page", "picture", "group", "step", "file", "certificates", "library"],
     styles: ["colors", "page", "picture", "steps", "tables", "narrow"],
   },
   drill: {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
-import { assetInventory, fileConcurrency, publicMode, secretMode } from "./asset_inventory.ts";
+import { assetInventory, fileConcurrency, secretMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lacksPrivateKeys, readAssetsState } from "./assets_state.ts";
 import { removedNodes } from "./orphans.ts";
@@ -12,6 +12,8 @@ import {
   keepSecrets,
   renderAssets,
   type RenderReport,
+  sharedPaths,
+  writeScripts,
 } from "./render_assets.ts";
 import type { ScriptRenderer } from "./render_script.ts";
 import { sshKeyComment } from "./shared_secrets.ts";
@@ -32,6 +34,8 @@ export interface RenderPreview {
   readonly onlyScripts: boolean;
   /** The file system as it would be afterwards. */
   readonly files: Files;
+  /** The library and the values for operations, by their path next to the boot scripts. */
+  readonly sharedFiles: ReadonlyMap<string, string>;
   /** A node's new boot script. */
   script(nodeName: string): Promise<string>;
 }
@@ -46,7 +50,7 @@ const newKeyPlaceholder = "ssh-ed25519 (a new key)";
  */
 export async function previewRender(
   plan: ClusterPlan,
-  renderScript: ScriptRenderer,
+  renderer: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
 ): Promise<RenderPreview> {
@@ -54,56 +58,71 @@ export async function previewRender(
   const state = await readAssetsState(overlay, directory);
   const onlyScripts = await lacksPrivateKeys(overlay, directory, state);
   const report = onlyScripts
-    ? await renderScripts(plan, renderScript, directory, overlay)
-    : await renderAssets(plan, renderScript, directory, { ...ports, files: overlay }, keepSecrets);
-  const newKeys = await newSshKeys(plan, overlay, report);
-  const textAt = async (files: Pick<Ports["files"], "read">, path: string) =>
-    new TextDecoder().decode(await files.read(join(directory, path)));
-  const script = async (path: string) =>
-    newKeys.reduce(
-      (text, key) => text.replaceAll(key, newKeyPlaceholder),
-      await textAt(overlay, path),
-    );
-  const assetFiles = new Map(assetInventory(plan).map((file) => [file.path, file]));
+    ? await renderScripts(plan, renderer, directory, overlay)
+    : await renderAssets(plan, renderer, directory, { ...ports, files: overlay }, keepSecrets);
+  const newKeys = new Set(await newSshKeys(plan, overlay, report));
+  const read = (files: Pick<Files, "read">, path: string) => files.read(join(directory, path));
+  const newText = (bytes: Uint8Array | undefined): string =>
+    new TextDecoder().decode(bytes)
+      .replaceAll(/ssh-ed25519 [\w+/]+/g, (key) => newKeys.has(key) ? newKeyPlaceholder : key);
+  const inventory = assetInventory(plan, sharedPaths(plan, renderer));
+  const assetFiles = new Map(inventory.map((file) => [file.path, file]));
   const sorted = report.written.toSorted((one, other) => one.path < other.path ? -1 : 1);
   return {
     report,
     onlyScripts,
     files: overlay,
-    script: (nodeName) => script(scriptPath(plan.definition, nodeName)),
+    sharedFiles: renderer.sharedFiles,
+    script: async (nodeName) => newText(await read(overlay, scriptPath(plan.definition, nodeName))),
     changes: await mapLimit(sorted, fileConcurrency, async (written): Promise<PreviewedFile> => {
       const { path } = written;
       const file = assetFiles.get(path);
       // Certificates and public keys are not secret, but people cannot read them either.
-      const isText = file?.kind === "script" || path === assetPaths.gitignore;
+      const isText = file?.kind === "script" || file?.kind === "shared" ||
+        path === assetPaths.gitignore;
       return {
         ...written,
         isSecret: file?.mode === secretMode,
         texts: isText
-          ? { before: await textAt(ports.files, path), after: await script(path) }
+          ? lazyTexts(await read(ports.files, path), await read(overlay, path), newText)
           : undefined,
       };
     }),
   };
 }
 
+/** Decodes the texts only while they are used, because the scripts of thousands of nodes may change. */
+function lazyTexts(
+  before: Uint8Array | undefined,
+  after: Uint8Array | undefined,
+  newText: (bytes: Uint8Array | undefined) => string,
+): PreviewedFile["texts"] {
+  return {
+    get before() {
+      return new TextDecoder().decode(before);
+    },
+    get after() {
+      return newText(after);
+    },
+  };
+}
+
 /** Renders the boot scripts, which need only the public SSH keys. */
 async function renderScripts(
   plan: ClusterPlan,
-  renderScript: ScriptRenderer,
+  renderer: ScriptRenderer,
   directory: string,
   files: Files,
 ): Promise<RenderReport> {
   const state = await readAssetsState(files, directory);
   assertPossibleChanges(state, plan, directory);
   const writer = new AssetWriter(files, directory);
-  await mapLimit(plan.nodes, fileConcurrency, async (node) => {
-    const { nodeName } = node.node;
+  const sshKeys = await mapLimit(plan.nodes, fileConcurrency, async ({ node: { nodeName } }) => {
     const line = await writer.readText(`${sshKeyPath(plan.definition, nodeName)}.pub`) ??
       `${newKeyPlaceholder} ${sshKeyComment(plan.definition, nodeName)}`;
-    const text = renderScript(node, line.trim());
-    await writer.put(scriptPath(plan.definition, nodeName), text, publicMode);
+    return [nodeName, line.trim()] as const;
   });
+  await writeScripts(plan, renderer, writer, new Map(sshKeys), keepSecrets);
   const { written, unchanged } = writer;
   const removed = state.manifest === undefined ? [] : removedNodes(state.manifest, plan);
   const orphans = removed.map((name) => scriptPath(plan.definition, name));

@@ -10,10 +10,14 @@ import { previewRender, type RenderPreview } from "./preview_render.ts";
 function preview(
   { files, clock, random, directory }: Rendering<MemoryFiles>,
   overrides: Partial<ClusterDefinition> = {},
-  script = plainScript,
+  bootScript = plainScript,
 ): Promise<RenderPreview> {
   const plan = planCluster(resolvedDefinition(overrides));
-  return previewRender(plan, script, directory, { files, clock, random });
+  return previewRender(plan, { bootScript, sharedFiles: new Map() }, directory, {
+    files,
+    clock,
+    random,
+  });
 }
 
 const changedPaths = ({ changes }: RenderPreview) => changes.map(({ path }) => path);

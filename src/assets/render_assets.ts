@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
-import { assetPaths, type ClusterPlan, scriptPath } from "../plan/plan.ts";
+import { assetPaths, type ClusterPlan, scriptPath, sharedScriptPath } from "../plan/plan.ts";
 import type { Files, Ports, Random } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import {
@@ -83,7 +83,7 @@ export interface RenderReport {
  */
 export async function renderAssets(
   plan: ClusterPlan,
-  renderScript: ScriptRenderer,
+  renderer: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
   options: RenderOptions,
@@ -95,7 +95,7 @@ export async function renderAssets(
   await using _lock = await lockAssets(files, directory);
   const before = await readAssetsState(files, directory);
   const replaced = await replaceSecrets(plan, directory, ports, options, before);
-  const inventory = assetInventory(plan);
+  const inventory = assetInventory(plan, sharedPaths(plan, renderer));
   const total = inventory.length + 1;
   const writer = new AssetWriter(files, directory, (done) => options.onProgress?.(done, total));
   const secrets = new SecretStore(writer, replaced.state);
@@ -108,11 +108,11 @@ export async function renderAssets(
   await removeLeftovers(files, directory, inventory);
   await writer.put(assetPaths.gitignore, gitignoreText(plan), publicMode);
   const edited = await inParallel([
-    () => writeScripts(plan, renderScript, writer, permanent.sshKeys, options),
+    () => writeScripts(plan, renderer, writer, permanent.sshKeys, options),
     () => ensureLeafCertificates(secrets, plan, permanent.cas.byName, ports),
     release,
   ]);
-  const orphans = await handleOrphans(writer, before.manifest, plan, options.prune);
+  const orphans = await handleOrphans(writer, before.manifest, plan, options);
   await writeManifest(plan, secrets, orphans, ports.random, options);
   return {
     directory,
@@ -196,26 +196,45 @@ async function ensurePermanentSecrets(
   return { cas, sshKeys: new Map(sshKeys) };
 }
 
-/** @returns a warning for each edited script that was kept */
-async function writeScripts(
-  plan: ClusterPlan,
-  renderScript: ScriptRenderer,
+/** The paths in the assets of the files that all scripts share. */
+export function sharedPaths(
+  { definition }: ClusterPlan,
+  { sharedFiles }: ScriptRenderer,
+): string[] {
+  return [...sharedFiles.keys()].map((name) => sharedScriptPath(definition, name));
+}
+
+/**
+ * Writes the boot scripts and their library.
+ * @param sshKeys the lines for authorized_keys, by node name
+ * @returns a warning for each edited script that was kept
+ */
+export async function writeScripts(
+  { definition, nodes }: ClusterPlan,
+  renderer: ScriptRenderer,
   writer: AssetWriter,
   sshKeys: ReadonlyMap<string, string>,
-  options: RenderOptions,
+  { overwriteScripts }: Pick<RenderOptions, "overwriteScripts">,
 ): Promise<readonly string[]> {
   const warnings: string[] = [];
-  await mapLimit(plan.nodes, fileConcurrency, async (node) => {
-    const { nodeName } = node.node;
-    const path = scriptPath(plan.definition, nodeName);
-    const text = renderScript(node, sshKeys.get(nodeName) ?? "");
-    const existing = options.overwriteScripts ? undefined : await writer.readText(path);
+  const write = async (path: string, text: string): Promise<void> => {
+    const existing = overwriteScripts ? undefined : await writer.readText(path);
     if (existing === undefined || existing === text) {
       return await writer.put(path, text, publicMode);
     }
     // Record the digest of the rendered script, so that `install` still notices the edit.
     writer.keep(path, new TextEncoder().encode(text));
     warnings.push(`${writer.fullPath(path)} was edited, and was kept`);
+  };
+  await mapLimit(
+    [...renderer.sharedFiles],
+    fileConcurrency,
+    ([name, text]) => write(sharedScriptPath(definition, name), text),
+  );
+  await mapLimit(nodes, fileConcurrency, (node) => {
+    const { nodeName } = node.node;
+    const text = renderer.bootScript(node, sshKeys.get(nodeName) ?? "");
+    return write(scriptPath(definition, nodeName), text);
   });
   return warnings.sort();
 }
@@ -273,6 +292,8 @@ function gitignoreText({ definition: { scriptsDir, sshKeysDir }, cas }: ClusterP
     "!*/",
     "!/.gitignore",
     `!/${scriptsDir}/*.sh`,
+    `!/${scriptsDir}/cluster/*.sh`,
+    `!/${scriptsDir}/lib/**/*.sh`,
     `!/${sshKeysDir}/*.pub`,
     ...cas.map(({ certificatePath }) => `!/${certificatePath}`),
     `!/${assetPaths.manifest}`,

@@ -153,6 +153,7 @@ export function operationCommand(
     )
     .option("-y, --yes", "do not ask for confirmation")
     .option("--dry-run", "show what would happen, and exit")
+    .option("--allow-edited", "run scripts that were edited by hand")
     .option("--concurrency <number>", "number of parallel connections and uploads", parseCount, 50)
     .option(
       "--reconnect-timeout <minutes>",

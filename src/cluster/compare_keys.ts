@@ -2,7 +2,7 @@ import type { AcceptedKeys } from "../assets/accepted_keys.ts";
 import { quoteAll } from "../definition/quote.ts";
 import { AssetsError } from "../errors.ts";
 
-/** What `templates/shared_keys.sh` has printed on each master, by name. */
+/** What `lib/sessions/shared_keys.sh` has printed on each master, by name. */
 export type ReportedKeys = ReadonlyMap<string, string>;
 
 /** A kind of key that is not the same everywhere. */

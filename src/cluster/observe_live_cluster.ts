@@ -1,5 +1,4 @@
 import { daysUntil } from "../assets/pki/certificate_facts.ts";
-import { readStateScript } from "../assets/templates.ts";
 import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { apiServerAddress } from "../definition/endpoint.ts";
 import { nodePaths } from "../plan/node_paths.ts";
@@ -30,12 +29,12 @@ export interface ClusterInEffect {
 
 /** Reads all connected nodes, and compares them with the definition. */
 export async function observeLiveCluster(cluster: LiveCluster): Promise<ClusterInEffect> {
-  const { plan, runs, assets, ports, concurrency } = cluster;
+  const { plan, runs, assets, concurrency } = cluster;
   const isConnected = ({ nodeName }: NodeDefinition): boolean =>
     runs.nodes.has(nodeName) && !cluster.nodesOfOtherClusters.has(nodeName);
   const observed = await observeCluster(plan, plan.definition.workers.filter(isConnected), {
     concurrency,
-    program: await readStateScript(ports.files),
+    program: await runs.scripts.program("state"),
     async withConnection(node, use) {
       const failure = runs.failures.get(node.nodeName);
       if (failure !== undefined) throw failure;

@@ -1,4 +1,3 @@
-import { readStateScript } from "../assets/templates.ts";
 import { namesOf, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { apiServerAddress } from "../definition/endpoint.ts";
 import { PreconditionError } from "../errors.ts";
@@ -17,18 +16,18 @@ import { buildUpgradeState, listedNodes, type UpgradeState } from "./state/upgra
 
 /** Sends a request to nodes, by default to the masters, because a compromised worker must not decide about the cluster. */
 export async function queryCluster<Request extends StateRequest>(
-  { masters, ports }: LiveCluster,
+  { masters, runs }: LiveCluster,
   request: Request,
   nodes: readonly ConnectedNode[] = masters,
 ): Promise<QueryResults<Request>> {
-  return await queryConnected(nodes, request, await readStateScript(ports.files));
+  return await queryConnected(nodes, request, await runs.scripts.program("state"));
 }
 
 /** The members of etcd; undefined when no master can list them. */
 export async function queryEtcdMembers(
-  { masters, ports }: LiveCluster,
+  { masters, runs }: LiveCluster,
 ): Promise<readonly EtcdMember[] | undefined> {
-  return await fetchEtcdMembers(masters, await readStateScript(ports.files));
+  return await fetchEtcdMembers(masters, await runs.scripts.program("state"));
 }
 
 /** The nodes that any API server lists. */
@@ -53,8 +52,8 @@ export async function queryUpgradeState(cluster: LiveCluster): Promise<UpgradeSt
 }
 
 /** Names of the masters whose own API server is ready. */
-export async function findReadyMasters({ masters, ports }: LiveCluster): Promise<string[]> {
-  const program = await readStateScript(ports.files);
+export async function findReadyMasters({ masters, runs }: LiveCluster): Promise<string[]> {
+  const program = await runs.scripts.program("state");
   const ownAddress = (node: NodeDefinition): string[] => [apiServerAddress(node)];
   const { answers } = await queryConnected(masters, "ready", program, ownAddress);
   return masters.flatMap(({ node }) => {

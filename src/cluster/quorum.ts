@@ -93,7 +93,7 @@ export function quorumHints(members: readonly Member[] | undefined): string[] {
 
 /**
  * Checks whether etcd keeps quorum when something is done to a member. The node checks the same rule again while it
- * holds the lock (`has_quorum_after` in `templates/operations/members.sh.eta`).
+ * holds the lock (`has_quorum_after` in `lib/shared/members.sh`).
  * @param peerUrl of the member; an unknown URL never affects quorum
  * @returns why not, in one sentence with the numbers; undefined when etcd keeps quorum
  */

@@ -1,11 +1,10 @@
-import { operationRenderer } from "../assets/render_script.ts";
-import { readTemplates } from "../assets/templates.ts";
 import { type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
 import { AssetsError, InterruptedError } from "../errors.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
 import type { Change, PlanDocument, Stage } from "./change.ts";
+import { onlyPlanned } from "./planned_scripts.ts";
 import { OperationSequence } from "./sequence.ts";
 
 /** How far a change has come. */
@@ -38,7 +37,7 @@ export async function carryOut(
   const total = new OperationSequence(cluster.runs);
   const { stages } = change;
   for (const [index, stage] of stages.entries()) {
-    const sequence = new OperationSequence(await runsFor(stage, cluster), cluster.show);
+    const sequence = new OperationSequence(runsFor(stage, cluster), cluster.show);
     let error: unknown;
     try {
       if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
@@ -75,9 +74,8 @@ export async function carryOut(
   return { outcomes: total.outcomes, finished: stages.length, error };
 }
 
-async function runsFor({ plan }: Stage, { runs, ports }: LiveCluster): Promise<ScriptRuns> {
-  if (plan === undefined) return runs;
-  return runs.withPlan(plan, operationRenderer(plan, await readTemplates(ports.files)));
+function runsFor({ plan, scripts }: Stage, { runs }: LiveCluster): Pick<ScriptRuns, "run"> {
+  return onlyPlanned(plan === undefined ? runs : runs.withPlan(plan), scripts);
 }
 
 /** Earlier stages change the record of the cluster. But another user may have rendered another definition, too. */

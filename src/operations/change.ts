@@ -3,6 +3,7 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
+import type { PlannedScript } from "./planned_scripts.ts";
 import type { OperationSequence } from "./sequence.ts";
 
 /** What a user can ask hakube to do to a cluster. It only reads: the stages of its change do the work. */
@@ -18,6 +19,8 @@ export interface Operation {
   readonly changesSettings?: boolean;
   /** Boot scripts that were edited by hand need the user's consent. */
   readonly runsBootScripts?: boolean;
+  /** It brings a cluster back. An edited library must not stop it, so it uses that of the binary then. */
+  readonly rescues?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
   readonly installsKeys?: boolean;
   /** The user needs no warning about certificates that expire. */
@@ -78,9 +81,11 @@ export interface Stage {
   readonly listsAll?: boolean;
   /** Names of the nodes that run scripts. */
   readonly nodes: readonly string[];
+  /** The operations that it can run. It runs no others. */
+  readonly scripts: readonly PlannedScript[];
   /** Names of the nodes that it drains. Those of one list are drained at the same time. */
   readonly drains?: readonly (readonly string[])[];
-  /** Its scripts are rendered from this plan, and not from that of the cluster. */
+  /** Its scripts get the values and files of this plan, where those of the cluster differ. */
   readonly plan?: ClusterPlan;
   /** Printed at its start if the change is of another operation, such as `apply`. */
   readonly document?: (() => PlanDocument | Promise<PlanDocument>) | undefined;

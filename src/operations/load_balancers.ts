@@ -5,6 +5,7 @@ import { queryKubernetesNodes } from "../cluster/query_cluster.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { Stage } from "./change.ts";
+import { scriptsOf } from "./planned_scripts.ts";
 import type { OperationSequence } from "./sequence.ts";
 
 /**
@@ -41,6 +42,7 @@ export async function loadBalancerStages(
     title: "update the list of masters on the other nodes",
     details: names,
     nodes: names,
+    scripts: scriptsOf(["load_balancer"]),
     plan,
     run: async (sequence) => void await Promise.all(names.map((name) => update(sequence, name))),
   }];

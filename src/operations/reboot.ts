@@ -18,6 +18,7 @@ import { type DocumentFields, jsonDocument } from "../json_document.ts";
 import { ask, type Change, type Operation } from "./change.ts";
 import { drainForecastFields, withDrainForecast } from "./drain_forecast.ts";
 import { type DrainLimits, drainNote } from "./drain_limits.ts";
+import { type PlannedScript, scriptsField, scriptsOf } from "./planned_scripts.ts";
 import { type OperationSequence, splitIntoBatches } from "./sequence.ts";
 
 export const rebootPlanDocument = jsonDocument("RebootPlan", {
@@ -33,6 +34,7 @@ export const rebootPlanDocument = jsonDocument("RebootPlan", {
   ),
   command: z.string().optional().describe("The command that runs on each node before it reboots."),
   ...drainForecastFields,
+  ...scriptsField,
 });
 
 /** What the user asks for. */
@@ -170,6 +172,7 @@ export function rebootChange(
       title: "reboot",
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
       nodes: [...new Set([...masters, coordinator, ...workers.flat()])],
+      scripts: rebootScripts(plan, request),
       drains: [...masters.map((name) => [name]), ...workers],
       run: (sequence) => rebootNodes(sequence, plan, coordinator, request),
     }],
@@ -188,6 +191,17 @@ export function rebootChange(
     ),
     confirmation: ask("Reboot these nodes?"),
   };
+}
+
+function rebootScripts(
+  { workers, resumes }: RebootPlan,
+  { drainSeconds }: RebootRequest,
+): PlannedScript[] {
+  const hasWorkers = workers.length > 0;
+  return [
+    ...scriptsOf([!resumes && "plan_reboot", hasWorkers && "uncordon_nodes"]),
+    ...scriptsOf([hasWorkers && "drain_nodes", "reboot_node"], { drainSeconds }),
+  ];
 }
 
 async function rebootNodes(

@@ -13,6 +13,7 @@ import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
 import { peerUrl } from "../plan/etcd_environment.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import type { Stage } from "./change.ts";
+import { scriptsOf } from "./planned_scripts.ts";
 
 /** What has to happen before keepalived on the masters gets a new list of peers. */
 export interface AddressRelease {
@@ -117,6 +118,7 @@ function releaseStage({ plan, runs }: LiveCluster, nodes: readonly NodeDefinitio
     title: "stop keepalived on masters that are not in the definition",
     details: nodes.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`),
     nodes: names,
+    scripts: scriptsOf(["release_address"]),
     plan: planCluster({ ...definition, masters: [...definition.masters, ...nodes] }),
     async run(sequence) {
       for (const name of names) {

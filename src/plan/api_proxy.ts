@@ -81,7 +81,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** The systemd service of `templates/api_failover.sh.eta`. It starts and stops with haproxy. */
+/** The systemd service of `lib/services/api_failover.sh`. It starts and stops with haproxy. */
 export const apiFailoverUnit = `[Unit]
 Description=Failover of the Kubernetes API for the pods on this node
 After=hakube-api-proxy.service

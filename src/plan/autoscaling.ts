@@ -5,6 +5,7 @@ import type {
 } from "../definition/cluster_definition.ts";
 import { nodePaths } from "./node_paths.ts";
 import type { PlannedFile } from "./plan.ts";
+import { toYaml } from "./yaml_documents.ts";
 
 /** The user and the group of the credential in `hakube user-data`. */
 export const autoscalingUser = "hakube:autoscaling";
@@ -13,16 +14,20 @@ export const autoscalingUser = "hakube:autoscaling";
 export const autoscalingSigner = "hakube.internal/autoscaling";
 
 /**
- * The service that lets machines join by themselves, on each master. Its script is `templates/autoscaling.sh.eta`.
+ * The service that lets machines join by themselves, on each master. Its script is `lib/services/autoscaling.sh`.
  */
 export function autoscalingFiles({ autoscaling }: ClusterDefinition): PlannedFile[] {
   if (autoscaling === undefined) return [];
-  return [{
+  const file = (path: string, content: string): PlannedFile => ({
     step: "autoscaling",
-    path: nodePaths.autoscalingService,
+    path,
     mode: "0644",
-    content: service,
-  }];
+    content,
+  });
+  return [
+    file(nodePaths.autoscalingService, service),
+    file(nodePaths.autoscalingPermissions, toYaml([...autoscalingPermissions])),
+  ];
 }
 
 const service = `# Written by hakube.

@@ -28,6 +28,7 @@ export const nodePaths = {
   snapshotService: "/etc/systemd/system/hakube-snapshot.service",
   snapshotTimer: "/etc/systemd/system/hakube-snapshot.timer",
   autoscalingScript: "/etc/hakube/autoscaling.sh",
+  autoscalingPermissions: "/etc/hakube/autoscaling.yaml",
   autoscalingService: "/etc/systemd/system/hakube-autoscaling.service",
   aptConfiguration: "/etc/apt/apt.conf.d/80hakube",
   aptLogins: "/etc/apt/auth.conf.d",

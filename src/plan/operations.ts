@@ -12,12 +12,12 @@ const ownCertificates = ({ source }: PlannedSecret): boolean => isIssuedPerRun(s
 
 const mirrorLogins = ({ source }: PlannedSecret): boolean => source.kind.endsWith("-login");
 
-/** The certificates and keys of a master, and the logins of apt. */
-const masterSecrets = ({ installAs }: PlannedSecret): boolean =>
-  installAs?.step === "pki" || installAs?.step === "packages";
+/** The certificates and keys of a master, and the logins for what it downloads. */
+const masterSecrets = (secret: PlannedSecret): boolean =>
+  secret.installAs?.step === "pki" || mirrorLogins(secret);
 
 /**
- * Operations on the nodes of a running cluster. Each has its own script, `templates/operations/NAME.sh.eta`, where the
+ * Operations on the nodes of a running cluster. Each has its own script, `lib/operations/NAME.sh`, where the
  * function `NAME_steps` lists the steps. The values select the node's secrets that are sent with the script.
  */
 const operations = {

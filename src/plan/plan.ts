@@ -29,7 +29,7 @@ export function getNodePlan({ nodes }: ClusterPlan, nodeName: string): NodePlan 
 
 /** A file without secrets that a boot script writes. */
 export interface PlannedFile {
-  /** The step that writes it, as in `templates/steps/`; `upgrade` stands for operations that run `kubeadm upgrade`. */
+  /** The step that writes it, as in `lib/steps/`; `upgrade` stands for operations that run `kubeadm upgrade`. */
   readonly step: string;
   /** Absolute, on the node. */
   readonly path: string;
@@ -48,7 +48,7 @@ export interface PlannedSecret {
 }
 
 export interface InstalledSecret {
-  /** The step that installs it, as in `templates/steps/`. */
+  /** The step that installs it, as in `lib/steps/`. */
   readonly step: "packages" | "containerd" | "pki" | "snapshots";
   /** Absolute, on the node. */
   readonly path: string;
@@ -128,6 +128,11 @@ export function sshKeyPath(definition: ClusterDefinition, nodeName: string): str
 /** Path of a node's boot script in the assets directory. */
 export function scriptPath(definition: ClusterDefinition, nodeName: string): string {
   return `${definition.scriptsDir}/${nodeName}.sh`;
+}
+
+/** Path of a file that all boot scripts share, such as `lib/run.sh`, in the assets directory. */
+export function sharedScriptPath(definition: ClusterDefinition, name: string): string {
+  return `${definition.scriptsDir}/${name}`;
 }
 
 /** Where the launcher unpacks the bundle on the node: in memory that is never swapped out. */

@@ -7,7 +7,7 @@ import { proxyEnvironment } from "./site/proxy.ts";
 /** Minutes that a master gives the one before it to take a snapshot. */
 const turnMinutes = 30;
 
-/** The timer that backs up etcd, on each master. The script that it starts is `templates/scheduled_snapshot.sh.eta`. */
+/** The timer that backs up etcd, on each master. The script that it starts is `lib/services/scheduled_snapshot.sh`. */
 export function snapshotFiles({ snapshots }: ClusterDefinition): PlannedFile[] {
   if (snapshots === undefined) return [];
   const file = (path: string, content: string): PlannedFile => ({

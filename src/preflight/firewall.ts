@@ -55,7 +55,7 @@ export async function completeFirewall(
 
 /**
  * Lists the rules that a firewall lacks.
- * @param accepted what it accepts, as in `templates/preflight/firewall.sh`. A node may report any text
+ * @param accepted what it accepts, as in `lib/preflight/firewall.sh`. A node may report any text
  */
 export function missingRules(
   definition: ClusterDefinition,

@@ -7,7 +7,7 @@ const definition = resolvedDefinition();
 const { masters: [m0], workers: [w0] } = definition;
 assert.ok(m0 && w0);
 
-/** Returns the missing rules as in `templates/preflight/firewall.sh`. */
+/** Returns the missing rules as in `lib/preflight/firewall.sh`. */
 const missing = (
   accepted: readonly string[],
   node: NodeDefinition = w0,

@@ -51,7 +51,7 @@ import { makeReport, type PreflightReport } from "./preflight_report.ts";
 export interface PreflightOptions extends NetworkOptions {
   /** The nodes to measure. */
   readonly nodes: readonly NodeDefinition[];
-  /** Text of `templates/preflight.sh`. */
+  /** Text of the parts in `lib/preflight/`. */
   readonly program: string;
   readonly assets: CheckContext["assets"];
   readonly opensFirewall: CheckContext["opensFirewall"];

@@ -4,7 +4,7 @@ import { RequestSession } from "../runs/request_session.ts";
 import { cleanLine } from "../safe_text.ts";
 
 /**
- * The protocol between hakube and `templates/preflight.sh`: one line per request and per answer. Answers are validated,
+ * The protocol between hakube and `lib/preflight/main.sh`: one line per request and per answer. Answers are validated,
  * because a machine may be compromised.
  */
 
@@ -165,7 +165,7 @@ const maxAnswerLength = 2 ** 20;
 
 /**
  * Starts the preflight script on a node.
- * @param text of `templates/preflight.sh`
+ * @param text of `lib/preflight/main.sh`
  * @throws ConnectionError `sudo` when the script cannot run as root, `lost`
  */
 export async function openPreflight(

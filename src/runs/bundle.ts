@@ -8,6 +8,7 @@ import { parseEncryptionKeys } from "../assets/encryption_keys.ts";
 import { issueNodeCertificate } from "../assets/kubernetes_ca.ts";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
+import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
 import { hostsToml } from "../plan/containerd_config.ts";
 import {
@@ -56,24 +57,32 @@ export interface Bundle {
 /**
  * Packs script, settings and secrets into a tar archive.
  * @param secrets by path below `secrets/`
+ * @param companions the library and the other files that the script reads, by their path next to it
  */
 export async function packBundle(
   script: string,
   settings: RunSettings,
   secrets: ReadonlyMap<string, Uint8Array>,
+  companions: ReadonlyMap<string, string> = new Map(),
 ): Promise<Bundle> {
   const archive = pack();
   const chunks = Array.fromAsync(archive as AsyncIterable<Uint8Array>);
   const add = (name: string, bytes: Uint8Array | string) =>
     archive.entry({ name, mode: 0o600, mtime: new Date(0) }, bytes as string);
   add("script.sh", script);
+  for (const [path, text] of companions) add(path, text);
   // A script refuses a bundle of another format.
   const format = earlierRelease(script) === "second" ? "1" : "2";
   add("run.json", `${JSON.stringify({ ...settings, format, hakubeVersion }, null, 2)}\n`);
   for (const [path, bytes] of secrets) add(`secrets/${path}`, bytes);
   archive.finalize();
   const bytes = Buffer.concat(await chunks);
-  return { bytes, sha256: sha256(bytes), scriptSha256: sha256(script) };
+  return { bytes, sha256: sha256(bytes), scriptSha256: runIdentity({ script, companions }) };
+}
+
+/** hakube attaches to a run with the same identity. That of a boot script is its checksum. */
+export function runIdentity({ script, companions }: RunCode): string {
+  return sha256(script + (companions.get(parametersFile) ?? ""));
 }
 
 /** How long a node can join with its certificate: longer than any run takes. */

@@ -6,7 +6,7 @@ import type { Bundle } from "./bundle.ts";
 import { type LineReader, type RemoteSession, startAsRoot, withTimeout } from "./remote_script.ts";
 
 export interface LauncherOptions {
-  /** Text of `templates/launcher.sh`. */
+  /** Text of the parts in `lib/launcher/`. */
   readonly launcher: string;
   readonly nodeName: string;
   readonly runner: Runner;
@@ -122,7 +122,7 @@ export class LauncherSession {
 }
 
 /**
- * The protocol between hakube and the launcher (`templates/launcher.sh`): one line per request and per answer. Answers
+ * The protocol between hakube and the launcher (`lib/launcher/main.sh`): one line per request and per answer. Answers
  * are validated, because a node may be compromised.
  */
 

@@ -109,7 +109,7 @@ Deno.test("parseAnswer() rejects invalid answers", () => {
   assert.equal(parseAnswer('{"hakube":"started"'), undefined);
 });
 
-/** The requests that `templates/launcher.sh` accepts. */
+/** The requests that `lib/launcher/main.sh` accepts. */
 const number = "(0|[1-9][0-9]{0,14})";
 const request = new RegExp(
   `^(start [0-9a-z-]+ [0-9a-f]{64} ${number} [0-9a-f]{64} [A-Za-z0-9@._-]+|attach [0-9a-z-]+ ${number}|quit)$`,

@@ -1,5 +1,5 @@
 import type { CheckedAssets } from "../assets/check_assets.ts";
-import { sha256 } from "../assets/digest.ts";
+import type { RunCode } from "../assets/scripts/runnable_scripts.ts";
 import type { Semaphore } from "../concurrency.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
 import type { ClusterPlan, PlannedSecret } from "../plan/plan.ts";
@@ -9,6 +9,7 @@ import {
   bundleSecrets,
   createSecretMask,
   packBundle,
+  runIdentity,
   type RunSettings,
   SecretMask,
   type UserSecrets,
@@ -57,8 +58,8 @@ export interface NodeRun {
   readonly connected: ConnectedNode;
   /** Called for each upload, because hakube may know more by then. */
   readonly settings: () => RunSettings;
-  /** The text of the script. */
-  readonly script: () => Promise<string>;
+  /** Called when it is needed, so that the scripts of thousands of nodes are not in memory at once. */
+  readonly code: () => Promise<RunCode>;
   /** The secrets of the node's plan that the script needs. */
   readonly secrets: readonly PlannedSecret[];
   readonly onFact: OnFact;
@@ -78,7 +79,7 @@ export async function runOnNode(context: RunContext, run: NodeRun): Promise<Node
 }
 
 async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Promise<NodeOutcome> {
-  const { connected, settings, script, onFact } = run;
+  const { connected, settings, code, onFact } = run;
   const node = connected.node.nodeName;
   let follower: RunFollower | undefined;
   let mask = new SecretMask([]);
@@ -97,8 +98,11 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
       connected,
       follower,
       settings,
-      bundle: async (settings) => await packBundle(await script(), settings, secrets),
-      scriptSha256: async () => sha256(await script()),
+      bundle: async (settings) => {
+        const { script, companions } = await code();
+        return await packBundle(script, settings, secrets, companions);
+      },
+      scriptSha256: async () => runIdentity(await code()),
       // A master runs the same script for itself and for the cluster, so this may be its other run.
       mayAttach: settings().phase !== "cluster",
     });

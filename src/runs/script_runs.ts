@@ -1,5 +1,5 @@
 import type { CheckedAssets } from "../assets/check_assets.ts";
-import type { OperationRenderer } from "../assets/render_script.ts";
+import type { RunnableScripts } from "../assets/scripts/runnable_scripts.ts";
 import { semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
@@ -24,7 +24,7 @@ export interface ScriptRunsOptions extends ConnectOptions {
   /** The nodes to connect to in addition to all masters, in the definition's order. */
   readonly nodes: readonly NodeDefinition[];
   readonly userSecrets: UserSecrets;
-  readonly render: OperationRenderer;
+  readonly scripts: RunnableScripts;
   readonly logDirectory: string;
   /** Who runs the command, `user@host`. Other users see it when they run into this run. */
   readonly startedBy: string;
@@ -109,9 +109,14 @@ export class ScriptRuns implements AsyncDisposable {
     await node?.close();
   }
 
-  /** Uses the same connections, but renders operations from another plan. */
-  withPlan(plan: ClusterPlan, render: OperationRenderer): ScriptRuns {
-    return new ScriptRuns({ ...this.#options, plan, render }, this.#shared);
+  /** Uses the same connections, but gives operations the values of another plan. */
+  withPlan(plan: ClusterPlan): ScriptRuns {
+    return new ScriptRuns({ ...this.#options, plan }, this.#shared);
+  }
+
+  /** The code that the nodes get. */
+  get scripts(): RunnableScripts {
+    return this.#options.scripts;
   }
 
   /** The connected nodes, by name. */
@@ -145,20 +150,20 @@ export class ScriptRuns implements AsyncDisposable {
     return await runOnNode(this.#shared.context, { ...script, connected, settings });
   }
 
-  /** Runs one of the scripts in `templates/operations/` on a node of a running cluster. */
+  /** Runs one of the scripts in `lib/operations/` on a node of a running cluster. */
   async run(
     nodeName: string,
     operation: OperationName,
     inputs: ScriptInputs = {},
     onFact: OnFact = () => {},
   ): Promise<NodeOutcome> {
-    const nodePlan = getNodePlan(this.#options.plan, nodeName);
-    const script = withInputs(this.#options.render(operation, nodePlan), inputs);
+    const { plan, scripts } = this.#options;
+    const nodePlan = getNodePlan(plan, nodeName);
     return await this.runScript(nodeName, {
       phase: operation,
       name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
-      script: () => Promise.resolve(script),
+      code: () => scripts.operation(operation, nodeName, inputs, plan),
       secrets: operationSecrets(operation, nodePlan),
       onFact,
     });
@@ -172,16 +177,6 @@ export class ScriptRuns implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.nodes.values()].map((node) => node.close()));
   }
-}
-
-/**
- * hakube attaches to a run of an identical script. One master may do the same operation for several nodes, so scripts
- * with different inputs must differ in text.
- */
-function withInputs(script: string, inputs: ScriptInputs): string {
-  return Object.keys(inputs).length === 0
-    ? script
-    : `${script}# inputs: ${JSON.stringify(inputs)}\n`;
 }
 
 /** The common start of the ids of one command's runs. It sorts by time and is unique. */

@@ -1,13 +1,17 @@
 import { gzipSync } from "node:zlib";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
-import { renderUserData } from "../assets/render_script.ts";
+import { renderUserData } from "../assets/scripts/render_user_data.ts";
 import { readTemplates } from "../assets/templates.ts";
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
 import { autoscalingUser } from "../plan/autoscaling.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import { planNewWorker } from "../plan/plan_cluster.ts";
 import type { Ports } from "../ports.ts";
 import { bundleSecrets, type SecretSources } from "./bundle.ts";
+
+/** What clouds accept, in bytes. EC2 takes a file that gzip has compressed, but Hetzner only takes text. */
+export const userDataLimits = { ec2: 16 * 1024, hetzner: 32 * 1024 } as const;
 
 /** User data for cloud-init. */
 export interface UserData {
@@ -21,11 +25,13 @@ export interface UserData {
 /**
  * Creates the user data with which machines join by themselves. It contains what `install` sends to a worker, but its
  * credential can only request certificates.
+ * @param mustBeShort prefers Hetzner if the user data can fit only one of the limits
  */
 export async function createUserData(
   plan: ClusterPlan,
   ttlHours: number,
   sources: SecretSources & { readonly ports: Pick<Ports, "clock" | "files" | "random"> },
+  mustBeShort = false,
 ): Promise<UserData> {
   const { definition } = plan;
   const { assets, ports } = sources;
@@ -42,6 +48,18 @@ export async function createUserData(
   files.set("credential.conf", kubeconfigText(credential));
   const end = new Date(ports.clock.now().getTime() + ttlHours * 3_600_000);
   const expires = (credential.expiresEarly ?? end).toISOString();
-  const text = renderUserData(plan, await readTemplates(ports.files), { expires, files });
-  return { text, expires, compressedSize: gzipSync(text, { level: 9 }).length };
+  const templates = await readTemplates(ports.files);
+  const render = (isCompressed: boolean): UserData => {
+    const text = renderUserData(plan, templates, { expires, files }, isCompressed);
+    return { text, expires, compressedSize: gzipSync(text, { level: 9 }).length };
+  };
+  const [short, plain] = [render(true), render(false)];
+  const fitsEc2 = ({ compressedSize }: UserData): boolean => compressedSize <= userDataLimits.ec2;
+  const isPlain = fitsEc2(plain) && (isForEc2(definition) || !fitsEc2(short));
+  return isPlain && !mustBeShort ? plain : short;
+}
+
+/** Whether the machines can only be on EC2. */
+export function isForEc2({ hooks }: ClusterDefinition): boolean {
+  return hooks.preinstall?.reference === "aws";
 }

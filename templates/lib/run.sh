@@ -1,38 +1,43 @@
-# ---------------------------------------------------------------------------------------------------------
-# How a step runs
-
-main() {
-  case ${1:-} in
-    run) run ;;
-    '') declare -f <%= it.steps %>_steps ;;
-    *) "$@" ;;
-  esac
-}
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Runs a list of steps, and records each result in the journal.
 
 run() {
-  local phase<% if (it.bundledFiles.length > 0) { %> file<% } %>
+  local phase
   run_id=$(decision runId) phase=$(decision phase) number=0
   read -r script_sha256 _ < <(sha256sum "$script")
   # Make sure that the script and the bundle belong together, and to this node.
   [ "$(decision format)" = 2 ] || die 'this script and the hakube that sent it are not compatible'
-  [ "$(decision node)" = $node_name ] || die "this script is for $node_name, but it was sent to $(decision node)"
-<% if (it.bundledFiles.length > 0) { -%>
-  while read -r file; do
-    [ -f "$bundle/secrets/$file" ] || die "$file is missing from the bundle"
-  done <<'END'
-<%= it.bundledFiles.join("\n") %>
-END
-<% } -%>
-<% if (it.ownHooks?.length > 0) { -%>
-  # A syntax error in a hook must not stop the installation halfway.
-<% for (const hook of it.ownHooks) { -%>
-  check_only=yes /bin/bash "$script" <%= hook %> || exit 2
-<% } } -%>
-  steps=$(declare -f "${phase}_steps" | grep --count --extended-regexp '^ *(step|wait_step|hook|check) ')
+  [ "$(decision node)" = "$node_name" ] || die "this script is for $node_name, but it was sent to $(decision node)"
+  if [ -z "$hakube_operation" ]; then assert_ready_to_install; fi
+  steps=$(list_steps "$phase" | wc --lines)
   mkdir -p "${journal%/*}"
   record "\"event\":\"run\",\"phase\":\"$phase\",\"of\":$steps,\"hakubeVersion\":\"$(decision hakubeVersion)\""
   "${phase}_steps"
 }
+
+# A missing secret or a syntax error in a hook must not stop the installation halfway.
+assert_ready_to_install() {
+  local name
+  for name in "${transient_secrets[@]}"; do assert_sent "$name"; done
+  for name in {package,containerd,pki,snapshot}_secrets; do if_listed "$name" assert_sent; done
+  for name in "${own_hooks[@]}"; do check_only=yes in_new_shell "$name" || exit 2; done
+}
+
+assert_sent() { [ -f "$bundle/secrets/$1" ] || die "$1 is missing from the bundle"; } # BUNDLED
+
+# list_steps PHASE: prints the steps instead of running them. So a list may only use the commands that are replaced here.
+# shellcheck disable=SC2317 # the list calls these functions
+list_steps() (
+  print_step() { printf '%-9s %-16s %5s  %s\n' "${FUNCNAME[1]}" "$1" "$2" "${*:3}"; }
+  step() { print_step "$@"; }
+  hook() { print_step "$@"; }
+  wait_step() { print_step "$@"; }
+  check() { print_step "$@"; }
+  report() { :; }
+  trap() { :; }
+  if [ ! -e "$bundle/run.json" ]; then decision() { :; }; fi
+  "$1_steps"
+)
 
 # Probes get this long because the machine may still be booting.
 readonly probe_seconds=240
@@ -63,9 +68,10 @@ hook() {
 # wait_step NAME SECONDS FUNCTION: a step that only waits or checks, so a user may stop the run in its waits
 wait_step() { may_stop=yes hook "$@"; }
 
-# with_timeout SECONDS FUNCTION: runs a function of this script in a new bash, and kills it after SECONDS.
-# The new bash keeps `set -e` working: bash ignores it in any command whose exit code is tested, for
-# example by `if`.
+# report FUNCTION: tells hakube a fact between two steps
+report() { "$@"; }
+
+# with_timeout SECONDS FUNCTION: like in_new_shell, but kills the function after SECONDS
 with_timeout() { timeout --kill-after=10 "$1" /bin/bash "$script" "$2" </dev/null; }
 
 # A user can ask the run to stop, with Ctrl-C or `hakube cancel`. The launcher then creates this file.
@@ -111,133 +117,3 @@ decision() {
     if [[ $line =~ $pattern ]]; then printf '%s\n' "${BASH_REMATCH[1]//\\\\/\\}"; fi
   done <"$bundle/run.json"
 }
-
-# ---------------------------------------------------------------------------------------------------------
-# Functions that steps share
-
-# die MESSAGE: fails the step, or a probe
-die() {
-  printf '%s\n' "$*" >&2
-  exit 1
-}
-
-# may_fail COMMAND...: runs a command whose failure is not an error. Its output is marked, so that hakube does not show
-# it as progress. The lines of wait_for stay as they are.
-may_fail() {
-  "$@" 2>&1 | sed --unbuffered --regexp-extended '/^(finished )?waiting for /!s/^/found: /' >&2
-  return "${PIPESTATUS[0]}"
-}
-
-# in_seconds NUMBER: prints when that will be, in seconds since the boot. SECONDS would follow the clock, which
-# can jump when a time server answers for the first time, or when a virtual machine continues.
-in_seconds() {
-  local uptime
-  IFS=. read -r uptime _ </proc/uptime
-  echo $((uptime + $1))
-}
-
-has_passed() { [ "$(in_seconds 0)" -ge "$1" ]; } # TIME
-
-# wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. On timeout, it prints the last output.
-# With may_stop=yes, it leaves the step if a user asks the run to stop. Set that only where nothing is half done.
-wait_for() {
-  local end what=$2 output
-  end=$(in_seconds "$1")
-  shift 2
-  echo "waiting for $what" >&2
-  until output=$("$@" 2>&1); do
-    if [ "${may_stop-}" = yes ] && is_asked_to_stop; then exit 75; fi
-    if has_passed "$end"; then
-      echo "timed out waiting for $what${output:+; last output: $output}" >&2
-      return 1
-    fi
-    sleep 1
-  done
-  echo "finished waiting for $what" >&2
-}
-
-# retry_for SECONDS COMMAND...: repeats a command that a short network failure can break
-retry_for() {
-  local end
-  end=$(in_seconds "$1")
-  shift
-  until "$@"; do
-    if has_passed "$end"; then return 1; fi
-    sleep 5
-    echo 'trying again' >&2
-  done
-}
-
-# write FILE MODE: writes standard input to the file. The file is replaced as a whole or not at all.
-write() {
-  mkdir -p "${1%/*}"
-  cat >"$1.hakube-new"
-  chmod "$2" "$1.hakube-new"
-  mv "$1.hakube-new" "$1"
-}
-
-# file_matches FILE MODE: fails the step unless the file has this mode and the content of standard input
-file_matches() {
-  if ! cmp --silent - "$1" || [ "0$(stat --format=%a "$1")" != "$2" ]; then
-    cat >/dev/null # otherwise the program that prints the text could fail first
-    die "$1 is missing, or its content or mode is wrong"
-  fi
-}
-
-<% if (it.ownHooks?.length > 0) { -%>
-# run_hook: runs the hook on standard input, which can use the variables and functions of this script. Its text
-# is data until then, so it cannot change this script.
-run_hook() {
-  local text mistakes
-  text=$(cat)
-  # bash only warns about a here-document without an end, but that is a mistake too.
-  if ! mistakes=$(/bin/bash -n 2>&1 <<<"$text") || [ -n "$mistakes" ]; then
-    echo "this hook has a syntax error: $mistakes" >&2
-    exit 2
-  fi
-  if [ -n "${check_only-}" ]; then return 0; fi
-<% if (it.proxy.length > 0) { -%>
-  export "${through_proxy[@]:1}"
-<% } -%>
-  eval "$text"
-}
-
-<% } -%>
-<% if (it.proxy.length > 0) { -%>
-# Downloads use the site's proxy. kubeadm, kubectl and etcdctl do not: they only talk to the cluster.
-readonly through_proxy=(env<% for (const [name, value] of it.proxy) { %> <%= name %>='<%= value %>'<% } %>)
-
-<% } -%>
-# has_loaded SERVICE FILE...: fails the step if one of the files changed after the service was last started
-# or reloaded. An earlier run may have been interrupted after it wrote the file.
-has_loaded() {
-  local loaded file
-  # Names of other time zones are ambiguous: BST is not only British.
-  loaded=$(TZ=UTC systemctl show --property=StateChangeTimestamp --value "$1")
-  [ -n "$loaded" ] || die "$1 has not been started" # date would take this for midnight
-  loaded=$(date --date="$loaded" +%s)
-  for file in "${@:2}"; do
-    [ "$(stat --format=%Y "$file")" -le "$loaded" ] || die "$1 has not loaded $file since it changed"
-  done
-}
-
-# download URL FILE [CURL-OPTION...]
-download() { retry_for 120 download_once "$@"; }
-
-download_once() {
-  <% if (it.proxy.length > 0) { %>"${through_proxy[@]}" <% } %>curl --fail --silent --show-error --location --proto '=http,https' \
-    --connect-timeout 10 --max-time 600 "${@:3}" --output "$2" "$1"
-}
-
-# secret_is_installed BUNDLED FILE MODE OWNER
-secret_is_installed() {
-  if ! cmp --silent "$bundle/secrets/$1" "$2" || [ "$(stat --format='0%a %U' "$2")" != "$3 $4" ]; then
-    die "$2 is missing, or its content, mode or owner is wrong"
-  fi
-}
-
-# install_secret BUNDLED FILE MODE OWNER: a file that is the same keeps its modification time
-install_secret() {
-  install -D --compare --mode="$3" --owner="$4" --group="$4" "$bundle/secrets/$1" "$2"
-}
-

@@ -1,5 +1,9 @@
 import { denoClock } from "../../src/adapters/deno_clock.ts";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
+import { checkAssets } from "../../src/assets/check_assets.ts";
+import { RunnableScripts } from "../../src/assets/scripts/runnable_scripts.ts";
+import { readTemplates } from "../../src/assets/templates.ts";
 import { bundleSecrets, packBundle } from "../../src/runs/bundle.ts";
 import type { InstallSite } from "../integration/install_site.ts";
 import { assetsIn } from "../integration/master_secrets.ts";
@@ -10,6 +14,10 @@ import { assetsIn } from "../integration/master_secrets.ts";
 async function writeBundles(site: InstallSite): Promise<void> {
   const assets = `${site.directory}/assets`;
   const ports = { clock: denoClock, random: denoRandom };
+  const checked = await checkAssets(site.plan, assets, { files: denoFiles }, {
+    allowEdited: false,
+  });
+  const scripts = new RunnableScripts(site.plan, checked, await readTemplates(denoFiles), "assets");
   for (const { node, secrets: planned } of site.plan.nodes) {
     const { nodeName } = node;
     const decision = {
@@ -21,13 +29,13 @@ async function writeBundles(site: InstallSite): Promise<void> {
       loginUser: "root",
       startedBy: "bench",
     } as const;
-    const script = await Deno.readTextFile(`${assets}/scripts/${nodeName}.sh`);
+    const { script, companions } = await scripts.boot(nodeName);
     const secrets = await bundleSecrets(site.plan, planned, {
       assets: assetsIn(assets),
       ports,
       credentials: new Map(),
     });
-    const { bytes } = await packBundle(script, decision, secrets);
+    const { bytes } = await packBundle(script, decision, secrets, companions);
     await Deno.writeFile(`${site.directory}/${nodeName}.tar`, bytes);
   }
 }

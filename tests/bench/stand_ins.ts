@@ -16,7 +16,7 @@ function prints(text: string): string {
 }
 
 /**
- * The programs that `templates/state.sh` and the launcher ask on a node of a healthy cluster, by name. None of them uses
+ * The programs that `lib/sessions/state.sh` and the launcher ask on a node of a healthy cluster, by name. None of them uses
  * the network.
  * @param units the output of `systemctl show`
  */

@@ -126,3 +126,63 @@ Deno.test("inspect shows the login user and the jump host in every format", asyn
     /^ {2}login +master0: as root, port 2222; .*: as ops/m,
   );
 });
+
+/** The text that a browser shows for a part of the page. */
+function textOf(html: string): string {
+  const characters = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'", "#x27": "'" };
+  return html.replaceAll(/<[^>]*>/g, "")
+    .replaceAll(
+      /&(amp|lt|gt|quot|#39|#x27);/g,
+      (_, name: keyof typeof characters) => characters[name],
+    );
+}
+
+Deno.test("inspect --html has each line of each script, and a step opens to all that it calls", async () => {
+  const files = await site();
+  await runInProcess(["render", ...place], { files });
+  await inspect(files, "--html", "/site/page.html");
+  const page = files.text("/site/page.html");
+  const shown = textOf(page);
+  const scripts = [...files.files.keys()].filter((path) => /^\/site\/assets\/.*\.sh$/.test(path));
+  assert.ok(scripts.length > 100);
+  for (const path of scripts) {
+    const text = files.text(path);
+    if (shown.includes(text)) continue;
+    assert.deepEqual(text.split("\n").filter((line) => !shown.includes(`${line}\n`)), [], path);
+  }
+  const step = (name: string): string =>
+    textOf(
+      page.split("<li ").find((part) => part.includes(`<strong>${name}</strong>`))?.split(
+        "</li>",
+      )[0] ?? "",
+    );
+  assert.match(
+    step("control-plane"),
+    /kubeadm reset --force[^]*delete node|delete node[^]*kubeadm reset --force/,
+  );
+  assert.match(step("etcd"), /member remove/);
+  assert.match(step("packages"), /apt-get --quiet|dnf --quiet/);
+  assert.match(step("access"), /tee --append/);
+  assert.doesNotMatch(step("access"), /kubeadm reset/);
+});
+
+Deno.test("inspect --summary says on one screen what changes on a machine", async () => {
+  const files = new ProgramFiles();
+  const definition = { masters: ["10.0.0.1", "10.0.0.2", "10.0.0.3"], workers: ["10.0.0.4"] };
+  files.edit("/site/cluster.json", JSON.stringify(definition));
+  const { code, stdout } = await inspect(files, "--summary");
+  assert.equal(code, 0);
+  assert.ok(stdout.split("\n").length <= 50, stdout);
+  const words = [
+    "kubeadm 1.",
+    "hakube-api-failover",
+    "tcp/10250",
+    "net.ipv4.ip_forward=1",
+    "swap off",
+  ];
+  for (const word of [...words, "api-failover.sh", "authorized_keys", "on masters also: etcd"]) {
+    assert.ok(stdout.includes(word), word);
+  }
+  assert.ok((await inspect(files)).stdout.startsWith(stdout));
+  assert.doesNotMatch((await inspect(files, "worker0", "--summary")).stdout, /tcp\/2379/);
+});

@@ -89,13 +89,15 @@ Deno.test("the manifest and the record name the hakube that wrote them, and keep
   });
   for (const path of [manifest, record]) {
     const { formatVersion, hakubeVersion: writer, later } = await read(files, path);
-    assert.deepEqual([formatVersion, writer, later], [2, hakubeVersion, { a: 1 }]);
+    assert.deepEqual([formatVersion, writer, later], [path === manifest ? 3 : 2, hakubeVersion, {
+      a: 1,
+    }]);
   }
 });
 
 Deno.test("commands refuse the files of a newer hakube, and change nothing", async () => {
   for (const path of [manifest, record]) {
-    for (const newer of [{ hakubeVersion: "99.0.0" }, { formatVersion: 3, clusterId: null }]) {
+    for (const newer of [{ hakubeVersion: "99.0.0" }, { formatVersion: 4, clusterId: null }]) {
       const files = await oldSite();
       await change(files, path, newer);
       const before = files.snapshot();

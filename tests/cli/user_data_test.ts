@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
 import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { SeededRandom } from "../fakes/seeded_random.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
 
 const userData = ["user-data", "/site/cluster.json", "--assets-dir", "/site/assets"];
@@ -39,4 +41,39 @@ Deno.test("user-data warns if EC2 would not accept it", async () => {
   const { code, stderr } = await runInProcess(userData, { files });
   assert.equal(code, 0);
   assert.match(stderr, /KiB after gzip, but EC2 accepts only 16 KiB/);
+});
+
+Deno.test("user-data fits EC2 and Hetzner with the defaults, and EC2 with the hooks for AWS", async () => {
+  for (const hooks of [{}, { preinstall: "aws", cloudProvider: "external" }]) {
+    const files = new ProgramFiles();
+    const masters = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+    const autoscaling = { namePrefix: "auto-" };
+    files.edit("/site/cluster.json", JSON.stringify({ masters, hooks, autoscaling }));
+    await runInProcess(["render", ...userData.slice(1)], { files });
+    const { code, stdout, stderr } = await runInProcess(userData, { files });
+    assert.deepEqual([code, stderr], [0, ""]);
+    assert.ok(gzipSync(stdout, { level: 9 }).length <= 16 * 1024);
+    assert.equal(stdout.length <= 32 * 1024, !("preinstall" in hooks));
+  }
+});
+
+Deno.test("user-data prefers EC2 if it can fit only one cloud, unless it has to be short", async () => {
+  const files = new ProgramFiles();
+  const masters = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+  const hooks = { postinstall: "./hook.sh" };
+  const definition = { masters, hooks, autoscaling: { namePrefix: "auto-" } };
+  files.edit("/site/cluster.json", JSON.stringify(definition));
+  // The two forms differ by some hundred bytes after gzip, so one of these hooks fits only the longer form.
+  for (let size = 100; size < 2000; size += 200) {
+    files.edit("/site/hook.sh", `echo ${new SeededRandom().bytes(size).toHex()}\n`);
+    await runInProcess(["render", ...userData.slice(1)], { files });
+    const { stdout, stderr } = await runInProcess(userData, { files });
+    if (stderr === "") continue;
+    assert.match(stderr, /^warning: .* but Hetzner accepts only 32 KiB; try --short\n$/);
+    assert.ok(gzipSync(stdout, { level: 9 }).length <= 16 * 1024);
+    const short = await runInProcess([...userData, "--short"], { files });
+    assert.deepEqual([short.stderr, short.stdout.length <= 32 * 1024], ["", true]);
+    return;
+  }
+  assert.fail("all hooks fit both clouds");
 });

@@ -73,7 +73,9 @@ function exitCodeEntries(): Entry[] {
 }
 
 function hookEntries(files: readonly SourceFile[], definition: ClusterDefinition): Entry[] {
-  const steps = files.filter(({ path }) => path.startsWith("templates/steps/"));
+  const steps = files.filter(({ path }) =>
+    /^templates\/lib\/(environment|steps|shared)/.test(path)
+  );
   const url = "http://proxy.example.com:3128";
   const proxy = proxyEnvironment({ ...definition, proxy: { http: url, https: url, noProxy: [] } });
   return [

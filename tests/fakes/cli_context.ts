@@ -16,6 +16,10 @@ export class ProgramFiles extends MemoryFiles {
   override read(path: string): Promise<Uint8Array | undefined> {
     return path.startsWith(templates) ? denoFiles.read(path) : super.read(path);
   }
+
+  override list(path: string): Promise<string[]> {
+    return path.startsWith(templates) ? denoFiles.list(path) : super.list(path);
+  }
 }
 
 export interface ProgramResult {

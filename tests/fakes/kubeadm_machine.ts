@@ -42,7 +42,7 @@ export function memberList(addresses: Readonly<Record<string, string>>): string 
   );
 }
 
-/** A node as `templates/state.sh` prints it. */
+/** A node as `lib/sessions/state.sh` prints it. */
 export function nodeLine(name: string, address: string, taints: readonly object[] = []): string {
   const addresses = JSON.stringify([{ type: "InternalIP", address }]);
   const ready = '{"status":"True"}';

@@ -10,7 +10,7 @@ import { nodePaths } from "../../src/plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import { controlPlaneManifests } from "./observed_masters.ts";
 
-/** Answers of `templates/state.sh` about what is in effect, for a cluster without changes by hand. */
+/** Answers of `lib/sessions/state.sh` about what is in effect, for a cluster without changes by hand. */
 
 function documents({ definition, release }: ClusterPlan): string[] {
   return definition.masters.slice(0, 1).flatMap((first) =>
@@ -77,6 +77,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     sysctls: "",
     kubeletCertificate: "notAfter=Nov  1 00:00:00 2037 GMT\n",
     keepalived: "",
+    services: `${service}  -\n`,
     running: onMaster(running.join("")),
     controlPlane: onMaster(controlPlaneManifests(wanted, history.kubernetesVersion)),
     manifests: onMaster("compared\n"),
@@ -85,12 +86,13 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
   };
 }
 
+/** The checksum of the script of each service. */
+const service = sha256("a service");
+
 function describeFiles(nodeName: string, { installed, script, secrets }: NodeHistory): string {
   const { node, files, secrets: planned } = getNodePlan(installed, nodeName);
   const line = (path: string, digest: string, mode = "0644", owner = "root") =>
     `${digest}  ${path}\n${mode} ${owner} 1000  ${path}\n`;
-  // Any script of a service will do.
-  const service = sha256(/<<'END_OF_SCRIPT'\n(.*?\n)END_OF_SCRIPT\n/s.exec(script)?.[1] ?? "");
   const other = sha256("");
   return [
     ...files.map(({ path, content, mode }) => line(path, sha256(content), mode)),

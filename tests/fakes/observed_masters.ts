@@ -10,7 +10,7 @@ import type { ClusterPlan } from "../../src/plan/plan.ts";
 
 type Answer = StateAnswer<"status">;
 
-/** The answer of `templates/state.sh` on a master of a healthy cluster. */
+/** The answer of `lib/sessions/state.sh` on a master of a healthy cluster. */
 export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
   const { definition } = plan;
   const { masters, kubernetesVersion, etcdVersion, containerdVersion } = definition;

@@ -4,6 +4,7 @@ import {
   type RenderOptions,
   type RenderReport,
 } from "../../src/assets/render_assets.ts";
+import type { ScriptRenderer } from "../../src/assets/render_script.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { NodePlan } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
@@ -16,6 +17,8 @@ import { SeededRandom } from "./seeded_random.ts";
 export function plainScript({ node }: NodePlan, loginPublicKey: string): string {
   return `#!/bin/bash\n# ${node.role} ${node.nodeName}\n# ${loginPublicKey}\n`;
 }
+
+export const plainScripts: ScriptRenderer = { bootScript: plainScript, sharedFiles: new Map() };
 
 /** Renders definitions into the same directory, again and again, like a user. */
 export class Rendering<SomeFiles extends Files> {
@@ -30,7 +33,7 @@ export class Rendering<SomeFiles extends Files> {
     options: Partial<RenderOptions> = {},
   ): Promise<RenderReport> {
     const plan = planCluster(resolvedDefinition(overrides));
-    return renderAssets(plan, plainScript, this.directory, this, {
+    return renderAssets(plan, plainScripts, this.directory, this, {
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,

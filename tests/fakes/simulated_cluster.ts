@@ -88,6 +88,8 @@ export class SimulatedCluster {
   readonly runs: string[] = [];
   /** The nodes of each login in the last command. */
   readonly logins: string[] = [];
+  /** The code that nodes got in the last command: programs, and all files of bundles that are not data. */
+  readonly received: string[] = [];
   /** Names of the nodes that do not answer. */
   readonly unreachable = new Set<string>();
   /** The run that fails. */
@@ -152,7 +154,7 @@ export class SimulatedCluster {
 
   /** The same with another environment, and without the definition. */
   async run(words: readonly string[], environment: ProgramEnvironment): Promise<ProgramResult> {
-    this.runs.length = this.logins.length = 0;
+    this.runs.length = this.logins.length = this.received.length = 0;
     const now = this.clock.now().toISOString();
     return await runInProcess(words, { files: this.files, now, ssh: this.#ssh(), ...environment });
   }
@@ -279,6 +281,11 @@ export class SimulatedCluster {
   async #runScript(name: string, bundle: ReadonlyMap<string, string>): Promise<boolean> {
     const { phase, force, days, leaving, first } = JSON.parse(bundle.get("run.json") ?? "");
     this.runs.push(`${name} ${phase}`);
+    for (const [path, text] of bundle) {
+      if (!/^(?:secrets\/|values\/|files\/|(?:run|parameters)\.json$)/.test(path)) {
+        this.received.push(text);
+      }
+    }
     if (this.runs.at(-1) === this.failing) return false;
     // The command itself may have rendered it.
     if (this.#isEdited) {
@@ -306,11 +313,14 @@ export class SimulatedCluster {
       this.#installSecrets(name, bundle);
       if (isDue(apiCertificate, days)) await this.#renewWithKubeadm(name);
     }
-    // These are the scripts with the step node-certificate.
-    const probe = /kubelet_pair\.crt -noout -checkend \$\(\((\d+) /.exec(
-      bundle.get("script.sh") ?? "",
-    );
-    if (probe && isDue(kubeletCertificate, probe[1])) this.#installKubeletCertificate(name, bundle);
+    const steps = phase === "node" ? "script.sh" : `lib/operations/${phase}.sh`;
+    const renewalDays = /^renewal_days=(\d+)$/m.exec(bundle.get("script.sh") ?? "")?.[1];
+    if (
+      /step node-certificate/.test(bundle.get(steps) ?? "") &&
+      isDue(kubeletCertificate, renewalDays)
+    ) {
+      this.#installKubeletCertificate(name, bundle);
+    }
     return true;
   }
 
@@ -335,7 +345,7 @@ export class SimulatedCluster {
         }
         return Promise.resolve({
           user: "root",
-          run: async (command) => channelTo(await start(nodeName, command)),
+          run: async (command) => channelTo(await start(nodeName, command), this.received),
           interactive: () => Promise.reject(new Error("unexpected interactive shell")),
           [Symbol.asyncDispose]: () => Promise.resolve(),
         });
@@ -519,7 +529,7 @@ async function unpack(bundle: Uint8Array): Promise<Map<string, string>> {
   return files;
 }
 
-function channelTo({ greeting, answer }: Program): SshChannel {
+function channelTo({ greeting, answer }: Program, received: string[]): SshChannel {
   const { promise: exit, resolve } = Promise.withResolvers<{ code: number; signal: undefined }>();
   const stdout = new Readable({ read: () => {} });
   let isOver = false;
@@ -531,6 +541,8 @@ function channelTo({ greeting, answer }: Program): SshChannel {
   let hasScript = false;
   const write = async (bytes: Uint8Array) => {
     const { pieces, isLast }: Output = hasScript ? await answer(bytes) : { pieces: [greeting] };
+    // The first line has the arguments.
+    if (!hasScript) received.push(new TextDecoder().decode(bytes).replace(/^set -- .*\n/, ""));
     hasScript = true;
     for (const piece of pieces) {
       const isRaw = typeof piece === "string" || piece instanceof Uint8Array;

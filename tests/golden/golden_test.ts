@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { goldenDirectory, goldenFiles, sampleNames } from "./rendered_samples.ts";
+import {
+  goldenDirectory,
+  goldenFiles,
+  planSample,
+  sampleNames,
+  sampleScripts,
+} from "./rendered_samples.ts";
 
 const remedy = "If this change is intended, run `deno task golden` and review the diff.";
 
@@ -27,6 +33,12 @@ Deno.test("every folder of golden files belongs to a sample", async () => {
     if (isDirectory) folders.push(name);
   }
   assert.deepEqual(folders.sort(), await sampleNames(), remedy);
+});
+
+Deno.test("with the defaults, a master's script has at most 700 lines, and a worker's 400", async () => {
+  for (const [name, script] of await sampleScripts(await planSample("minimal"))) {
+    assert.ok(script.split("\n").length - 1 <= (name.startsWith("master") ? 700 : 400), name);
+  }
 });
 
 /** Runs `diff -u`, which every machine with a shell has. Only failures need it. */

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
-import { type ScriptPhase, scriptSteps } from "../../src/assets/inspection/inspect_cluster.ts";
+import { type ScriptPhase, scriptSteps } from "../../src/assets/inspection/script_code.ts";
 import {
   clusterStepDescriptions,
   nodeStepDescriptions,
 } from "../../src/assets/inspection/step_descriptions.ts";
+import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { otherDefinitions } from "../fakes/other_definitions.ts";
+import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { planSample, sampleNames, sampleScripts } from "./rendered_samples.ts";
 
 Deno.test("inspect: every step of every sample has a description and functions", async () => {
@@ -11,12 +14,17 @@ Deno.test("inspect: every step of every sample has a description and functions",
     node: new Set(),
     cluster: new Set(),
   };
-  for (const sample of await sampleNames()) {
-    for (const script of (await sampleScripts(await planSample(sample))).values()) {
+  const plans = [
+    ...await Promise.all((await sampleNames()).map(planSample)),
+    // No sample has snapshots or autoscaling.
+    ...Object.values(otherDefinitions).map((keys) => planCluster(resolvedDefinition(keys))),
+  ];
+  for (const plan of plans) {
+    for (const script of (await sampleScripts(plan)).values()) {
       for (const phase of ["node", "cluster"] as const) {
         for (const { name, kind, functions } of scriptSteps(script, phase)) {
           seen[phase].add(name);
-          assert.equal(functions.length, kind === "step" ? 2 : 1, `${sample} ${name}`);
+          assert.equal(functions.length, kind === "step" ? 2 : 1, name);
         }
       }
     }

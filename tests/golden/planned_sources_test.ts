@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { earlierNetworkFiles } from "../../src/plan/network/network_downloads.ts";
 import { plannedSources } from "../../src/plan/sources/planned_sources.ts";
-import { planSample, sampleNames, sampleScripts } from "./rendered_samples.ts";
+import { completeScripts, planSample, sampleNames } from "./rendered_samples.ts";
 
 const imageName = /\b(?:registry\.k8s\.io|ghcr\.io|quay\.io|docker\.io)\/[a-z0-9./-]+:[\w.-]+/g;
 
@@ -10,7 +10,7 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
     await t.step(sample, async () => {
       const plan = await planSample(sample);
       const sources = plannedSources(plan);
-      const scripts = [...(await sampleScripts(plan)).values()].join("\n");
+      const scripts = [...(await completeScripts(plan)).values()].join("\n");
       const listed = new Set(sources.images.map(({ tagged }) => tagged));
       const named = new Set(scripts.match(imageName));
       assert.ok(named.size >= 5);
@@ -19,7 +19,7 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
       const others = [...listed].filter((image) => !named.has(image));
       assert.ok(others.every((image) => !image.startsWith("registry.k8s.io/")), others.join());
 
-      const sums = new Set(scripts.match(/\b[0-9a-f]{64}\b/g));
+      const sums = new Set(scripts.match(/(?<!^library_sha256=)\b[0-9a-f]{64}\b/gm));
       assert.deepEqual(
         sums,
         new Set(
@@ -40,7 +40,7 @@ Deno.test("images: the list contains all packages that a script installs", async
     await t.step(sample, async () => {
       const plan = await planSample(sample);
       const { repositories, distributionPackages } = plannedSources(plan);
-      const scripts = [...(await sampleScripts(plan)).values()].join("\n");
+      const scripts = [...(await completeScripts(plan)).values()].join("\n");
       const listed = new Set([
         ...distributionPackages,
         ...repositories.flatMap(({ packages }) => packages.map(({ name }) => name)),

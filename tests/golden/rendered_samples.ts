@@ -1,12 +1,13 @@
 import { parse } from "node:path";
 import { fileURLToPath } from "node:url";
+import { structuredPatch } from "diff";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { createEd25519KeyFile, extractPublicKey } from "../../src/assets/openssh_key.ts";
-import { operationRenderer, scriptRenderer } from "../../src/assets/render_script.ts";
+import { operationValuesFile, scriptRenderer } from "../../src/assets/render_script.ts";
+import { partsOfScript, partText, readLibrary } from "../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
 import type { ClusterPlan, NodePlan, PlannedSecret } from "../../src/plan/plan.ts";
-import { operationNames } from "../../src/plan/operations.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { SeededRandom } from "../fakes/seeded_random.ts";
@@ -39,71 +40,77 @@ export async function planSample(name: string): Promise<ClusterPlan> {
 
 /** Renders all boot scripts of a plan, by node name. The SSH keys are always the same. */
 export async function sampleScripts(plan: ClusterPlan): Promise<Map<string, string>> {
-  const renderScript = scriptRenderer(plan, await readTemplates(denoFiles));
+  const renderer = scriptRenderer(plan, await readTemplates(denoFiles));
   return new Map(
-    plan.nodes.map((node) => [node.node.nodeName, renderScript(node, sampleKey(node))]),
+    plan.nodes.map((node) => [node.node.nodeName, renderer.bootScript(node, sampleKey(node))]),
   );
 }
 
-/** Extracts the script of `hakube-api-failover` from a boot script, if it has one. */
-export function failoverScript(bootScript: string): string | undefined {
-  return bootScript.match(/api-failover\.sh 0755 .*\n([^]*?)^END_OF_SCRIPT/m)?.[1];
-}
-
-/** The operations that also run on workers. */
-const workerOperations = [
-  "api_address",
-  "apply_settings",
-  "start_services",
-  "upgrade_node",
-  "reboot_node",
-  "ssh_key",
-  "clean",
-  "restart_kubelet",
-  "renew_kubelet",
-  "load_balancer",
-];
-
-/** Renders the scripts of all operations for a node, by operation name. */
-export async function operationScripts(
-  plan: ClusterPlan,
-  node: NodePlan,
-): Promise<Map<string, string>> {
-  const render = operationRenderer(plan, await readTemplates(denoFiles));
-  const operations = operationNames.filter((name) =>
-    (node.node.role === "master" || workerOperations.includes(name)) &&
-    (name !== "load_balancer" || plan.definition.loadBalancer.type !== "external")
-  );
-  return new Map(operations.map((operation) => [operation, render(operation, node)]));
-}
-
-/** The only sample with golden files for operations. */
-const sampleWithOperations = "ha";
+/** The only sample whose golden files are complete. It has all defaults. */
+const completeSample = "minimal";
 
 /**
- * Renders the golden files of a sample: the scripts and bundle contents of two masters and one worker. The files of the
- * other nodes differ only in names and addresses.
+ * Renders the golden files of a sample. Most are the differences from another file, so that a change of a template
+ * shows only once.
  * @returns texts by file name
  */
 export async function goldenFiles(sample: string): Promise<Map<string, string>> {
+  const own = await renderedFiles(sample);
+  const complete = sample === completeSample ? own : await renderedFiles(completeSample);
+  return new Map(own.flatMap(({ kind, name, text }, index): [string, string][] => {
+    // The second master differs least from the first.
+    const base = own.slice(0, index).find((one) => one.kind === kind) ??
+      complete.find((one) => one.kind === kind);
+    if (base === undefined || base === own[index]) return [[name, text]];
+    const from = own.includes(base) ? base.name : `../${completeSample}/${base.name}`;
+    return base.text === text
+      ? []
+      : [[`${name}.diff`, `--- ${from}\n${differences(base.text, text)}`]];
+  }));
+}
+
+interface RenderedFile {
+  /** Files of the same kind are compared. */
+  readonly kind: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The scripts and bundle contents of two masters and one worker. Other nodes differ only in names and addresses. */
+async function renderedFiles(sample: string): Promise<RenderedFile[]> {
   const plan = await planSample(sample);
-  const scripts = await sampleScripts(plan);
+  const renderer = scriptRenderer(plan, await readTemplates(denoFiles));
   const masters = plan.nodes.filter(({ node }) => node.role === "master").slice(0, 2);
   const workers = plan.nodes.filter(({ node }) => node.role === "worker").slice(0, 1);
-  const files = new Map([...masters, ...workers].flatMap((node) => {
-    const { nodeName } = node.node;
-    return [
-      [`${nodeName}.sh`, scripts.get(nodeName) ?? ""],
-      [`${nodeName}.bundle.txt`, bundleListing(node)],
-    ] as const;
-  }));
-  if (sample !== sampleWithOperations) return files;
-  for (const node of [...masters.slice(0, 1), ...workers]) {
-    for (const [operation, text] of await operationScripts(plan, node)) {
-      files.set(`${node.node.nodeName}.${operation}.sh`, text);
-    }
-  }
-  return files;
+  const operations = renderer.sharedFiles.get(operationValuesFile) ?? "";
+  return [
+    ...[...masters, ...workers].flatMap((node) => {
+      const { nodeName, role } = node.node;
+      // With the checksum, every change of the library would change the files of all samples.
+      const text = renderer.bootScript(node, sampleKey(node))
+        .replace(/^library_sha256=\w{64}$/m, "library_sha256=CHECKSUM");
+      return [
+        { kind: role, name: `${nodeName}.sh`, text },
+        { kind: `${role} bundle`, name: `${nodeName}.bundle.txt`, text: bundleListing(node) },
+      ];
+    }),
+    { kind: "operations", name: "operations.sh", text: operations },
+  ];
+}
+
+/** The changed lines, without their numbers, which would change with every line above them. */
+function differences(before: string, after: string): string {
+  const { hunks } = structuredPatch("", "", before, after, undefined, undefined, { context: 0 });
+  return hunks.flatMap(({ lines }) => ["@@", ...lines]).map((line) => `${line}\n`).join("");
+}
+
+/** The boot script of each node, followed by the parts of the library that it loads. */
+export async function completeScripts(plan: ClusterPlan): Promise<Map<string, string>> {
+  const library = await readLibrary(denoFiles);
+  return new Map([...await sampleScripts(plan)].map(([name, script]) => [
+    name,
+    script + partsOfScript(script).map((part) => partText(library, part)).join(""),
+  ]));
 }
 
 /** Creates an SSH key that is always the same for a node. */

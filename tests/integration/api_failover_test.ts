@@ -4,7 +4,8 @@ import { apiProxyConfiguration } from "../../src/plan/api_proxy.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
-import { failoverScript, sampleScripts } from "../golden/rendered_samples.ts";
+import { callFunction } from "../fakes/local_scripts.ts";
+import { sampleScripts } from "../golden/rendered_samples.ts";
 import { type LineProgram, startLineProgram } from "../infra/line_program.ts";
 import { denoProgram, startLoadBalancer } from "../infra/load_balancer.ts";
 import { outputOf } from "../run_program.ts";
@@ -54,8 +55,8 @@ async function startWorker(stack: AsyncDisposableStack) {
   const pod = stack.use(await makeNamespace());
   await run(worker, connectPod, `${pod.pid}`);
   const bootScript = (await sampleScripts(planCluster(definition))).get(node.nodeName);
-  const script = failoverScript(bootScript ?? "")
-    ?.replace(nodePaths.apiProxySocket, statsSocket);
+  const script = (await callFunction(bootScript ?? "", "failover_script"))
+    .replace(nodePaths.apiProxySocket, statsSocket);
   assert.ok(script);
   const command = ["unshare", "--mount", "bash", "-ec", runScript, "-", `${pod.pid}`, script];
   const failover = stack.use(startLineProgram([...network.enter(worker), ...command]));

@@ -4,11 +4,11 @@ import { parse } from "yaml";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
-import { operationRenderer, scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import type { OperationName } from "../../src/plan/operations.ts";
 import { getNodePlan } from "../../src/plan/plan.ts";
 import { bundleSecrets } from "../../src/runs/bundle.ts";
+import { bootRenderer, operationRenderer } from "../fakes/local_scripts.ts";
 import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { EtcdSite } from "./etcd_site.ts";
@@ -116,7 +116,7 @@ export class ApiSite implements AsyncDisposable {
     assert.ok(master);
     for (const { path, content } of master.files) await write(path, content);
     const templates = await readTemplates(denoFiles);
-    await write("/run/master.sh", scriptRenderer(plan, templates)(master, "ssh-ed25519 AAAA test"));
+    await write("/run/master.sh", bootRenderer(plan, templates)(master, "ssh-ed25519 AAAA test"));
     const render = operationRenderer(plan, templates);
     for (const operation of this.operations) {
       await write(`/run/${operation}.sh`, render(operation, master));

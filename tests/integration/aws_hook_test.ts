@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { renderUserData } from "../../src/assets/render_script.ts";
+import { renderUserData } from "../../src/assets/scripts/render_user_data.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { LineReader } from "../../src/runs/remote_script.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { withChange, withLocalLibrary } from "../fakes/local_scripts.ts";
 import { resolvedDefinition, resolvedNode } from "../fakes/resolved_definition.ts";
 import { sampleScripts } from "../golden/rendered_samples.ts";
 import { outputOf, type ProgramResult, runProgram } from "../run_program.ts";
@@ -30,9 +31,8 @@ const plan = planCluster(resolvedDefinition({
 
 /** The boot script for a machine on EC2, with this timeout for the metadata. */
 async function bootScript(seconds: number): Promise<string> {
-  const text = (await sampleScripts(plan)).get(nodeName) ?? "";
-  assert.ok(text.includes("wait_for 60 'the metadata"));
-  return text.replace("wait_for 60 'the metadata", `wait_for ${seconds} 'the metadata`);
+  const text = withLocalLibrary((await sampleScripts(plan)).get(nodeName) ?? "");
+  return await withChange(text, "preinstall_hook", "wait_for 60", `wait_for ${seconds}`);
 }
 
 /** A machine with a private network, in which it can reach only the metadata service. */

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { readLibrary } from "../../src/assets/scripts/library.ts";
+import { planSample, sampleScripts } from "../golden/rendered_samples.ts";
 import { dirname } from "node:path";
 import { outputOf } from "../run_program.ts";
 import { InstallSite } from "./install_site.ts";
@@ -54,20 +57,19 @@ sshTest(
     assert.ok(first.written.length > 40, JSON.stringify(first));
     const again = JSON.parse(await machine.hakube({}, ...args, "--json"));
     assert.deepEqual(again.written, []);
-    const golden = (await Array.fromAsync(Deno.readDir("tests/golden/site-with-mirrors")))
-      .map(({ name }) => name).filter((name) => name.endsWith(".sh"));
-    assert.ok(golden.length >= 2);
-    for (const name of golden) {
-      const script = await Deno.readTextFile(`${machine.root}/assets/scripts/${name}`);
-      const expected = await Deno.readTextFile(`tests/golden/site-with-mirrors/${name}`);
-      assert.equal(maskSecretParts(script), maskSecretParts(expected));
+    const rendered = (name: string) => Deno.readTextFile(`${machine.root}/assets/scripts/${name}`);
+    for (const [name, script] of await sampleScripts(await planSample("site-with-mirrors"))) {
+      assert.equal(maskKey(await rendered(`${name}.sh`)), maskKey(script));
+    }
+    for (const [part, text] of await readLibrary(denoFiles)) {
+      assert.equal(await rendered(`lib/${part}`), text);
     }
   },
 );
 
-/** Replaces the parts of a script that depend on generated secrets. */
-function maskSecretParts(script: string): string {
-  return script.replace(/[0-9a-f]{64}/g, "(digest)").replace(/ssh-ed25519 .*/g, "(key)");
+/** Replaces the generated SSH key in a script. */
+function maskKey(script: string): string {
+  return script.replace(/ssh-ed25519 .*/g, "(key)");
 }
 
 sshTest("the binary installs a cluster without any other program", async () => {

@@ -43,7 +43,7 @@ Deno.test("drain_node drains an unreachable machine only while the cluster still
       await using node = await leavingNode();
       await node.write("/run/ready", `${ready}\n`);
       // Do not wait a minute: `wait_for` tries only once.
-      await node.node.shell("sed --in-place 's/wait_for 70/wait_for 0/' /run/script.sh");
+      await node.change("drain_node", "wait_for 70", "wait_for 0");
       await node.writeDecisions({ ...decisions, reached: "no" });
       const { code } = await node.call("drain_node");
       assert.equal(code, drains ? 1 : 0);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { operationRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
+import { operationRenderer } from "../fakes/local_scripts.ts";
 import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { EtcdMember } from "./etcd_member.ts";

@@ -7,7 +7,7 @@ import { labProgram } from "./lab_program.ts";
 
 /**
  * Starts an API server, where a worker reports a kubelet version that contains the lines of other nodes. Prints the
- * nodes as `templates/state.sh` does, without its last line, which waits for requests. Then it adds a webhook without a
+ * nodes as `lib/sessions/state.sh` does, without its last line, which waits for requests. Then it adds a webhook without a
  * service, and writes the API server's refusals of new pods to a file.
  */
 const listNodes = `set -eu

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { bootRenderer } from "../fakes/local_scripts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { planSample } from "../golden/rendered_samples.ts";
 import { ScriptedNode } from "./scripted_node.ts";
@@ -15,7 +15,7 @@ async function masterOf(definition: ClusterDefinition): Promise<ScriptedNode> {
   const plan = planCluster(definition);
   const [master] = plan.nodes;
   assert.ok(master);
-  const script = scriptRenderer(plan, await readTemplates(denoFiles))(master, "ssh-ed25519 AAAA");
+  const script = bootRenderer(plan, await readTemplates(denoFiles))(master, "ssh-ed25519 AAAA");
   const node = await ScriptedNode.make();
   await node.write("/run/script.sh", script);
   return node;

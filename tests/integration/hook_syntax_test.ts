@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { bootRenderer, withLocalLibrary } from "../fakes/local_scripts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
+import { planSample, sampleScripts } from "../golden/rendered_samples.ts";
 import { parseScriptFiles } from "../property/bash.ts";
 import { runShellProgram } from "./shell_program.ts";
 
@@ -27,7 +28,7 @@ Deno.test("a script whose hook has a syntax error runs nothing", async (t) => {
       assert.ok(master);
       const path = await Deno.makeTempFile({ suffix: ".sh" });
       try {
-        const script = scriptRenderer(plan, templates)(master, "ssh-ed25519 AAAA test");
+        const script = bootRenderer(plan, templates)(master, "ssh-ed25519 AAAA test");
         await Deno.writeTextFile(path, script);
         const { code, stdout, stderr } = await runShellProgram("bash", [path, "preinstall_hook"]);
         // `install` recognizes syntax errors by this exit code.
@@ -60,9 +61,8 @@ Deno.test("a here-document in a script does not end at a delimiter inside a hook
   );
   const [planned] = plan.nodes;
   assert.ok(planned);
-  const bootFiles = planned.files.filter(({ step }) => step !== "upgrade");
-  const files = bootFiles.map((file) => ({ ...file, content: delimiters + file.content }));
-  const render = scriptRenderer(plan, await readTemplates(denoFiles));
+  const files = planned.files.map((file) => ({ ...file, content: delimiters + file.content }));
+  const render = bootRenderer(plan, await readTemplates(denoFiles));
   const script = render({ ...planned, files }, "ssh-ed25519 AAAA test");
   assert.deepEqual(
     await parseScriptFiles(script),
@@ -86,13 +86,16 @@ Deno.test("a here-document in a script does not end at a delimiter inside a hook
 });
 
 Deno.test("what the first probe of a step misses does not look like an error", async () => {
-  const script = new URL("../golden/minimal/master0.sh", import.meta.url).pathname;
+  const script = (await sampleScripts(await planSample("minimal"))).get("master0") ?? "";
+  const path = await Deno.makeTempFile({ suffix: ".sh" });
+  await Deno.writeTextFile(path, withLocalLibrary(script));
   const commands = `
-    . ${script} >/dev/null
+    . ${path} >/dev/null
     record() { :; }
     steps=1 number=0
     step etcd 10 etcd_is_started etcd_is_started`;
   const { code, stderr } = await runShellProgram("bash", ["-c", commands]);
+  await Deno.remove(path);
   assert.notEqual(code, 0);
   assert.match(stderr, /^found: (etcd \S+ is not installed)\n\1\n$/);
 });

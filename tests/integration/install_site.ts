@@ -5,7 +5,6 @@ import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
 import { renderAssets } from "../../src/assets/render_assets.ts";
 import { scriptRenderer } from "../../src/assets/render_script.ts";
-import { readTemplates } from "../../src/assets/templates.ts";
 import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
 import { checkIds } from "../../src/preflight/preflight_checks.ts";
 import { mapLimit } from "../../src/concurrency.ts";
@@ -14,6 +13,7 @@ import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { type ProgramResult, runProgram } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 import { makeKey, startSshd, type TestSshd } from "./sshd.ts";
+import { testTemplates } from "./test_templates.ts";
 
 const ports = { files: denoFiles, clock: denoClock, random: denoRandom };
 
@@ -200,12 +200,7 @@ export async function renderTestAssets(directory: string): Promise<ClusterPlan> 
   const noInput = () => Promise.resolve(new Uint8Array());
   const { definition } = await loadDefinition(path, ports, noInput, { allowTwoMasters: false });
   const plan = planCluster(definition);
-  const text = await Deno.readTextFile(new URL("boot_script.sh.eta", import.meta.url));
-  const { texts, launcher } = await readTemplates(denoFiles);
-  const renderer = scriptRenderer(plan, {
-    texts: new Map([...texts, ["master", text], ["worker", text]]),
-    launcher,
-  });
+  const renderer = scriptRenderer(plan, await testTemplates());
   await renderAssets(plan, renderer, `${directory}/assets`, ports, {
     overwriteSecrets: false,
     destroyCluster: undefined,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { withLocalLibrary } from "../fakes/local_scripts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { sampleScripts } from "../golden/rendered_samples.ts";
 import { outputOf } from "../run_program.ts";
@@ -28,7 +29,7 @@ Deno.test("masters share a virtual IP without multicast, next to a group with th
     const filter = "table inet test { chain in { type filter hook input priority 0;" +
       ` ip saddr != ${stranger} ip daddr 224.0.0.0/4 drop; }; }`;
     await outputOf([...enter, "nft", filter]);
-    await Deno.writeTextFile(script, scripts.get(nodeName) ?? "");
+    await Deno.writeTextFile(script, withLocalLibrary(scripts.get(nodeName) ?? ""));
     const configuration = await outputOf([...enter, "bash", script, "keepalived_configuration"]);
     running.set(privateIP, resources.use(await startKeepalived(enter, configuration)));
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { LauncherProcess } from "./launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 
-/** Tests what `templates/launcher.sh` reports about a run afterwards, also after a full disk or a restart. */
+/** Tests what `lib/launcher/main.sh` reports about a run afterwards, also after a full disk or a restart. */
 
 /** The record of the run's end. It is the last part of a launcher's output. */
 function endRecord(output: string): Record<string, string> {

@@ -12,7 +12,7 @@ import {
 import { LineReader } from "../../src/runs/remote_script.ts";
 import type { NodeNamespace } from "./node_namespace.ts";
 
-/** `templates/launcher.sh`. */
+/** `lib/launcher/main.sh`. */
 export const { launcher: launcherText } = await readTemplates(denoFiles);
 
 /** A launcher that runs on a node. Tests talk to it like hakube does. */

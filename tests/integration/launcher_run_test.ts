@@ -4,7 +4,7 @@ import { hakubeVersion } from "../../src/version.ts";
 import { LauncherProcess } from "./launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 
-/** Tests how `templates/launcher.sh` runs scripts, shows their output, and cleans up. */
+/** Tests how `lib/launcher/main.sh` runs scripts, shows their output, and cleans up. */
 
 /** Prints a line, waits for {@link resume}, and prints another line. */
 const waitingScript = "echo before; read -r _ <>/run/go; echo after";

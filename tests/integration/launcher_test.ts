@@ -7,7 +7,7 @@ import { Rendering } from "../fakes/rendering.ts";
 import { LauncherProcess } from "./launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 
-/** Tests which facts `templates/launcher.sh` reports, which requests it refuses, and that it leaves no files. */
+/** Tests which facts `lib/launcher/main.sh` reports, which requests it refuses, and that it leaves no files. */
 
 const noSuchHash = "0".repeat(64);
 

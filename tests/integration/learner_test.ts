@@ -23,16 +23,14 @@ async function learner(): Promise<ScriptedNode> {
   const master = await ScriptedNode.make();
   await master.addProgram("etcdctl", etcdctl(`https://${master.plan.node.privateIP}:2380`));
   // Do not wait for further attempts.
-  await master.node.shell("sed --in-place 's/wait_for 530/wait_for 0/' /run/script.sh");
+  await master.change("wait_for_quorum", "wait_for 530", "wait_for 0");
   return master;
 }
 
 Deno.test("wait_for_quorum promotes a learner whose replacement was interrupted", async () => {
   await using master = await learner();
   await master.writeDecisions({ etcd: "existing", quorumSeen: "yes" });
-  await master.node.shell(
-    "sed --in-place 's/wait_for 60 .etcd to have/wait_for 5 '\"'\"'etcd to have/' /run/script.sh",
-  );
+  await master.change("wait_for_quorum", "wait_for 60", "wait_for 5");
   const { code, stderr } = await master.call("wait_for_quorum");
   assert.equal(code, 0, stderr);
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import type { ClusterDefinition, Mirror } from "../../src/definition/cluster_definition.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { withLocalLibrary } from "../fakes/local_scripts.ts";
 import { resolvedDefinition, resolvedNode } from "../fakes/resolved_definition.ts";
 import { sampleScripts } from "../golden/rendered_samples.ts";
 import type { ProgramResult } from "../run_program.ts";
@@ -85,7 +86,7 @@ function sha256(data: string | Uint8Array): string {
 
 async function writeScript(node: NodeNamespace, definition: ClusterDefinition): Promise<void> {
   const script = (await sampleScripts(planCluster(definition))).get("m0") ?? "";
-  await Deno.writeTextFile(`${node.directory}/run/boot.sh`, script);
+  await Deno.writeTextFile(`${node.directory}/run/boot.sh`, withLocalLibrary(script));
 }
 
 async function apply(node: NodeNamespace, definition: ClusterDefinition): Promise<ProgramResult> {

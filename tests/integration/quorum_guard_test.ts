@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { operationRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { quorumViolation } from "../../src/cluster/quorum.ts";
+import { operationRenderer } from "../fakes/local_scripts.ts";
 import { guardedMembers, guardTable } from "../fakes/guard_table.ts";
 import { planSample } from "../golden/rendered_samples.ts";
 import { runShellProgram } from "./shell_program.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readSnapshotScript, readTemplates } from "../../src/assets/templates.ts";
 import { listBucket, readPage } from "../../src/cluster/snapshot/list_bucket.ts";
 import { SnapshotSession } from "../../src/cluster/snapshot/snapshot_session.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { s3Configuration, s3Download } from "../../src/plan/scheduled_snapshots.ts";
+import { bootRenderer } from "../fakes/local_scripts.ts";
 import { until } from "../e2e/timeline.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { outputOf } from "../run_program.ts";
@@ -79,7 +79,7 @@ Deno.test("only a snapshot that has been read back is a backup", async (t) => {
     const plan = planCluster(definitionFor(fault));
     const [m0] = plan.nodes;
     assert.ok(m0);
-    const boot = scriptRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
+    const boot = bootRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
     await member.addFile("/run/boot.sh", encode(boot));
     await member.addFile(
       nodePaths.s3Configuration,

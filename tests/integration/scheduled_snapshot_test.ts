@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readSnapshotScript, readTemplates } from "../../src/assets/templates.ts";
 import { readDecryptionKey } from "../../src/cli/session/age_secrets.ts";
 import { decryptSnapshot, type ReadKey } from "../../src/cluster/snapshot/fetch_snapshot.ts";
@@ -10,6 +9,7 @@ import type { Snapshots } from "../../src/definition/cluster_definition.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { s3Configuration, s3Download } from "../../src/plan/scheduled_snapshots.ts";
+import { bootRenderer } from "../fakes/local_scripts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { noTerminal } from "../fakes/typing_prompter.ts";
 import { outputOf, type ProgramResult } from "../run_program.ts";
@@ -49,7 +49,7 @@ Deno.test("the masters back up etcd to S3", async (t) => {
   assert.ok(m0);
 
   const encode = (text: string) => new TextEncoder().encode(text);
-  const bootScript = scriptRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
+  const bootScript = bootRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
   await member.addFile("/run/boot.sh", encode(bootScript));
   const script = await member.shell("bash /run/boot.sh snapshot_script");
   await member.addFile(nodePaths.snapshotScript, encode(script.stdout), 0o755);

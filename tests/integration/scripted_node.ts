@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { operationRenderer, scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import type { OperationName } from "../../src/plan/operations.ts";
 import type { NodePlan } from "../../src/plan/plan.ts";
+import { bootRenderer, operationRenderer, withChange } from "../fakes/local_scripts.ts";
 import { planSample } from "../golden/rendered_samples.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
@@ -31,7 +31,7 @@ export class ScriptedNode implements AsyncDisposable {
     assert.ok(nodePlan);
     const templates = await readTemplates(denoFiles);
     const text = operation === undefined
-      ? scriptRenderer(plan, templates)(nodePlan, "ssh-ed25519 AAAA test")
+      ? bootRenderer(plan, templates)(nodePlan, "ssh-ed25519 AAAA test")
       : operationRenderer(plan, templates)(operation, nodePlan);
     const scriptedNode = new ScriptedNode(nodePlan, await makeNodeNamespace());
     await scriptedNode.write(script, text);
@@ -54,6 +54,12 @@ export class ScriptedNode implements AsyncDisposable {
     const inside = `${this.node.directory}${path}`;
     await Deno.mkdir(inside.slice(0, inside.lastIndexOf("/")), { recursive: true });
     await Deno.writeTextFile(inside, text);
+  }
+
+  /** Changes a text in a function of the script, for example to wait less. */
+  async change(name: string, from: string, to: string): Promise<void> {
+    const text = await Deno.readTextFile(`${this.node.directory}${script}`);
+    await this.write(script, await withChange(text, name, from, to));
   }
 
   /** Calls a function of the script. */

@@ -1,28 +1,25 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import {
-  readAvailabilityProbe,
-  readPreflightScript,
-  readSnapshotScript,
-  readStateScript,
-} from "../../src/assets/templates.ts";
-import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
+import { operationValuesFile, scriptRenderer } from "../../src/assets/render_script.ts";
+import { type ProgramName, programParts, programText } from "../../src/assets/scripts/library.ts";
+import { readTemplates } from "../../src/assets/templates.ts";
 import { mapLimit } from "../../src/concurrency.ts";
-import type { ClusterPlan, NodePlan } from "../../src/plan/plan.ts";
+import type { ClusterPlan } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { libraryDirectory } from "../fakes/local_scripts.ts";
+import { otherDefinitions } from "../fakes/other_definitions.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import {
-  failoverScript,
-  operationScripts,
   planSample,
   sampleNames,
   sampleScripts,
   samplesDirectory,
 } from "../golden/rendered_samples.ts";
-import { launcherText } from "./launcher_process.ts";
 import { scriptShape } from "./script_shape.ts";
 import { runShellProgram } from "./shell_program.ts";
+
+const templates = await readTemplates(denoFiles);
 
 /** As many processes as the smallest test machine has processors. */
 const concurrency = 2;
@@ -49,14 +46,8 @@ async function lintScripts(plan: ClusterPlan): Promise<void> {
   const directory = await Deno.makeTempDir();
   try {
     const scripts = [...await sampleScripts(plan)];
-    const failover = failoverScript(scripts[0]?.[1] ?? "");
-    assert.equal(failover !== undefined, plan.definition.loadBalancer.type === "local");
-    if (failover !== undefined) scripts.push(["api-failover", failover]);
-    for (const node of firstOfEachRole(plan)) {
-      for (const [operation, text] of await operationScripts(plan, node)) {
-        scripts.push([`${node.node.nodeName}.${operation}`, text]);
-      }
-    }
+    const values = scriptRenderer(plan, templates).sharedFiles.get(operationValuesFile);
+    scripts.push(["operations", values ?? ""]);
     const paths = await Promise.all(scripts.map(async ([nodeName, text]) => {
       const path = `${directory}/${nodeName}.sh`;
       await Deno.writeTextFile(path, text);
@@ -69,57 +60,16 @@ async function lintScripts(plan: ClusterPlan): Promise<void> {
   }
 }
 
-/** The scripts of operations differ only in names and addresses between nodes with the same role. */
-function firstOfEachRole({ nodes }: ClusterPlan): NodePlan[] {
-  const roles = ["master", "worker"];
-  return roles.flatMap((role) => nodes.find(({ node }) => node.role === role) ?? []);
-}
+Deno.test("bash and shellcheck accept each file of the library as it is", async () => {
+  const paths = [...templates.library.keys()].map((part) => `${libraryDirectory}/${part}`);
+  await lint(paths);
+});
 
 Deno.test("bash and shellcheck accept every script of every sample", async (t) => {
   for (const sample of await sampleNames()) {
     await t.step(sample, async () => await lintScripts(await planSample(sample)));
   }
 });
-
-const [master] = resolvedDefinition().masters;
-const { hooks } = resolvedDefinition();
-assert.ok(master);
-const ownHook = { reference: "./x.sh", source: "file", text: "echo hello" } as const;
-
-/** Features that no sample uses. */
-const otherDefinitions: Readonly<Record<string, Partial<ClusterDefinition>>> = {
-  "no network, audit and encryption": {
-    hooks: {
-      ...hooks,
-      cloudProvider: "external",
-      networkProvider: { reference: "none", source: "bundled", text: "" },
-    },
-    audit: false,
-    encryptionAtRest: false,
-  },
-  "a custom network provider": {
-    hooks: { ...hooks, networkProvider: ownHook, postinstall: ownHook },
-  },
-  "weave, and a cloud": {
-    hooks: {
-      ...hooks,
-      cloudProvider: "external",
-      cloudProviderConfig: "./cloud.conf",
-      networkProvider: { reference: "weave", source: "bundled", text: "" },
-      cloudControllerManager: ownHook,
-    },
-  },
-  "the aws hooks, with a cloud configuration": {
-    hooks: {
-      ...hooks,
-      cloudProvider: "external",
-      cloudProviderConfig: "./cloud.conf",
-      preinstall: { reference: "aws", source: "bundled", text: "" },
-      cloudControllerManager: { reference: "aws", source: "bundled", text: "" },
-    },
-  },
-  "a single master": { masters: [master], workers: [] },
-};
 
 Deno.test("bash and shellcheck accept the scripts of other definitions", async (t) => {
   for (const [name, overrides] of Object.entries(otherDefinitions)) {
@@ -129,53 +79,15 @@ Deno.test("bash and shellcheck accept the scripts of other definitions", async (
   }
 });
 
-Deno.test("bash and shellcheck accept the script that backs up etcd", async () => {
-  const s3 = { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" };
-  const snapshots = { everySeconds: 3600, keep: 3, recipient: "age1", s3 };
-  const directory = await Deno.makeTempDir();
-  try {
-    const [[, bootScript = ""] = []] = [
-      ...await sampleScripts(planCluster(resolvedDefinition({ snapshots }))),
-    ];
-    const [boot, script] = [`${directory}/boot.sh`, `${directory}/snapshot.sh`];
-    await Deno.writeTextFile(boot, bootScript);
-    const { stdout } = await runShellProgram("bash", [boot, "snapshot_script"]);
-    assert.match(stdout, /^#!\/bin\/bash\n/);
-    await Deno.writeTextFile(script, stdout);
-    await lint([boot, script]);
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-});
-
-Deno.test("bash and shellcheck accept the launcher", async () => {
+Deno.test("bash and shellcheck accept the programs that hakube sends as one text", async () => {
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   try {
-    // Check it as a single file, like hakube sends it.
-    await Deno.writeTextFile(path, launcherText);
-    await lint([path]);
-  } finally {
-    await Deno.remove(path);
-  }
-});
-
-Deno.test("bash and shellcheck accept the scripts that query a running cluster", async () => {
-  const path = await Deno.makeTempFile({ suffix: ".sh" });
-  try {
-    for (const read of [readStateScript, readSnapshotScript, readAvailabilityProbe]) {
-      await Deno.writeTextFile(path, await read(denoFiles));
+    for (const name of Object.keys(programParts) as ProgramName[]) {
+      // Together, the parts must define all their variables, and use them.
+      const text = programText(name, templates.library);
+      await Deno.writeTextFile(path, text.replaceAll(/^# shellcheck shell=.*\n/gm, ""));
       await lint([path]);
     }
-  } finally {
-    await Deno.remove(path);
-  }
-});
-
-Deno.test("bash and shellcheck accept preflight's script", async () => {
-  const path = await Deno.makeTempFile({ suffix: ".sh" });
-  try {
-    await Deno.writeTextFile(path, await readPreflightScript(denoFiles));
-    await lint([path]);
   } finally {
     await Deno.remove(path);
   }

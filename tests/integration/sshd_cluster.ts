@@ -1,12 +1,11 @@
-import { fileURLToPath } from "node:url";
 import { Ssh2 } from "../../src/adapters/ssh2/ssh2.ts";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
 import { checkAssets } from "../../src/assets/check_assets.ts";
 import { renderAssets } from "../../src/assets/render_assets.ts";
-import { operationRenderer, scriptRenderer } from "../../src/assets/render_script.ts";
-import { readTemplates, type Templates } from "../../src/assets/templates.ts";
+import { scriptRenderer } from "../../src/assets/render_script.ts";
+import { RunnableScripts } from "../../src/assets/scripts/runnable_scripts.ts";
 import { allNodes, type ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { NodeOutcome, ProgressEvent } from "../../src/runs/run_events.ts";
 import { BuiltInConnector } from "../../src/ssh/built_in_connector.ts";
@@ -19,6 +18,7 @@ import { noTerminal } from "../fakes/typing_prompter.ts";
 import { launcherText } from "./launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 import { startSshd, type TestSshd } from "./sshd.ts";
+import { testTemplates, withoutKubernetes } from "./test_templates.ts";
 
 const files = denoFiles;
 const ports = { files, clock: denoClock, random: denoRandom, prompter: noTerminal };
@@ -85,7 +85,7 @@ export class SshdCluster implements AsyncDisposable {
 
   /** @param suffix text to append to every script */
   async render(suffix = ""): Promise<void> {
-    const renderer = scriptRenderer(this.plan, await testTemplates(suffix));
+    const renderer = scriptRenderer(this.plan, withoutKubernetes(await testTemplates(suffix)));
     await renderAssets(this.plan, renderer, this.assets, ports, {
       overwriteSecrets: false,
       destroyCluster: undefined,
@@ -183,13 +183,14 @@ export class SshdCluster implements AsyncDisposable {
     const never = new AbortController().signal;
     const { nodes = this.names, stop = never, leave = never, startedBy = "ann@admin" } = options;
     const login = await this.#login();
+    const assets = await checkAssets(this.plan, this.assets, { files }, { allowEdited: false });
     return await PlannedInstallation.open({
       plan: this.plan,
-      assets: await checkAssets(this.plan, this.assets, { files }, { allowEdited: false }),
+      assets,
       ports,
       nodes: allNodes(this.plan.definition).filter(({ nodeName }) => nodes.includes(nodeName)),
       connect: (node) => login.connect(node),
-      render: operationRenderer(this.plan, await testTemplates()),
+      scripts: new RunnableScripts(this.plan, assets, await testTemplates(), "assets"),
       launcher: launcherText,
       runner: "setsid",
       concurrency: options.concurrency ?? 50,
@@ -266,13 +267,4 @@ function definitionFor({ port, hostKeys }: TestSshd, workers: number): ClusterDe
     masters: [0, 1, 2].map((index) => node("master", index)),
     workers: Array.from({ length: workers }, (_, index) => node("worker", index)),
   });
-}
-
-/** The templates, with `boot_script.sh.eta` in place of every script that an installation runs. */
-async function testTemplates(suffix = ""): Promise<Templates> {
-  const template = new URL("boot_script.sh.eta", import.meta.url);
-  const text = await Deno.readTextFile(fileURLToPath(template)) + suffix;
-  const { texts, launcher } = await readTemplates(files);
-  const replaced = ["master", "worker", "operations/allow_return"];
-  return { texts: new Map([...texts, ...replaced.map((name) => [name, text] as const)]), launcher };
 }

@@ -6,7 +6,7 @@ import { openStateSession } from "../../src/cluster/state/state_protocol.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { processConnection } from "./process_connection.ts";
 
-/** Runs `templates/state.sh` on a machine without a network, where no part of a cluster answers. */
+/** Runs `lib/sessions/state.sh` on a machine without a network, where no part of a cluster answers. */
 
 const withoutNetwork = ["unshare", "--net"];
 

@@ -56,7 +56,7 @@ Deno.test("wait_for_clock continues on a site without time servers", async () =>
     "timedatectl",
     "case $* in *NTPSynchronized*) echo no ;; *NTP*) echo yes ;; esac",
   );
-  await node.node.shell("sed --in-place 's/wait_for 60/wait_for 0/' /run/script.sh");
+  await node.change("wait_for_clock", "wait_for 60", "wait_for 0");
   const { code, stdout, stderr } = await node.call("wait_for_clock");
   assert.equal(code, 0, stderr);
   assert.match(stderr, /^(waiting for the clock to be synchronized\n)timed out \1$/);

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { createUserData } from "../../src/runs/user_data.ts";
+import { bootRenderer } from "../fakes/local_scripts.ts";
 import { until } from "../e2e/timeline.ts";
 import { ApiSite } from "./api_site.ts";
 import { assetsIn } from "./master_secrets.ts";
@@ -38,7 +38,7 @@ async function writeUserData(api: ApiSite, seconds: number): Promise<void> {
   await expectSuccess(
     api,
     `rm -rf ${bundle}; source <(sed '$d' /run/user-data); write_bundle
-     sed -i '/addresses:/s/${member.address}/${newAddress}/' ${bundle}/script.sh`,
+     sed -i '/^node_addresses=/s/${member.address}/${newAddress}/' ${bundle}/script.sh`,
   );
 }
 
@@ -55,10 +55,13 @@ async function startServices(api: ApiSite): Promise<void> {
   const plan = autoscalingPlan(api);
   const [master] = plan.nodes;
   assert.ok(master);
-  const render = scriptRenderer(plan, await readTemplates(denoFiles));
+  const render = bootRenderer(plan, await readTemplates(denoFiles));
   const bootScript = new TextEncoder().encode(render(master, "ssh-ed25519 AAAA test"));
   await api.site.member.addFile("/run/boot.sh", bootScript);
-  await expectSuccess(api, "bash /run/boot.sh autoscaling_script >/run/service.sh");
+  await expectSuccess(
+    api,
+    "bash /run/boot.sh autoscaling_files write; bash /run/boot.sh autoscaling_script >/run/service.sh",
+  );
   for (const directory of ["/run/service1", "/run/service2"]) {
     const start = `RUNTIME_DIRECTORY=${directory} setsid bash /run/service.sh`;
     await expectSuccess(api, `mkdir ${directory}; ${start} &>${directory}/log </dev/null &`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { operationRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
+import { operationRenderer } from "../fakes/local_scripts.ts";
 import { EtcdSite } from "./etcd_site.ts";
 
 const bundle = "/run/hakube/bundle";

@@ -10,10 +10,14 @@ const dump = `() {
   printf '%s\\0' "$1" "$2" "$text"
 }`;
 
-const callAll = 'for f in $(compgen -A function | sed -n "/_files$/p"); do "$f" dump; done';
+/** Only the lists in the script itself. Functions of the library with such names would change this machine. */
+const callAll = `shopt -s extdebug
+for f in $(compgen -A function | sed -n '/_files$/p'); do
+  if [[ $(declare -F "$f") == *" $0" ]]; then "$f" dump; fi
+done`;
 
 /**
- * Parses a boot script with bash, and calls all its functions that write files, but only prints the files.
+ * Parses a boot script that has a local library with bash, and calls all its functions that write files, but only prints the files.
  * @returns the files
  * @throws AssertionError when bash prints an error
  */
@@ -22,7 +26,7 @@ export async function parseScriptFiles(script: string): Promise<ScriptFiles> {
   try {
     await Deno.writeTextFile(path, script);
     assert.equal(await runBash(["-n", path]), "");
-    const parts = (await runBash([path, "eval", callAll])).split("\0");
+    const parts = (await runBash(["-c", `. "$0" >/dev/null; ${callAll}`, path])).split("\0");
     const files: ScriptFiles = {};
     for (let at = 0; at + 2 < parts.length; at += 3) {
       const [file = "", mode = "", content = ""] = parts.slice(at, at + 3);

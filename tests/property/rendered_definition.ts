@@ -1,5 +1,4 @@
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { bundledHooks, readTemplates } from "../../src/assets/templates.ts";
 import { checkDefinition, type CheckedDefinition } from "../../src/definition/check_definition.ts";
 import type { DefinitionFacts } from "../../src/definition/definition_facts.ts";
@@ -11,6 +10,7 @@ import { checkMergedSettings } from "../../src/plan/check_merged_settings.ts";
 import { knownNetworks } from "../../src/plan/network/network_providers.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { releaseCatalog } from "../../src/plan/release_catalog.ts";
+import { bootRenderer } from "../fakes/local_scripts.ts";
 import { hookTexts, type WrittenDefinition } from "./valid_definitions.ts";
 
 /** The templates, read only once. */
@@ -54,7 +54,7 @@ export function createPlan(written: WrittenDefinition): ClusterPlan {
 
 /** The boot scripts by node name. */
 export function renderScripts(plan: ClusterPlan): Map<string, string> {
-  const renderScript = scriptRenderer(plan, templates);
+  const renderScript = bootRenderer(plan, templates);
   return new Map(
     plan.nodes.map((node) => [node.node.nodeName, renderScript(node, "ssh-ed25519 AAAA hakube")]),
   );

@@ -16,10 +16,9 @@ function reverseKeys(value: unknown): unknown {
   return Object.fromEntries(entries.reverse());
 }
 
-/** The files that a boot script writes. Files of the step `upgrade` belong to an operation. */
+/** The files that a boot script lists. */
 function plannedFiles({ files }: NodePlan): ScriptFiles {
-  const bootFiles = files.filter(({ step }) => step !== "upgrade");
-  return Object.fromEntries(bootFiles.map(({ path, mode, content }) => [path, { mode, content }]));
+  return Object.fromEntries(files.map(({ path, mode, content }) => [path, { mode, content }]));
 }
 
 Deno.test("a valid definition always renders the same bytes, independent of the order of its keys", () => {
@@ -71,7 +70,7 @@ Deno.test("kubeadm installs kube-proxy unless the definition says otherwise", ()
   const installsKubeProxy = (kubeadm: object) => {
     const definition = { masters: ["192.0.2.1"], hooks: { networkProvider: "none" }, kubeadm };
     const [script = ""] = renderScripts(createPlan(definition)).values();
-    return /^ {2}kubeadm init phase addon kube-proxy /m.test(script);
+    return /^uses_kube_proxy=yes$/m.test(script);
   };
   assert.ok(installsKubeProxy({}));
   const skipPhases = ["addon/kube-proxy"];

@@ -81,7 +81,8 @@ export function nodesByAsset({ nodes }: ClusterPlan): Map<string, string[]> {
       const path = sourceAsset(source);
       if (path === undefined) continue;
       const names = found.get(path) ?? [];
-      if (names.at(-1) !== node.nodeName) found.set(path, [...names, node.nodeName]);
+      if (names.at(-1) !== node.nodeName) names.push(node.nodeName);
+      found.set(path, names);
     }
   }
   return found;

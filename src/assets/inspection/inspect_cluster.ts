@@ -16,6 +16,7 @@ import {
   type InspectedCertificate,
   nodesByAsset,
 } from "./inspect_certificates.ts";
+import { type ScriptStep, scriptSteps } from "./script_code.ts";
 import {
   clusterStepDescriptions,
   nodeStepDescriptions,
@@ -34,6 +35,10 @@ export interface Inspection {
   /** Number of files that the next render would write; 0 if the assets are up to date. */
   readonly filesToRender: number;
   readonly directory: string;
+  /** The library and the values for operations, by their path next to the boot scripts. */
+  readonly sharedFiles: ReadonlyMap<string, string>;
+  /** The boot script of any node, as the next render writes it. */
+  script(nodeName: string): Promise<string>;
 }
 
 export interface InspectedNode {
@@ -80,7 +85,7 @@ export async function inspectCluster(
   const inspected = await mapLimit(
     plan.nodes.filter(({ node }) => selected.has(node.nodeName)),
     fileConcurrency,
-    (nodePlan) => inspectNode(plan, nodePlan, render),
+    (nodePlan) => inspectNode(plan, nodePlan, render, changes),
   );
   const [first] = plan.nodes;
   const master = first === undefined ? "" : await render.script(first.node.nodeName);
@@ -102,6 +107,8 @@ export async function inspectCluster(
     })).filter(isSelected),
     filesToRender: render.changes.length,
     directory: render.report.directory,
+    sharedFiles: render.sharedFiles,
+    script: render.script,
   };
 }
 
@@ -109,6 +116,7 @@ async function inspectNode(
   plan: ClusterPlan,
   nodePlan: NodePlan,
   render: RenderPreview,
+  changes: ReadonlyMap<string, unknown>,
 ): Promise<InspectedNode> {
   const { node, secrets } = nodePlan;
   const text = await render.script(node.nodeName);
@@ -129,7 +137,7 @@ async function inspectNode(
       path,
       sha256: sha256(text),
       lines: text.split("\n").length - 1,
-      isRendered: !render.changes.some((change) => change.path === path),
+      isRendered: !changes.has(path),
     },
     transientSecrets: secrets.filter(({ installAs }) => installAs === undefined),
   };
@@ -149,60 +157,4 @@ function inspectStep(
     files: nodePlan?.files.filter((file) => file.step === step.name) ?? [],
     secrets: nodePlan?.secrets.filter(({ installAs }) => installAs?.step === step.name) ?? [],
   };
-}
-
-/** A step as the boot script lists it. */
-export interface ScriptStep {
-  readonly name: string;
-  /** A `step` runs its action only if its probe fails. An `await` only waits. A `hook` runs every time. */
-  readonly kind: "step" | "await" | "hook";
-  readonly deadlineSeconds: number;
-  /** The text of the functions that it calls: for a `step` the probe and the action. */
-  readonly functions: readonly string[];
-}
-
-/** `node`: the node's own steps. `cluster`: steps that one master runs for the whole cluster. */
-export type ScriptPhase = "node" | "cluster";
-
-/** Parses the steps of a phase from a script, in order. @returns an empty list if the script has no such phase */
-export function scriptSteps(script: string, phase: ScriptPhase): ScriptStep[] {
-  const functions = shellFunctions(script);
-  const list = functions.get(`${phase}_steps`)?.split("\n") ?? [];
-  return list.flatMap((line): ScriptStep[] => {
-    const match = /^ +(step|wait_step|hook) +(\S+) +(\d+) +(\S+)(?: +(\S+))?$/.exec(line);
-    if (match === null) return [];
-    const [, kind = "", name = "", seconds, ...calledFunctions] = match;
-    return [{
-      name,
-      kind: kind === "wait_step" ? "await" : kind as ScriptStep["kind"],
-      deadlineSeconds: Number(seconds),
-      functions: calledFunctions.flatMap((called) => functions.get(called ?? "") ?? []),
-    }];
-  });
-}
-
-/** The text of every function, by name. A brace in a here-document does not end a function. */
-function shellFunctions(script: string): Map<string, string> {
-  const found = new Map<string, string>();
-  let name: string | undefined;
-  let lines: string[] = [];
-  let delimiter: string | undefined;
-  for (const line of script.split("\n")) {
-    if (name === undefined) {
-      name = /^([a-z_0-9]+)\(\) [{(]/.exec(line)?.[1];
-      if (name === undefined) continue;
-      lines = [];
-    }
-    lines.push(line);
-    if (delimiter !== undefined) {
-      if (line === delimiter) delimiter = undefined;
-      continue;
-    }
-    delimiter = /<<'?([A-Z_]+)'?/.exec(line)?.[1];
-    const isOneLine = lines.length === 1 && / [})](?: #.*)?$/.test(line);
-    if (!isOneLine && !/^[})]$/.test(line)) continue;
-    found.set(name, lines.join("\n"));
-    name = undefined;
-  }
-  return found;
 }

@@ -22,6 +22,7 @@ export function nodeGroups(nodes: readonly InspectedNode[]): NodeGroup[] {
 function signature({ node, steps }: InspectedNode): string {
   return JSON.stringify([
     node.role,
+    node.packageManager,
     steps.map(({ name, deadlineSeconds, files, secrets }) => [
       name,
       deadlineSeconds,
@@ -48,13 +49,9 @@ export function groupFiles({ nodes }: NodeGroup, step: string): GroupFile[] {
   const stepFiles = (inspected: InspectedNode) =>
     inspected.steps.find(({ name }) => name === step)?.files ?? [];
   return stepFiles(first).map(({ path, mode }, index) => {
-    const contents = new Map<string, string[]>();
-    for (const inspected of nodes) {
-      const content = (stepFiles(inspected)[index] as PlannedFile).content;
-      contents.set(content, [...contents.get(content) ?? [], inspected.node.nodeName]);
-    }
-    const versions = [...contents].map(([content, names]) => ({
-      nodes: contents.size === 1 ? [] : names,
+    const contents = Map.groupBy(nodes, (one) => (stepFiles(one)[index] as PlannedFile).content);
+    const versions = [...contents].map(([content, same]) => ({
+      nodes: contents.size === 1 ? [] : same.map(({ node }) => node.nodeName),
       content,
     }));
     return { path, mode, versions };

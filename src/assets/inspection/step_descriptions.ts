@@ -12,7 +12,7 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
     does:
       "Waits until cloud-init and other installations of packages have finished. Loads kernel " +
       "modules, sets sysctls, turns swap off permanently, and waits up to a minute until the clock " +
-      "is synchronized.",
+      "is synchronized. Removes what only an earlier definition had, such as a proxy or snapshots.",
   },
   trust: { does: "Adds your site's CAs to the CAs that the operating system trusts." },
   packages: {
@@ -98,14 +98,11 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
       "keys stay.",
   },
   snapshots: {
-    does: "Installs a timer that backs up etcd to S3, if the cluster definition has `snapshots`. " +
-      "Otherwise removes it.",
+    does: "Installs a timer that backs up etcd to S3.",
     decides: "The masters take turns. If one is down, the next one takes over.",
   },
   autoscaling: {
-    does:
-      "Installs a service that lets machines join with the output of `hakube user-data`, if the " +
-      "cluster definition has `autoscaling`. Otherwise removes it.",
+    does: "Installs a service that lets machines join with the output of `hakube user-data`.",
   },
   ready: { does: "Waits until the kubelet reports that the node can run pods." },
   postinstall: { does: "Runs the postinstall hook every time, even if it ran before." },

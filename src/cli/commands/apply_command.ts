@@ -25,7 +25,6 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .option("--remove-settings", "remove settings that were added to the cluster by hand")
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
-    .option("--allow-edited", "allow boot scripts that were edited by hand")
     .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))
     .action((path, options, command) =>
       runOperation(path, command, context, async () => {

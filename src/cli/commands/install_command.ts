@@ -17,7 +17,6 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
     .argument("[nodes...]", "names of nodes (default: all)")
     .addOption(ignorePreflightOption())
     .option("--open-firewall", "add missing rules to ufw or firewalld on the nodes")
-    .option("--allow-edited", "run boot scripts that were edited by hand")
     .option("--allow-partial", "install only some masters of a new cluster")
     .addHelpText("after", example("hakube install", "hakube install worker1"))
     .action((path, names, options, command) =>

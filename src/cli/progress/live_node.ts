@@ -86,7 +86,7 @@ export function applyEvent(node: LiveNode, event: NodeEvent, now: number): LiveN
 
 const running = { state: "running", text: "", retryAt: undefined } as const;
 
-/** `may_fail` and `wait_for` in templates/steps/run.sh.eta mark the lines that are not progress. */
+/** `may_fail` and `wait_for` in lib/shared/wait.sh mark the lines that are not progress. */
 function textAfter(text: string, line: string): string {
   if (line === `finished ${text}`) return "";
   return /^(\s*$|found: |finished waiting for )/.test(line) ? text : line;

@@ -1,5 +1,4 @@
-import { operationRenderer } from "../../assets/render_script.ts";
-import { readTemplates } from "../../assets/templates.ts";
+import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -22,6 +21,7 @@ export interface ClusterLogin {
   readonly path: string;
   readonly operation: Operation;
   readonly options: OperationOptions;
+  readonly scripts: RunnableScripts;
   readonly logins: PrepareLogin;
   readonly view: ChangeView;
   readonly interrupts: InterruptHandler;
@@ -101,20 +101,19 @@ function nodeConnectors(
 async function openRuns(
   cluster: Pick<ScriptRunsOptions, "plan" | "assets" | "nodes" | "userSecrets">,
   connectorOf: (node: NodeDefinition) => NodeConnector,
-  { options, view, interrupts, resources }: ClusterLogin,
+  { options, scripts, view, interrupts, resources }: ClusterLogin,
   { ports, startedBy, environment }: CommandContext,
 ): Promise<ScriptRuns> {
-  const templates = await readTemplates(ports.files);
   return resources.use(
     await ScriptRuns.open({
       ...cluster,
       ports,
-      render: operationRenderer(cluster.plan, templates),
+      scripts,
       connect: (node) => connectorOf(node).connect(node),
       concurrency: options.concurrency,
       logDirectory: options.logDir,
       startedBy: startedBy(),
-      launcher: templates.launcher,
+      launcher: await scripts.program("launcher"),
       runner: runnerFromEnvironment(environment),
       stop: interrupts.stop,
       leave: interrupts.leave,

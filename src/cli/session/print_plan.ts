@@ -1,6 +1,8 @@
+import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { JsonDocument } from "../../json_document.ts";
 import type { Change, Stage } from "../../operations/change.ts";
+import { allScripts, describeOperations } from "../../operations/planned_scripts.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import type { OperationOptions } from "../options.ts";
@@ -20,6 +22,7 @@ export interface ShownPlan {
   readonly definition: string;
   readonly render: PendingRender | undefined;
   readonly outsideFiles: readonly OutsideFile[];
+  readonly scripts: Pick<RunnableScripts, "operationsDirectory">;
 }
 
 /**
@@ -28,11 +31,13 @@ export interface ShownPlan {
  */
 export function printPlan(shown: ShownPlan, options: OperationOptions, terminal: Terminal): void {
   const { json, quiet, verbose, dryRun } = options;
-  const { document, preflight, confirmation } = shown.change;
+  const { document, stages, preflight, confirmation } = shown.change;
   // Without a question, there is nothing to approve.
   if (confirmation.kind === "none" && !dryRun) return;
-  if (json) printDocument<JsonDocument>(terminal, document);
-  else if (!quiet || dryRun) terminal.err(planText(shown, verbose ?? false, terminal));
+  const scripts = allScripts(stages);
+  if (json) {
+    printDocument<JsonDocument>(terminal, { ...document, ...(scripts.length > 0 && { scripts }) });
+  } else if (!quiet || dryRun) terminal.err(planText(shown, verbose ?? false, terminal));
   if (preflight === undefined) return;
   const detail = quiet ? "errors" : verbose ? "all" : "concerns";
   printPreflightReport(preflight, shown.definition, terminal, json ? "json" : detail);
@@ -50,10 +55,17 @@ function planText(shown: ShownPlan, listsAll: boolean, terminal: Terminal): Safe
   return safe`${renderText(shown, listsAll, terminal)}${
     safeLines([
       ...describeChange(change, plan.definition.clusterName, listsAll),
+      ...scriptLines(shown),
       ...withDefinition(change.hints ?? [], definition),
       ...outsideFiles.map(({ line }) => `not in the definition's directory: ${line}`),
     ])
   }`;
+}
+
+function scriptLines({ change, scripts }: ShownPlan): string[] {
+  const lines = describeOperations(allScripts(change.stages));
+  const place = scripts.operationsDirectory ?? "the binary of hakube";
+  return lines.length === 0 ? [] : [`These scripts in ${place} can run as root:`, ...lines];
 }
 
 /** Lists the stages of a change in the order in which they run. */

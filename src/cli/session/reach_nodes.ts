@@ -11,6 +11,7 @@ import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags, LoginFlags } from "../options.ts";
 import { exitCodeOf } from "../output/error_report.ts";
+import { noteBuiltInPrograms } from "./choose_scripts.ts";
 import { type LoginOptions, shareLogins } from "./prepare_login.ts";
 
 /** The options of commands that only read nodes. */
@@ -30,6 +31,7 @@ export async function reachNodes(
 ): Promise<ReachedNodes> {
   const { files } = context.ports;
   const assets = await readAssetsUnverified(plan, options.assetsDir, files);
+  if (assets !== undefined) await noteBuiltInPrograms(plan, assets, options, context);
   const prepare = await shareLogins({ ...options, concurrency }, context);
   const login = await prepare({ plan, assets }, nodes);
   return {

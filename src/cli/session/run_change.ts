@@ -17,6 +17,7 @@ import {
 import { warn } from "../output/terminal.ts";
 import { ChangeView } from "../progress/change_view.ts";
 import { InterruptHandler } from "../progress/interrupt_handler.ts";
+import { chooseScripts } from "./choose_scripts.ts";
 import { confirmChange, type ConfirmFlags } from "./confirm.ts";
 import { loadCluster } from "./load_cluster.ts";
 import { type ClusterLogin, openCluster } from "./open_cluster.ts";
@@ -57,6 +58,7 @@ export async function runChange(
   const definition = clusterArguments(path, options.assetsDir);
   const { render, ...loaded } = await load(path, operation, options, context, offersRender);
   const { plan } = loaded;
+  const scripts = await chooseScripts(loaded, operation, options, context);
   const nodes = await operation.prepare(loaded, ports);
   if (!options.json && !options.quiet) {
     reportProblems(path, loaded.warnings, terminal);
@@ -69,14 +71,14 @@ export async function runChange(
   using view = new ChangeView(names, definition, options, context);
   const interrupts = new InterruptHandler(context, view, definition);
   logins ??= await shareLogins(options, context);
-  const login = { path, operation, options, logins, view, interrupts, resources };
+  const login = { path, operation, options, scripts, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
 
   const change = await operation.plan(cluster);
   const outsideFiles = operation.runsBootScripts && change.stages.length > 0
     ? await findOutsideFiles(plan.definition, path, context)
     : [];
-  printPlan({ change, plan, definition, render, outsideFiles }, options, terminal);
+  printPlan({ change, plan, definition, render, outsideFiles, scripts }, options, terminal);
   const idleCode = change.stages.length === 0 ? exitCodeOfOutcomes(change.leftOut ?? []) : 0;
   if (options.dryRun) return idleCode;
   if (change.stages.length > 0 || render !== undefined) {

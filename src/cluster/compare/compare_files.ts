@@ -47,14 +47,14 @@ function compareFile(
   return problem ? [{ rule: "file", message: `${path} ${problem}`, repair: "boot-script" }] : [];
 }
 
-/** The scripts of hakube's services are here-documents of the boot script. */
+/** The boot script composes the scripts of hakube's services on the node. That of an earlier hakube contains them. */
 function compareServiceScripts(
   { node }: NodePlan,
-  { files, units, keepalivedSha256 }: NodeInEffect,
+  { files, units, keepalivedSha256, servicesSha256 }: NodeInEffect,
   script: string,
 ): Difference[] {
   const texts = script.matchAll(/<<'END_OF_SCRIPT'\n(.*?\n)END_OF_SCRIPT\n/gs);
-  const digests = new Set(texts.map(([, text = ""]) => sha256(text)));
+  const digests = new Set([...servicesSha256, ...texts.map(([, text = ""]) => sha256(text))]);
   const scripts = Object.entries({
     "hakube-api-failover": nodePaths.apiFailoverScript,
     "hakube-snapshot.timer": nodePaths.snapshotScript,
@@ -63,7 +63,7 @@ function compareServiceScripts(
     const file = files.get(path);
     return compareFile(path, file, digests.has(file?.sha256 ?? "") ? {} : { sha256: "other" });
   });
-  if (!script.includes("\nkeepalived_configuration() {")) return scripts;
+  if (!/^keepalived_configuration\(\) \{|\bsteps\/keepalived\.sh\b/m.test(script)) return scripts;
   const check = nodePaths.keepalivedCheck[node.packageManager];
   const configuration = keepalivedSha256 === "" ? {} : { sha256: keepalivedSha256 };
   return [

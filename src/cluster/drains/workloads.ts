@@ -58,7 +58,7 @@ export interface PersistentVolume {
   readonly nodeTerms: readonly (readonly Expression[])[];
 }
 
-/** Parses what `templates/workloads.sh` writes. @returns undefined when the API server did not list everything */
+/** Parses what `lib/sessions/workloads.sh` writes. @returns undefined when the API server did not list everything */
 export function parseWorkloads(answer: StateAnswer<"workloads">): Workloads | undefined {
   const [nodes, pods, budgets, volumes] = [
     answer.nodes,

@@ -8,7 +8,7 @@ import {
   isArmored,
   unarmored,
 } from "../../assets/archive/age_file.ts";
-import { readSnapshotScript } from "../../assets/templates.ts";
+import type { Programs } from "../../assets/scripts/library.ts";
 import type { ClusterDefinition, Snapshots } from "../../definition/cluster_definition.ts";
 import { quote } from "../../definition/quote.ts";
 import { UsageError } from "../../errors.ts";
@@ -20,7 +20,9 @@ import { listBucket, readPage } from "./list_bucket.ts";
 import { type OnBytes, SnapshotSession } from "./snapshot_session.ts";
 import { transferProgress } from "./transfer_progress.ts";
 
-type BucketAccess = Pick<LiveCluster, "plan" | "masters" | "userSecrets" | "ports" | "say">;
+type BucketAccess = Pick<LiveCluster, "plan" | "masters" | "userSecrets" | "ports" | "say"> & {
+  readonly programs: Programs;
+};
 
 /** Gets the key for an encrypted file from the user. */
 export type ReadKey = (kind: AgeEncryption["kind"], file: string) => Promise<AgeKey>;
@@ -87,7 +89,7 @@ function assertBucket({ snapshots }: Pick<ClusterDefinition, "snapshots">): Snap
 
 /** Reads from the bucket through a master, because S3 may not be reachable from this machine. */
 async function readBucket<Result>(
-  { plan: { definition }, masters, userSecrets, ports: { files } }: BucketAccess,
+  { plan: { definition }, masters, userSecrets, programs }: BucketAccess,
   url: string,
   onProgress: OnBytes,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
@@ -97,7 +99,7 @@ async function readBucket<Result>(
   const credentials = userSecrets.credentials.get(s3.credentialsFile);
   if (master === undefined || credentials === undefined) throw new Error("no master or no login");
   const { connection, node } = master;
-  const program = await readSnapshotScript(files);
+  const program = await programs.program("snapshot");
   await using remote = await SnapshotSession.open(connection, program, node.nodeName);
   const configuration = s3Download(definition, credentials, url, "ca.crt");
   return await receive(await remote.fetch(configuration, s3.ca ?? "none", onProgress));

@@ -41,7 +41,7 @@ export interface TrialAnswer {
   readonly value: string;
 }
 
-/** `templates/snapshot.sh`, running on a master and waiting for a request. */
+/** `lib/sessions/snapshot.sh`, running on a master and waiting for a request. */
 export class SnapshotSession implements AsyncDisposable {
   readonly #session: RemoteSession;
 
@@ -51,7 +51,7 @@ export class SnapshotSession implements AsyncDisposable {
 
   /**
    * Starts the script.
-   * @param program text of `templates/snapshot.sh`
+   * @param program text of `lib/sessions/snapshot.sh`
    * @throws ConnectionError `sudo` when we cannot become root there, `lost`
    */
   static async open(
@@ -227,7 +227,7 @@ export class SnapshotSession implements AsyncDisposable {
   }
 }
 
-/** The protocol between hakube and `templates/snapshot.sh`: one line per message. */
+/** The protocol between hakube and `lib/sessions/snapshot.sh`: one line per message. */
 
 /** Base64-encoded JSON in which large numbers are IDs, see {@link parseEtcdJson}. */
 const json = z.base64().max(16 * 1024)
@@ -288,7 +288,7 @@ export function parseSnapshotLine(
   return busy.safeParse(value).data ?? answer.safeParse(value).data;
 }
 
-/** @param text of `templates/snapshot.sh` */
+/** @param text of `lib/sessions/snapshot.sh` */
 export function snapshotProgram(text: string): RemoteScript {
   const greeting = '{"hakube":"snapshot","protocol":1}';
   return { name: "hakube-snapshot", text, args: [], greeting };

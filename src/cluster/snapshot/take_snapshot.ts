@@ -1,9 +1,8 @@
 import { dirname, join } from "node:path";
-import { readSnapshotScript, readStateScript } from "../../assets/templates.ts";
+import type { Programs } from "../../assets/scripts/library.ts";
 import { unlessAborted } from "../../deadline.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../../errors.ts";
 import { clientUrl } from "../../plan/etcd_environment.ts";
-import type { Files } from "../../ports.ts";
 import {
   assertCertificatesValid,
   type ConnectedNode,
@@ -36,10 +35,10 @@ interface Masters extends Pick<ConnectedNodes, "failures"> {
  * @throws PreconditionError when no etcd member is healthy, or certificates have expired; ConnectionError when no
  *   master is reachable
  */
-export async function findSnapshotSource(nodes: Masters, files: Files): Promise<Master> {
+export async function findSnapshotSource(nodes: Masters, programs: Programs): Promise<Master> {
   const [failure] = nodes.failures.values();
   if (nodes.connected.length === 0 && failure !== undefined) throw failure;
-  const members = await fetchEtcdMembers(nodes.connected, await readStateScript(files));
+  const members = await fetchEtcdMembers(nodes.connected, await programs.program("state"));
   const findMaster = (url: string) => nodes.connected.find(({ node }) => url === clientUrl(node));
   const member = pickSnapshotSource(members ?? [], ({ clientUrl }) => !!findMaster(clientUrl));
   const source = findMaster(member?.clientUrl ?? "");
@@ -68,11 +67,12 @@ export async function takeSnapshot(
   { node, connection }: Master,
   target: SnapshotTarget,
   cluster: WorkContext & Pick<LoadedCluster, "plan" | "assets">,
+  programs: Programs,
 ): Promise<SnapshotRecord> {
   const { ports: { files, clock }, stop } = cluster;
   const takenAt = clock.now().toISOString();
   const progress = transferProgress(node.nodeName, cluster);
-  const program = await readSnapshotScript(files);
+  const program = await programs.program("snapshot");
   await using session = await SnapshotSession.open(connection, program, node.nodeName);
   const taking = session.take((bytes) => progress("taking a snapshot", bytes));
   const stream = await unlessAborted(taking, stop, new InterruptedError("no snapshot was taken"));
@@ -87,12 +87,12 @@ export async function takeSnapshot(
 
 /** Saves a snapshot on this machine, because the master that it is taken from could be the one that fails. */
 export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<void> {
-  const { masters, runs: { failures }, ports: { files } } = cluster;
+  const { masters, runs: { failures, scripts }, ports: { files } } = cluster;
   const target = { path, replace: false };
   await assertPathFree(files, target);
-  const source = await findSnapshotSource({ connected: masters, failures }, files);
+  const source = await findSnapshotSource({ connected: masters, failures }, scripts);
   await makeIgnoredDirectory(files, dirname(path));
-  await takeSnapshot(source, target, cluster);
+  await takeSnapshot(source, target, cluster, scripts);
 }
 
 function snapshotOrigin(

@@ -103,7 +103,7 @@ export function parseClusterState(
   };
 }
 
-/** Parses the nodes that an API server lists, as `templates/state.sh` writes them. */
+/** Parses the nodes that an API server lists, as `lib/sessions/state.sh` writes them. */
 export function parseNodes(text: string): KubernetesNode[] {
   return parseRows(text).map((fields) => {
     const [name = "", created = "", unschedulable, ready, info, addresses, taints] = fields;

@@ -1,6 +1,5 @@
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { NodePlan } from "../../plan/plan.ts";
-import { sitePatterns } from "../../plan/site/site_files.ts";
 import { parseNotAfter, parsePairs } from "./cluster_state.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
@@ -20,6 +19,8 @@ export interface NodeInEffect {
   readonly kubeletCertificateEnd: Date | undefined;
   /** The checksum that keepalived's configuration should have; empty if unknown. */
   readonly keepalivedSha256: string;
+  /** The checksums that the scripts of hakube's services should have. */
+  readonly servicesSha256: readonly string[];
   /** Empty texts on a worker. */
   readonly controlPlane: Pick<
     StateAnswer<"in_effect">,
@@ -45,13 +46,14 @@ export interface NodeFile {
   readonly writtenAt: number;
 }
 
-/** The files to ask a node about. Some are patterns, which also find those of an earlier definition. */
+/** The files to ask a node about. They include the CAs and the proxy of an earlier definition. */
 export function observedPaths({ node, files, secrets }: NodePlan): string[] {
   return [
     ...new Set([
       ...files.map(({ path }) => path),
       ...secrets.flatMap(({ installAs }) => installAs?.path ?? []),
-      ...sitePatterns[node.packageManager],
+      `${nodePaths.trustedCAs[node.packageManager]}/hakube-*.crt`,
+      nodePaths.containerdProxy,
       nodePaths.lastScript,
       nodePaths.kubeletKubeconfig,
       nodePaths.kubeletConfiguration,
@@ -77,6 +79,7 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
     kubeletFlags: [...answer.kubeletFlags.matchAll(/(?<=[" ]--)[a-z-]{1,64}(?=[= "])/g)].flat(),
     kubeletCertificateEnd: parseNotAfter(answer.kubeletCertificate.trim()),
     keepalivedSha256: /^[0-9a-f]{64}/.exec(answer.keepalived)?.[0] ?? "",
+    servicesSha256: answer.services.match(/^[0-9a-f]{64}/gm) ?? [],
     controlPlane: { manifests, controlPlane, given, network, running },
   };
 }

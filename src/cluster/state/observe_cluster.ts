@@ -34,7 +34,7 @@ export interface ObserveOptions {
     node: NodeDefinition,
     use: (connection: SshConnection) => Promise<void>,
   ) => Promise<void>;
-  /** Text of `templates/state.sh`. */
+  /** Text of `lib/sessions/state.sh`. */
   readonly program: string;
   /** How many nodes are read at a time, in addition to the masters. */
   readonly concurrency: number;

@@ -47,7 +47,7 @@ export async function observeEach(
 
 /**
  * Reads the state of a master over an open connection.
- * @param program text of `templates/state.sh`
+ * @param program text of `lib/sessions/state.sh`
  * @throws ConnectionError
  */
 export async function observeConnectedMaster(

@@ -14,7 +14,7 @@ export interface QueryResults<Request extends StateRequest> {
 
 export interface QueryOptions {
   readonly connect: (node: NodeDefinition) => Promise<SshConnection>;
-  /** Text of `templates/state.sh`. */
+  /** Text of `lib/sessions/state.sh`. */
   readonly program: string;
   /** How many nodes are queried at a time. */
   readonly concurrency: number;
@@ -38,7 +38,7 @@ type Connected = Pick<ConnectedNode, "connection" | "node">;
 
 /**
  * Sends a request to nodes that are already connected.
- * @param program text of `templates/state.sh`
+ * @param program text of `lib/sessions/state.sh`
  * @param argsFor the request's arguments for each node
  */
 export async function queryConnected<Request extends StateRequest>(
@@ -73,7 +73,7 @@ async function queryEach<Request extends StateRequest, Item extends Pick<Connect
 
 /**
  * Gets the current etcd members.
- * @param program text of `templates/state.sh`
+ * @param program text of `lib/sessions/state.sh`
  * @returns undefined when etcd answers on no master
  */
 export async function fetchEtcdMembers(

@@ -5,7 +5,7 @@ import type { RemoteScript } from "../../runs/remote_script.ts";
 import { RequestSession } from "../../runs/request_session.ts";
 
 /**
- * The protocol between hakube and `templates/state.sh`: one line per message. The output of programs on the node is
+ * The protocol between hakube and `lib/sessions/state.sh`: one line per message. The output of programs on the node is
  * base64-encoded, and parsed by the module that knows the program.
  */
 
@@ -97,6 +97,8 @@ export const stateAnswers = {
     running: shortOutput,
     /** `sha256sum` of what the last boot script would write for keepalived. */
     keepalived: shortOutput,
+    /** The same for the scripts of hakube's services, one per line. */
+    services: shortOutput,
   }),
   stored: z.object({
     /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */
@@ -172,7 +174,7 @@ export const stateAnswers = {
     serviceAccountKey: output,
   }),
   ready: master.pick({ apiServers: true }),
-  /** See `templates/workloads.sh`. */
+  /** See `lib/sessions/workloads.sh`. */
   workloads: z.object({ nodes: output, pods: output, budgets: output, volumes: output }),
 };
 
@@ -180,20 +182,20 @@ export type StateRequest = keyof typeof stateAnswers;
 
 export type StateAnswer<Request extends StateRequest> = z.infer<(typeof stateAnswers)[Request]>;
 
-/** @param text of `templates/state.sh` */
+/** @param text of `lib/sessions/state.sh` */
 export function stateProgram(text: string): RemoteScript {
   return { name: "hakube-state", text, args: [], greeting: '{"hakube":"state","protocol":1}' };
 }
 
-/** `templates/state.sh`, running on a node and waiting for requests. */
+/** `lib/sessions/state.sh`, running on a node and waiting for requests. */
 export type StateSession = RequestSession<typeof stateAnswers>;
 
 /** Seconds to wait for an answer. Programs on the node that query dead members give up much earlier. */
 const answerSeconds = 60;
 
 /**
- * Starts `templates/state.sh` on a node.
- * @param text of `templates/state.sh`
+ * Starts `lib/sessions/state.sh` on a node.
+ * @param text of `lib/sessions/state.sh`
  * @throws ConnectionError `sudo` when we cannot become root there, `lost`
  */
 export async function openStateSession(

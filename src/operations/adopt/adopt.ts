@@ -6,7 +6,6 @@ import {
   assertSameAddress,
   hasOtherSettings,
 } from "../../assets/cluster_settings.ts";
-import { readStateScript } from "../../assets/templates.ts";
 import { isRenewalDue } from "../../cluster/certificates/renewal_due.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { assertAllReachable, assertAllReady } from "../../cluster/preconditions.ts";
@@ -25,6 +24,7 @@ import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { type PreflightChoices, quickPreflight } from "../install/check_machines.ts";
 import { bootScriptStage } from "../install/install.ts";
 import { firstSteps } from "../install/install_plan.ts";
+import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { findCorrectedSettings, type SettingsAnswers } from "../settings/check_settings.ts";
 import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
@@ -45,6 +45,7 @@ export const adoptionPlanDocument = jsonDocument("AdoptionPlan", {
   definition: z.string().describe("The complete definition, as text."),
   notes: z.array(z.string())
     .describe("What else changes, and what hakube leaves to you. One sentence each."),
+  ...scriptsField,
 });
 
 const generalNotes: readonly string[] = [
@@ -121,6 +122,7 @@ function etcdStage(masters: readonly string[]): Stage {
     title: "etcd becomes a service of the machine, with its data, one after another",
     details: masters,
     nodes: masters,
+    scripts: scriptsOf(["adopt"]),
     async run(sequence) {
       for (const node of masters) {
         await sequence.finish(node, () => sequence.runs.run(node, "adopt"));
@@ -164,9 +166,9 @@ async function assertAdoptable(
 
 /** Asks workers too. Their answers can stop the change, but never get into the definition. */
 async function queryMachines(
-  { plan, runs, ports }: LiveCluster,
+  { plan, runs }: LiveCluster,
 ): Promise<QueryResults<"adoption">> {
-  const program = await readStateScript(ports.files);
+  const program = await runs.scripts.program("state");
   const words = ({ packageManager }: NodeDefinition): string[] =>
     [containerdConfig(plan.release, packageManager), ownPatches(plan) ?? ""]
       .map((text) => Buffer.from(text).toString("base64"));

@@ -26,6 +26,7 @@ import { assertScriptsCanRun } from "../install/earlier_clusters.ts";
 import { bootScriptStage, install, joiningStages } from "../install/install.ts";
 import { comparisonHint, loadBalancerNote } from "../install/install_plan.ts";
 import { planForNodes } from "../install/plan_bootstrap.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { planRemoval, removalStage } from "../reset/reset.ts";
 import {
@@ -67,6 +68,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
     "Whether certificates will be renewed: after half of their life, and in every upgrade.",
   ),
   ...drainForecastFields,
+  ...scriptsField,
 });
 
 export interface ApplyRequest extends DrainLimits, PreflightChoices {

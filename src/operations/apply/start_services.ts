@@ -4,6 +4,7 @@ import {
   type Difference,
 } from "../../cluster/compare/difference.ts";
 import type { Stage } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 
 /** Starts the services and timers that are stopped, or turned off for the next boot. */
 export function servicesStage(differences: readonly Difference[]): Stage {
@@ -15,6 +16,7 @@ export function servicesStage(differences: readonly Difference[]): Stage {
     title: "start services",
     details: stopped.map(describeDifference),
     nodes: affectedNodes(stopped),
+    scripts: scriptsOf(["start_services"], { mayFail }),
     async run(sequence) {
       await Promise.all([...byNode].map(([node, own]) =>
         sequence.run(node, "start_services", {

@@ -11,7 +11,7 @@ const endSeconds = 180;
 export interface ProbeOptions {
   readonly connection: SshConnection;
   readonly nodeName: string;
-  /** Text of `templates/availability_probe.sh`. */
+  /** Text of `lib/sessions/availability_probe.sh`. */
   readonly program: string;
   /** `HOST:PORT` of the load balancer. */
   readonly loadBalancer: string;
@@ -131,7 +131,7 @@ export class AvailabilityProbe implements AsyncDisposable {
   }
 }
 
-/** The protocol between hakube and `templates/availability_probe.sh`: one line per message. */
+/** The protocol between hakube and `lib/sessions/availability_probe.sh`: one line per message. */
 
 const write = z.object({
   id: z.number().int().positive(),

@@ -31,9 +31,9 @@ export interface DrillOptions {
   readonly definition: ClusterDefinition;
   readonly runs: ScriptRuns;
   readonly clock: Clock;
-  /** Text of `templates/state.sh`. */
+  /** Text of `lib/sessions/state.sh`. */
   readonly stateProgram: string;
-  /** Text of `templates/availability_probe.sh`. */
+  /** Text of `lib/sessions/availability_probe.sh`. */
   readonly probeProgram: string;
   /** How long writes to the API may fail. */
   readonly maxSeconds: number;

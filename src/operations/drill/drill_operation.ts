@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { readAvailabilityProbe, readStateScript } from "../../assets/templates.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { ask, type Operation } from "../change.ts";
+import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { assertDrillPossible, downSeconds, Drill } from "./drill.ts";
 import { createDrillReport, type DrillReport, drillReportSchema } from "./drill_report.ts";
@@ -18,6 +18,7 @@ export const drillPlanDocument = jsonDocument("DrillPlan", {
   masters: z.array(z.string()).describe("Names of the masters, in the order in which they stop."),
   maxSeconds: z.int().describe("How long writes may fail."),
   downSeconds: z.int().describe("How long each master stays down."),
+  ...scriptsField,
 });
 
 export const drillReportDocument = jsonDocument("DrillReport", {
@@ -40,14 +41,14 @@ export function drillMasters(request: DrillRequest): Operation {
       return [];
     },
     async plan(cluster) {
-      const { plan: { definition }, runs, ports: { files, clock } } = cluster;
+      const { plan: { definition }, runs, ports: { clock } } = cluster;
       const { maxSeconds } = request;
       const drill = new Drill({
         definition,
         runs,
         clock,
-        stateProgram: await readStateScript(files),
-        probeProgram: await readAvailabilityProbe(files),
+        stateProgram: await runs.scripts.program("state"),
+        probeProgram: await runs.scripts.program("availability_probe"),
         maxSeconds,
       });
       const assertPossible = async () => assertDrillPossible(await drill.waitUntilPossible(20));
@@ -55,12 +56,13 @@ export function drillMasters(request: DrillRequest): Operation {
       const document = drillPlan(definition, maxSeconds);
       const { masters, downSeconds } = document;
       const run = (sequence: OperationSequence) => runDrill(drill, sequence, cluster, request);
+      const scripts = scriptsOf(["drill"], { holdSeconds: downSeconds });
       return {
         document,
         heading: `hakube will stop etcd and the API server on ${
           masters.join(", ")
         }, one master after another.`,
-        stages: [{ title: "drill", details: [], nodes: masters, run }],
+        stages: [{ title: "drill", details: [], nodes: masters, scripts, run }],
         notes: [
           `Each stays down for ${downSeconds} s, while a test client writes to the API through the load balancer.`,
           "A stopped master starts again by itself within three minutes, even if hakube is interrupted.",

@@ -22,7 +22,7 @@ export interface ClaimOptions {
   /** The last revision that the assets know. */
   readonly recordedRevision: string | undefined;
   readonly ports: Pick<Ports, "clock" | "random">;
-  /** Text of `templates/snapshot.sh`. */
+  /** Text of `lib/sessions/snapshot.sh`. */
   readonly program: string;
 }
 

@@ -16,9 +16,16 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { assertCertificatesValid, type ConnectedNode } from "../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
 import type { Change, Operation } from "../change.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
-import { backupDirectory, planRestore, recoverEtcd, type RestoreInputs } from "./restore_etcd.ts";
+import {
+  backupDirectory,
+  planRestore,
+  recoverEtcd,
+  recoveryScripts,
+  type RestoreInputs,
+} from "./restore_etcd.ts";
 import { backupDirectoryField, planClaims, runClaimed } from "./run_claimed.ts";
 
 export const recoveryPlanDocument = jsonDocument("RecoveryPlan", {
@@ -35,6 +42,7 @@ export const recoveryPlanDocument = jsonDocument("RecoveryPlan", {
   newerMasters: z.array(z.string())
     .describe("Masters with newer data, which will be lost. Consider recovering from one of them."),
   backupDirectory: backupDirectoryField,
+  ...scriptsField,
 });
 
 export type RecoveryPlan = DocumentFields<typeof recoveryPlanDocument>;
@@ -49,6 +57,7 @@ export interface RecoverRequest {
 /** Rebuilds etcd from the data of one master, after it has lost its quorum. */
 export function recover({ master, takeOver }: RecoverRequest): Operation {
   return {
+    rescues: true,
     prepare(cluster) {
       assertClusterInstalled(cluster);
       if (selectNode(cluster.plan, master).role === "master") {
@@ -143,7 +152,13 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
   return {
     document,
     heading,
-    stages: [{ title: "rebuild etcd", details: [], nodes: Object.values(nodes).flat(), run }],
+    stages: [{
+      title: "rebuild etcd",
+      details: [],
+      nodes: Object.values(nodes).flat(),
+      scripts: recoveryScripts(inputs),
+      run,
+    }],
     notes,
     confirmation: {
       kind: "name",

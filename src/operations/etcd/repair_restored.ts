@@ -5,6 +5,7 @@ import { findReadyMasters } from "../../cluster/query_cluster.ts";
 import type { SnapshotDifferences } from "../../cluster/snapshot/compare_snapshot.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import type { Stage } from "../change.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
@@ -46,6 +47,19 @@ export async function repairRestored(
   for (const name of masters) await sequence.run(name, "use_keys");
 }
 
+/** What {@link repairRestored} can run. @param repairs undefined: they are not known yet */
+export function repairScripts(repairs?: readonly string[]): PlannedScript[] {
+  const has = (repair: string): boolean => repairs?.includes(repair) ?? true;
+  return scriptsOf([
+    has("settings") && "restore_settings",
+    has("ca") && "remove_old_cas",
+    has("tokens") && "replace_tokens",
+    has("join-tokens") && "disable_join_tokens",
+    has("secrets") && "rewrite_secrets",
+    has("secrets") && "use_keys",
+  ]);
+}
+
 /** Describes the field `repairs`. */
 export const repairsMeaning =
   "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`.";
@@ -81,6 +95,7 @@ export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boole
     title: "finish the restore, and update in its data",
     details: repairs,
     nodes,
+    scripts: repairScripts(repairs),
     async run(sequence) {
       if (options.onlyIfReady && (await findReadyMasters(cluster)).length < nodes.length) {
         return cluster.say("the restore stays unfinished until all masters work");

@@ -1,5 +1,4 @@
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
-import { readSnapshotScript } from "../../assets/templates.ts";
 import {
   type LiveCluster,
   type LoadedCluster,
@@ -23,13 +22,14 @@ import type { Change, Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
-import { finishRestore } from "./repair_restored.ts";
+import { finishRestore, repairScripts } from "./repair_restored.ts";
 import {
   backupDirectory,
   planRestore,
   restoreEtcd,
   type RestoreInputs,
   type RestoreResult,
+  restoreScripts,
 } from "./restore_etcd.ts";
 import { describeRestore, describeResumed, restoreFields } from "./restore_plan.ts";
 import { planClaims, runClaimed } from "./run_claimed.ts";
@@ -51,6 +51,7 @@ export function restore(request: RestoreRequest): Operation {
   const { file } = request;
   let local: FittedSnapshot | undefined;
   return {
+    rescues: true,
     installsKeys: true,
     async prepare(cluster, ports) {
       const { definition } = cluster.plan;
@@ -63,7 +64,8 @@ export function restore(request: RestoreRequest): Operation {
     },
     async plan(cluster) {
       assertAllMastersConnected(cluster);
-      const download = () => fetchSnapshot(cluster.snapshotDirectory, file, cluster);
+      const access = { ...cluster, programs: cluster.runs.scripts };
+      const download = () => fetchSnapshot(cluster.snapshotDirectory, file, access);
       const snapshot = local ?? await checkSnapshot(await download(), cluster, request);
       return restoreChange(cluster, await planData(cluster, snapshot, request.takeOver));
     },
@@ -106,10 +108,17 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
     const repair = inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare);
     isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
   };
+  const scripts = [...restoreScripts(inputs), ...inputs.bare === "yes" ? [] : repairScripts()];
   return {
     document: restoreFields(summary),
     heading,
-    stages: [{ title: "restore etcd", details: [], nodes: namesOf(allNodes(definition)), run }],
+    stages: [{
+      title: "restore etcd",
+      details: [],
+      nodes: namesOf(allNodes(definition)),
+      scripts,
+      run,
+    }],
     notes,
     confirmation: {
       kind: "name",
@@ -173,7 +182,7 @@ async function uploadSnapshot(
   { token }: RestoreInputs,
 ): Promise<void> {
   const { files } = cluster.ports;
-  const program = await readSnapshotScript(files);
+  const program = await cluster.runs.scripts.program("snapshot");
   await mapLimit(cluster.masters, cluster.concurrency, async ({ node, connection }) => {
     const progress = transferProgress(node.nodeName, cluster);
     await using session = await SnapshotSession.open(connection, program, node.nodeName);

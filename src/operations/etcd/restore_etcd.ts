@@ -1,6 +1,7 @@
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Claim } from "../../runs/launcher.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import { OperationSequence } from "../sequence.ts";
 
 /** Inputs for the scripts on the masters. */
@@ -54,6 +55,26 @@ export interface RestoreNodes {
   readonly masters: readonly string[];
   /** Their kubelets are restarted, because they may know objects that no longer exist. */
   readonly workers: readonly string[];
+}
+
+/** What {@link restoreEtcd} can run. */
+export function restoreScripts({ sha256, bare }: RestoreInputs): PlannedScript[] {
+  const operations = ["restore_prepare", "restore_data", "restore_undo", "restore_start"] as const;
+  return [...scriptsOf(operations, { sha256, bare }), ...scriptsOf(["restart_kubelet"])];
+}
+
+/** What {@link recoverEtcd} can run. */
+export function recoveryScripts({ members }: RestoreInputs): PlannedScript[] {
+  return [
+    ...scriptsOf([
+      "recover_check",
+      "recover_stop",
+      "restore_data",
+      "restore_start",
+      "recover_aside",
+    ], { members }),
+    ...scriptsOf(["restart_kubelet"]),
+  ];
 }
 
 /**

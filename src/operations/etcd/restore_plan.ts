@@ -10,6 +10,7 @@ import { type ClusterDefinition, namesOf } from "../../definition/cluster_defini
 import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { Claim } from "../../runs/launcher.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import type { RepairPlan } from "./plan_repairs.ts";
 import { repairsMeaning } from "./repair_restored.ts";
 import { backupDirectoryField } from "./run_claimed.ts";
@@ -33,6 +34,7 @@ export const restorePlanDocument = jsonDocument("RestorePlan", {
   masters: z.array(z.string()).describe("Masters whose data will be replaced."),
   workers: z.array(z.string()).describe("Workers whose kubelets will be restarted."),
   backupDirectory: backupDirectoryField,
+  ...scriptsField,
 });
 
 export interface RestoreSummary {

@@ -4,7 +4,6 @@ import {
   replaceEtcdCluster,
   restoredRevision,
 } from "../../assets/cluster_record.ts";
-import { readSnapshotScript } from "../../assets/templates.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import type { OperationSequence } from "../sequence.ts";
@@ -29,7 +28,7 @@ export async function planClaims(
     takeOver,
     recordedRevision: restoredRevision(assertClusterInstalled(cluster)),
     ports,
-    program: await readSnapshotScript(ports.files),
+    program: await cluster.runs.scripts.program("snapshot"),
   });
 }
 

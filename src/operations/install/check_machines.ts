@@ -1,4 +1,3 @@
-import { readPreflightScript } from "../../assets/templates.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -34,6 +33,7 @@ export async function quickPreflight(
   const defined = new Set(namesOf(allNodes(definition)));
   return await runPreflight({
     ...await preflightInputs(definition, assets, ports),
+    program: await runs.scripts.program("preflight"),
     credentials: userSecrets.credentials,
     nodes: nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.facts.run === null),
     ignored,
@@ -53,7 +53,7 @@ export async function quickPreflight(
 
 /** Adds the rules that the firewalls of the nodes lack. It throws a PreconditionError when a firewall refuses a rule. */
 export function firewallStage(
-  { plan: { definition }, runs, ports, concurrency, say }: LiveCluster,
+  { plan: { definition }, runs, concurrency, say }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Stage {
   const open = async (node: NodeDefinition, program: string): Promise<void> => {
@@ -69,8 +69,9 @@ export function firewallStage(
     title: "add missing rules to the firewalls",
     details: [],
     nodes: [],
+    scripts: [],
     async run() {
-      const program = await readPreflightScript(ports.files);
+      const program = await runs.scripts.program("preflight");
       await mapLimit(nodes, concurrency, (node) => open(node, program));
     },
   };

@@ -1,5 +1,4 @@
 import { sha256 } from "../../assets/digest.ts";
-import { readStateScript } from "../../assets/templates.ts";
 import { hasMissed } from "../../cluster/compare/compare_services.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import {
@@ -18,14 +17,14 @@ import { splitIntoBatches } from "../sequence.ts";
  * @returns their names in the order in which they run: one worker, each master, then a tenth of the others at a time
  */
 export async function orderContainerdRestarts(
-  { plan, runs, ports }: LiveCluster,
+  { plan, runs }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[][]> {
   const joined = nodes.flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
     .filter(({ facts }) => facts.joined && facts.run === null);
   const pathsOf = ({ nodeName }: NodeDefinition): string[] =>
     observedPaths(getNodePlan(plan, nodeName));
-  const program = await readStateScript(ports.files);
+  const program = await runs.scripts.program("state");
   const { answers } = await queryConnected(joined, "in_effect", program, pathsOf);
   const { master = [], worker = [] } = Object.groupBy(
     joined.map(({ node }) => node).filter(({ nodeName }) => {

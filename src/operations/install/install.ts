@@ -8,6 +8,7 @@ import { InterruptedError, UsageError } from "../../errors.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 import { describeChanges } from "../settings/settings.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
@@ -104,11 +105,13 @@ export function bootScriptStage(
 ): Stage {
   const { plan, assets: { directory } } = cluster;
   const known = planned ?? { inProgress: [], changed: [] };
+  const mayReturn = planned === undefined || planned.bootstrap.returning !== undefined;
   const current = async () => planned ??= await planInstallation(cluster, nodes, false);
   return {
     title,
     details: describeScripts(plan, nodes, known, directory),
     nodes: namesOf(nodes),
+    scripts: scriptsOf([mayReturn && "allow_return"]),
     // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
     ...(planned === undefined && { check: async () => void await current() }),
     document: async () => installPlanFields(plan, nodes, await current(), directory),

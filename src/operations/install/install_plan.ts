@@ -5,6 +5,7 @@ import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import { settingFields } from "../settings/settings.ts";
 import type { Installation } from "./installation.ts";
 import type { BootstrapPlan } from "./plan_bootstrap.ts";
@@ -28,6 +29,7 @@ export const installPlanDocument = jsonDocument("InstallPlan", {
     .describe("Masters that join a running cluster. Add them to an external load balancer."),
   settingsLeftOut: z.array(z.object(settingFields))
     .describe("Settings of the definition that `install` does not change. `apply` does."),
+  ...scriptsField,
 });
 
 type LeftOut = DocumentFields<typeof installPlanDocument>["settingsLeftOut"];

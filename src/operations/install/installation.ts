@@ -125,13 +125,13 @@ export class Installation {
   }
 
   async #runPhase(nodeName: string, phase: "node" | "cluster"): Promise<NodeOutcome> {
-    const { runs, plan, assets } = this.#options;
+    const { runs, plan } = this.#options;
     const { node, secrets } = getNodePlan(plan, nodeName);
     return await runs.runScript(nodeName, {
       phase,
       name: phase,
       inputs: () => this.#inputs(),
-      script: () => assets.script(nodeName),
+      code: () => runs.scripts.boot(nodeName),
       secrets,
       // A compromised worker must not decide whether the cluster exists.
       onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,

@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
+import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
 import { launcherConnection } from "../../../tests/fakes/launcher_connection.ts";
 import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
 import { nodeFacts } from "../../../tests/fakes/node_facts.ts";
 import { PlannedInstallation } from "../../../tests/fakes/planned_installation.ts";
 import { Rendering } from "../../../tests/fakes/rendering.ts";
 import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
+import { readTemplates } from "../../assets/templates.ts";
 import { AssetsError, ConnectionError } from "../../errors.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
@@ -27,10 +30,11 @@ async function planInstallation(
 ): Promise<PlannedInstallation> {
   await rendering.render();
   const plan = planCluster(resolvedDefinition());
+  const assets = await rendering.check();
   const never = new AbortController().signal;
   return await PlannedInstallation.open({
     plan,
-    assets: await rendering.check(),
+    assets,
     ports: rendering,
     nodes: plan.nodes.map(({ node }) => node),
     connect: ({ nodeName }) => {
@@ -39,7 +43,7 @@ async function planInstallation(
       const stdout = [`${JSON.stringify(nodeFacts(facts))}\n`, outputs[nodeName] ?? ""];
       return Promise.resolve(launcherConnection({ stdout }).connection);
     },
-    render: () => "",
+    scripts: new RunnableScripts(plan, assets, await readTemplates(new ProgramFiles()), "binary"),
     launcher: "true",
     runner: "systemd",
     concurrency: 50,

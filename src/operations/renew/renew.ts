@@ -14,11 +14,13 @@ import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { isLeafFile } from "../../plan/plan_secrets.ts";
 import { ask, type Operation, type Stage } from "../change.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import {
   chooseRenewalOrder,
   type RenewalOptions,
   type RenewalOrder,
+  renewalScripts,
   renewNodes,
   sortUnhealthyFirst,
 } from "./renew_certificates.ts";
@@ -36,6 +38,7 @@ export const renewalPlanDocument = jsonDocument("RenewalPlan", {
     certificates: z.int().describe("Number of certificates that hakube can renew."),
     renewed: z.int().describe("Number of certificates that will be renewed."),
   })).describe("The assets, then the nodes in the order in which they are renewed."),
+  ...scriptsField,
 });
 
 type RenewalPlan = DocumentFields<typeof renewalPlanDocument>;
@@ -79,6 +82,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
           title: "renew certificates",
           details: describePlaces(renewal),
           nodes: namesOf(nodes),
+          scripts: renewalScripts(renewal),
           run: (sequence) => runRenewal(sequence, cluster, renewal),
         }],
         notes: [describeRestarts(renewal)],
@@ -91,12 +95,13 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
 /** Renews all certificates of these nodes. Their order depends on the health that etcd has by then. */
 export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinition[]): Stage {
   let planned: Promise<Renewal> | undefined;
-  const plan = () =>
-    planned ??= planRenewal(cluster, nodes, { force: true, forceQuorumLoss: false });
+  const options = { force: true, forceQuorumLoss: false };
+  const plan = () => planned ??= planRenewal(cluster, nodes, options);
   return {
     title: "renew all certificates, one master after another",
     details: [],
     nodes: namesOf(nodes),
+    scripts: renewalScripts(options),
     retry: "hakube certs renew --force DEFINITION",
     check: async () => void await plan(),
     document: async () => (await plan()).document,

@@ -13,6 +13,7 @@ import { PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 
 /** `one by one` keeps etcd's quorum; `together` is for a cluster that has lost it. */
@@ -153,6 +154,16 @@ export interface RenewalOptions {
   /** Whether to renew certificates that do not expire soon, too. */
   readonly force: boolean;
   readonly forceQuorumLoss: boolean;
+}
+
+/** What {@link renewNodes} runs. */
+export function renewalScripts(
+  { force, forceQuorumLoss }: Omit<RenewalOptions, "order">,
+): PlannedScript[] {
+  return [
+    ...scriptsOf(["renew"], { force, forceQuorumLoss }),
+    ...scriptsOf(["renew_kubelet"], { force }),
+  ];
 }
 
 /**

@@ -6,6 +6,7 @@ import { quote } from "../../definition/quote.ts";
 import { UsageError } from "../../errors.ts";
 import type { DocumentFields } from "../../json_document.ts";
 import { ask, type Change, type Operation } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 import { otherClusterNote, type resetPlanDocument, type ResetRequest } from "./reset.ts";
 import { cleanNodes } from "./reset_nodes.ts";
 
@@ -44,6 +45,7 @@ function planDestruction(cluster: LiveCluster, request: DestroyRequest): Change 
       title: "clean all machines",
       details: describeDestruction(definition, failures, cluster.nodesOfOtherClusters),
       nodes: names,
+      scripts: scriptsOf(["clean"], { purgePackages: request.purgePackages }),
       async run(sequence) {
         await cleanNodes(sequence, names, request);
         if (sequence.failed === undefined) retired = await retireClusterRecord(ports, directory);

@@ -22,9 +22,10 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import { scriptsField } from "../planned_scripts.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
-import { resetNodes, type ResetSettings } from "./reset_nodes.ts";
+import { resetNodes, resetScripts, type ResetSettings } from "./reset_nodes.ts";
 
 export const resetPlanDocument = jsonDocument("ResetPlan", {
   commands: ["reset", "apply"],
@@ -43,6 +44,7 @@ export const resetPlanDocument = jsonDocument("ResetPlan", {
     isOfOtherCluster: z.boolean().describe("Whether the machine belongs to another cluster."),
   })).describe("Nodes in the order of their removal."),
   ...drainForecastFields,
+  ...scriptsField,
 });
 
 export interface ResetRequest extends Omit<ResetSettings, "forceQuorumLoss"> {
@@ -160,6 +162,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
     title: "remove from the cluster",
     details: describeReset(plan, removal.settings),
     nodes: [coordinator, removal.names].flat(),
+    scripts: resetScripts(plan, removal.settings),
     drains: plan.coordinator === undefined ? [] : removal.names.map((name) => [name]),
     document: () => resetFields(cluster.plan.definition.clusterName, plan),
     check: async () => void await planRemoval(cluster, removal),

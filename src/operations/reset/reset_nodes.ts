@@ -2,6 +2,7 @@ import type { OperationName } from "../../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../../runs/script_runs.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { LeavingNode, ResetPlan } from "./plan_reset.ts";
 
@@ -15,6 +16,23 @@ export interface ResetSettings {
 }
 
 type Runs = Pick<ScriptRuns, "run">;
+
+/** What {@link resetNodes} can run. */
+export function resetScripts(
+  { coordinator, nodes }: ResetPlan,
+  { drainSeconds, force, forceQuorumLoss, purgePackages }: ResetSettings,
+): PlannedScript[] {
+  const leaves = coordinator !== undefined;
+  const hasMember = leaves && nodes.some(({ peerUrl }) => peerUrl !== "");
+  const cleans = nodes.some(({ unreachable }) => unreachable === undefined);
+  return [
+    ...scriptsOf([leaves && "leave"], { drainSeconds, force }),
+    ...scriptsOf([hasMember && "remove_member"], { forceQuorumLoss }),
+    ...scriptsOf([cleans && "clean"], { purgePackages }),
+    ...scriptsOf(hasMember && cleans ? ["stop_control_plane", "restart_kubelet"] : []),
+    ...scriptsOf([leaves && "forget"]),
+  ];
+}
 
 /**
  * Removes nodes from a running cluster, one after another. The outcome of a node includes what other nodes did for it.

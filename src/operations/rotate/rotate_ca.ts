@@ -4,10 +4,13 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { queryCluster } from "../../cluster/query_cluster.ts";
 import { allNodes } from "../../definition/cluster_definition.ts";
 import type { Operation } from "../change.ts";
-import { renewNodes } from "../renew/renew_certificates.ts";
+import { scriptsOf } from "../planned_scripts.ts";
+import { renewalScripts, renewNodes } from "../renew/renew_certificates.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 import { assertSeparateSigningCA } from "./signing_ca.ts";
+
+const renewal = { order: "one by one", force: false, forceQuorumLoss: false } as const;
 
 /**
  * Replaces the CAs, and all certificates from them.
@@ -18,6 +21,7 @@ export function rotateCA(finish: boolean): Operation {
     name: "ca",
     open: (options) => new CAAssets(options),
     nodes: allNodes,
+    scripts: [...renewalScripts(renewal), ...scriptsOf(["remove_old_cas"])],
     assertPossible: async (cluster) =>
       assertSeparateSigningCA(await queryCluster(cluster, "settings")),
     describe: async (cas, { plan }) =>
@@ -70,8 +74,7 @@ async function renewAll(
   stage: RotationStage,
 ): Promise<void> {
   const { definition } = cluster.plan;
-  const options = { order: "one by one", force: false, forceQuorumLoss: false } as const;
-  await renewNodes(sequence, cluster, allNodes(definition), options);
+  await renewNodes(sequence, cluster, allNodes(definition), renewal);
   const [first] = definition.masters;
   if (stage === "only" && first !== undefined) await sequence.run(first.nodeName, "remove_old_cas");
 }

@@ -7,6 +7,7 @@ import {
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import type { Operation } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 
@@ -23,6 +24,7 @@ export function rotateEncryptionKey(): Operation {
   return rotate({
     ...onMasters,
     name: "encryption-key",
+    scripts: scriptsOf(["use_keys", "rewrite_secrets"]),
     open: (options) => new EncryptionKeyAssets(options),
     describe: async (key, { assets }) => ({
       action: await key.stage() === undefined ? "start" : "continue",
@@ -52,6 +54,7 @@ export function rotateServiceAccountKey(finish: boolean): Operation {
   return rotate({
     ...onMasters,
     name: "service-account-key",
+    scripts: scriptsOf(["use_keys", "replace_tokens"]),
     open: (options) => new ServiceAccountKeyAssets(options),
     describe: async (key, { ports }) => {
       const stage = await key.stage();

@@ -21,6 +21,7 @@ import { PreconditionError } from "../../errors.ts";
 import type { OperationName } from "../../plan/operations.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
 import { ask, type Change, type Operation } from "../change.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 import { checkUndefinedNodes, type WorkerEffect } from "./undefined_nodes.ts";
@@ -76,6 +77,8 @@ export interface Rotation<Key extends SharedKeyAssets> {
   readonly open: (options: SharedKeyOptions) => Key;
   /** The nodes that get the new key. */
   readonly nodes: (definition: ClusterDefinition) => readonly NodeDefinition[];
+  /** What `apply` and `replaceOldData` can run. */
+  readonly scripts: readonly PlannedScript[];
   /** Refuses a cluster that this rotation would damage. */
   readonly assertPossible?: (cluster: LiveCluster) => Promise<void>;
   readonly describe: (key: Key, cluster: LiveCluster) => Promise<RotationDescription>;
@@ -148,10 +151,12 @@ async function planRotation<Key extends SharedKeyAssets>(
   const run = async (sequence: OperationSequence): Promise<void> => {
     nextSteps = await runRotation(sequence, cluster, rotation, key);
   };
+  const uploads = plan.definition.snapshots !== undefined;
+  const scripts = [...rotation.scripts, ...scriptsOf([uploads && "upload_snapshot"])];
   return {
     document,
     heading,
-    stages: [{ title: `replace the ${what}`, details: [], nodes, run }],
+    stages: [{ title: `replace the ${what}`, details: [], nodes, scripts, run }],
     notes: [...notes, "At the end, hakube takes a snapshot of etcd."],
     confirmation: ask(action === "finish" ? `Remove the old ${what}?` : `Replace the ${what}?`),
     nextSteps: () => nextSteps,

@@ -10,6 +10,7 @@ import { mergedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
 import { ask, type Change, type Operation } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 
@@ -53,7 +54,13 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
     heading: `The SSH keys of "${clusterName}" will be replaced on ${
       formatCount(document.nodes.length, "node")
     }${action === "start" ? "" : " that an earlier run did not finish"}.`,
-    stages: [{ title: "replace the SSH keys", details: [], nodes: names, run }],
+    stages: [{
+      title: "replace the SSH keys",
+      details: [],
+      nodes: names,
+      scripts: scriptsOf(["ssh_key"]),
+      run,
+    }],
     notes: [
       "Copies of the assets will not be able to log in any more. Export the assets again afterwards.",
       ...document.unreachable.map(({ node, message }) => `${node} keeps its old key: ${message}`),

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { scriptsField } from "../planned_scripts.ts";
 
 export const rotationPlanDocument = jsonDocument("RotationPlan", {
   commands: [
@@ -22,6 +23,7 @@ export const rotationPlanDocument = jsonDocument("RotationPlan", {
     node: z.string().describe("Name of the node."),
     message: z.string().describe("Why the node is unreachable."),
   })).describe("Nodes that keep their old SSH key until the same command is run again."),
+  ...scriptsField,
 });
 
 export type RotationPlan = DocumentFields<typeof rotationPlanDocument>;

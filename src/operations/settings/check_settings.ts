@@ -91,7 +91,7 @@ export function assertNothingIsLost(
 /** Whether the encryption of Secrets has to be turned on, or is not complete. */
 export function startsEncryption(
   { definition }: ClusterPlan,
-  record: ClusterRecord | undefined,
+  record: Pick<ClusterRecord, "settings" | "encryption"> | undefined,
 ): boolean {
   return definition.encryptionAtRest &&
     (record?.encryption !== undefined || !encryptsSecrets(record));

@@ -28,6 +28,7 @@ import { parseEndpoint } from "../../definition/endpoint.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Stage } from "../change.ts";
+import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { applySettings } from "./apply_settings.ts";
 import {
@@ -87,6 +88,7 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     details: describeSettings(plan, request),
     listsAll: true,
     nodes: namesOf(changed),
+    scripts: settingsScripts(cluster, record),
     plan: withOldNames(plan, oldAddresses(record, plan)),
     async check() {
       const inEffect = await observeLiveCluster(cluster);
@@ -95,6 +97,25 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     },
     run: (sequence) => changeSettings(sequence, cluster, { ...request, nodes: changed }),
   };
+}
+
+/** @param corrected replaces the record in the assets, unless that is right already */
+function settingsScripts(
+  { plan, assets }: LiveCluster,
+  corrected: RecordedSettings,
+): PlannedScript[] {
+  const records = [corrected, assets.clusterRecord ?? corrected];
+  const encrypts = records.some((record) =>
+    startsEncryption(plan, { ...assets.clusterRecord, ...record })
+  );
+  return scriptsOf([
+    records.some((record) => startsCheckingKubelets(record, plan)) && "renew_kubelet",
+    records.some((record) => oldAddresses(record, plan).length > 0) && "api_address",
+    "apply_settings",
+    "undo_settings",
+    encrypts && "use_keys",
+    encrypts && "rewrite_secrets",
+  ]);
 }
 
 function describeSettings(plan: ClusterPlan, { record, differences }: SettingsRequest): string[] {

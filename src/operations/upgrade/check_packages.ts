@@ -1,4 +1,3 @@
-import { readPreflightScript } from "../../assets/templates.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { listNames } from "../../definition/quote.ts";
@@ -20,14 +19,13 @@ const concurrency = 32;
  * @throws PreconditionError
  */
 export async function assertPackagesExist(
-  { plan: { definition }, runs, userSecrets: { credentials }, ports: { files, clock } }:
-    LiveCluster,
+  { plan: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
   { masters, workers }: UpgradePlan,
 ): Promise<void> {
   const ignored = ignoredChecks(definition, []);
   const names = [...masters, ...workers.flat()].map(({ node }) => node);
   if (names.length === 0 || ignored.has("sources")) return;
-  const program = await readPreflightScript(files);
+  const program = await runs.scripts.program("preflight");
   const found = await mapLimit(names, concurrency, async (name) => {
     const connected = runs.nodes.get(name);
     if (connected === undefined) return [];

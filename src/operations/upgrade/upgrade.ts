@@ -17,6 +17,7 @@ import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { ask, type Change, type Operation, type PlanDocument, type Stage } from "../change.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { type DrainLimits, drainNote } from "../drain_limits.ts";
+import { type PlannedScript, scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { assertPackagesExist } from "./check_packages.ts";
@@ -60,6 +61,7 @@ export const upgradePlanDocument = jsonDocument("UpgradePlan", {
       "True for every upgrade, which ends with new certificates. If all nodes are up to date: whether some expire soon.",
     ),
   ...drainForecastFields,
+  ...scriptsField,
 });
 
 /** Gives all nodes the versions of the definition, while the cluster stays in use. */
@@ -133,6 +135,7 @@ export function upgradeStage(
     nodes: namesOf(
       nodes.filter(({ role, nodeName }) => role === "master" || workers.has(nodeName)),
     ),
+    scripts: upgradeScripts(plan, drainSeconds),
     drains: [...plan.masters.map((master) => [master]), ...plan.workers]
       .map((batch) => batch.map(({ node }) => node)),
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
@@ -148,6 +151,22 @@ export function upgradeStage(
       if (sequence.failed === undefined) await recordVersions(ports, assets.directory, definition);
     },
   };
+}
+
+function upgradeScripts(
+  { etcd, masters, workers }: UpgradePlan,
+  drainSeconds: number,
+): PlannedScript[] {
+  const hasWorkers = workers.length > 0;
+  const hasNodes = hasWorkers || masters.length > 0;
+  return [
+    ...scriptsOf([
+      etcd.length > 0 && "upgrade_etcd",
+      hasNodes && "upgrade_node",
+      hasWorkers && "drain_nodes",
+    ], { drainSeconds }),
+    ...scriptsOf([hasWorkers && "uncordon_nodes"]),
+  ];
 }
 
 /** @param coordinator name of the master that drains workers */

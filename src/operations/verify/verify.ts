@@ -3,6 +3,7 @@ import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { findCoordinator } from "../../cluster/query_cluster.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { Operation } from "../change.ts";
+import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import {
   type VerifyCheckName,
@@ -20,6 +21,7 @@ export const verifyPlanDocument = jsonDocument("VerifyPlan", {
   clusterName: z.string().describe("Name of the cluster."),
   node: z.string().describe("The master that would run the checks."),
   checks: z.array(verifyCheckSchema).describe("All checks, in order."),
+  ...scriptsField,
 });
 
 export const verifyReportDocument = jsonDocument("VerifyReport", {
@@ -51,7 +53,13 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
         document: verifyPlan(clusterName, node),
         heading:
           `hakube would write test data to etcd and start pods from ${node}, and remove them again`,
-        stages: [{ title: "verify", details: [], nodes: [node], run }],
+        stages: [{
+          title: "verify",
+          details: [],
+          nodes: [node],
+          scripts: scriptsOf(["verify"]),
+          run,
+        }],
         confirmation: { kind: "none" },
       };
     },

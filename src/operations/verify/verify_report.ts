@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 
-/** The checks of `hakube verify`, in order. Their names are the steps of `templates/operations/verify.sh.eta`. */
+/** The checks of `hakube verify`, in order. Their names are the steps of `lib/operations/verify.sh`. */
 export const verifyChecks = {
   leftovers: "nothing is left of an earlier verify",
   members: "the masters are the etcd members",

@@ -22,7 +22,7 @@ export interface SystemRepository
 
 const rpmArchitectures = { amd64: "x86_64", arm64: "aarch64" } as const;
 
-/** The same places as in `templates/steps/apt.sh.eta` and `dnf.sh.eta`. */
+/** The same places as in `lib/steps/apt.sh` and `dnf.sh`. */
 export function systemRepositories(
   definition: ClusterDefinition,
   { packageManager, distribution, release }: System,

@@ -1,4 +1,5 @@
-# Part of the launcher: reports the state of the node. See ../launcher.sh.
+# shellcheck shell=bash disable=SC2154 # the paths come from main.sh
+# Part of the launcher: reports the state of the node. See main.sh.
 
 # Only one of the two commands knows these packages.
 packages() {
@@ -37,7 +38,7 @@ cluster_keys() {
 
 etcd_is_active() { systemctl is-active --quiet etcd; }
 has_etcd_data() { [ -d /var/lib/etcd/member ]; }
-had_quorum() { [ -f $journal ] && grep --quiet '"name":"etcdClusterId"' $journal; }
+had_quorum() { [ -f "$journal" ] && grep --quiet '"name":"etcdClusterId"' "$journal"; }
 # Prints the address of the etcd member that the data on this machine belongs to.
 etcd_peer_url() {
   local line
@@ -63,7 +64,7 @@ etcd_cluster_id() {
 }
 current_claim() {
   local words=''
-  if [ -f $claim ]; then read -r words <$claim || true; fi
+  if [ -f "$claim" ]; then read -r words <"$claim" || true; fi
   printf %s "${words//[^A-Za-z0-9 @.:_-]/}"
 }
 has_control_plane() { [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; }
@@ -93,12 +94,12 @@ expired_certificates() {
 }
 last_script() {
   local sha256=''
-  if [ -f $script ]; then read -r sha256 _ < <(sha256sum $script); fi
+  if [ -f "$script" ]; then read -r sha256 _ < <(sha256sum "$script"); fi
   printf %s "$sha256"
 }
 last_hakube() {
   local text=''
-  if [ -f $version ]; then read -r text <$version || true; fi
+  if [ -f "$version" ]; then read -r text <"$version" || true; fi
   printf %.40s "${text//[^0-9A-Za-z.-]/}"
 }
 etcd_version() { if [ -x /usr/local/bin/etcd ]; then printf %s "$(/usr/local/bin/etcd --version | sed -n 's/^etcd Version: //p')"; fi; }
@@ -129,7 +130,7 @@ facts() {
   printf '","containerdVersion":"' && installed containerd.io "$packages"
   printf '","scriptSha256":"' && last_script
   printf '","hakubeVersion":"' && last_hakube
-  printf '","unfinished":' && yes_no [ -e $unfinished ]
+  printf '","unfinished":' && yes_no [ -e "$unfinished" ]
   # The clock comes last, so that the installer can compare it with its own when the answer arrives.
   printf ',"clock":%s' "$EPOCHREALTIME"
 }

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034 # the other parts use the paths
 # hakube's launcher. hakube starts bash as root on a node, in an SSH session, and sends it this text.
 #
 # It reports the state of the node, receives a bundle, starts the script in it, and shows the output. The
@@ -15,7 +16,7 @@
 #   launcher   the output of the run. Between its lines are those of the journal, each as an RFC 7464 record:
 #              the byte 0x1e, JSON, a line feed. The last record is {"event":"end",…}.
 #
-# hakube sends shared_keys.sh, launcher/facts.sh, launcher/run.sh and this file as one text.
+# hakube sends ../sessions/shared_keys.sh, facts.sh, run.sh and this file as one text.
 set -euo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C

@@ -1,19 +1,20 @@
-# Part of the launcher: starts runs and shows their output. See ../launcher.sh.
+# shellcheck shell=bash disable=SC2154 # the paths come from main.sh
+# Part of the launcher: starts runs and shows their output. See main.sh.
 
 is_running() {
   if [ "$runner" = systemd ]; then
     # The unit is also active while its after-run script works.
-    systemctl is-active --quiet $unit || systemctl show --property=ActiveState $unit | grep -q '=\(activating\|deactivating\)$'
+    systemctl is-active --quiet "$unit" || systemctl show --property=ActiveState "$unit" | grep -q '=\(activating\|deactivating\)$'
   else
     local pid
-    [ -f $run/pid ] && read -r pid <$run/pid && kill -0 "$pid" 2>/dev/null
+    [ -f "$run/pid" ] && read -r pid <"$run/pid" && kill -0 "$pid" 2>/dev/null
   fi
 }
 
 # The run can delete this file at any moment.
 current_run() {
   local json
-  if is_running && read -r json 2>/dev/null <$current; then printf %s "$json"; else printf null; fi
+  if is_running && read -r json 2>/dev/null <"$current"; then printf %s "$json"; else printf null; fi
 }
 
 # Prints the ID of the newest run with a log, and whether it ended. If it did not end and is not running
@@ -48,23 +49,26 @@ has_ended() { # RUN-ID
 log_has_end() { tail --bytes=1024 "$logs/$1.log" 2>/dev/null | grep --quiet $'\036{"event":"end",'; }
 is_recorded_end() { # RUN-ID
   local json
-  read -r json 2>/dev/null <$ended && [[ $json == *"\"runId\":\"$1\""* ]]
+  read -r json 2>/dev/null <"$ended" && [[ $json == *"\"runId\":\"$1\""* ]]
 }
 
 take_bundle() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256
   # A ramfs stays in memory and is never swapped to disk. Only root can read it.
-  if [ -d $bundle ] && mountpoint --quiet $bundle; then umount $bundle; fi
-  mkdir -p $bundle
-  mount -t ramfs -o mode=0700 hakube $bundle || refuse "cannot mount a ramfs at $bundle"
-  timeout 600 head --bytes="$3" >$bundle/bundle.tar
+  if [ -d "$bundle" ] && mountpoint --quiet "$bundle"; then umount "$bundle"; fi
+  mkdir -p "$bundle"
+  mount -t ramfs -o mode=0700 hakube "$bundle" || refuse "cannot mount a ramfs at $bundle"
+  timeout 600 head --bytes="$3" >"$bundle/bundle.tar"
   if ! sha256sum --check --status <<<"$4  $bundle/bundle.tar"; then
-    umount $bundle
+    umount "$bundle"
     refuse 'the bundle arrived incomplete'
   fi
-  tar --extract --no-same-owner --directory=$bundle --file=$bundle/bundle.tar
-  rm $bundle/bundle.tar
-  if ! sha256sum --check --status <<<"$2  $bundle/script.sh"; then
-    umount $bundle
+  tar --extract --no-same-owner --directory="$bundle" --file="$bundle/bundle.tar"
+  rm "$bundle/bundle.tar"
+  # All operations on a node run the same script. Their parameters tell them apart.
+  local identity=("$bundle/script.sh")
+  if [ -f "$bundle/parameters.json" ]; then identity+=("$bundle/parameters.json"); fi
+  if [ "$(cat "${identity[@]}" | sha256sum)" != "$2  -" ]; then
+    umount "$bundle"
     refuse 'the bundle contains a different script than announced'
   fi
 }
@@ -74,8 +78,8 @@ take_bundle() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256
 # outdated. Only `hakube reset` may always run: it deletes the data.
 assert_claim_allows_run() {
   local settings command='' token='' who at reason
-  read -r -d '' settings <$bundle/run.json || true
-  if [ -f $claim ]; then read -r command _ token _ who at <$claim; fi
+  read -r -d '' settings <"$bundle/run.json" || true
+  if [ -f "$claim" ]; then read -r command _ token _ who at <"$claim"; fi
   if [[ $settings == *'"token": "'* ]]; then
     if [[ $settings == *"\"token\": \"${token:-none}\""* ]]; then return 0; fi
     reason='its claim for this operation is gone, because another user took over or finished the operation'
@@ -83,7 +87,7 @@ assert_claim_allows_run() {
     if [ -z "$token" ] || [[ $settings == *'"phase": "clean"'* ]] || systemctl is-enabled --quiet etcd; then return 0; fi
     reason="etcd is stopped until hakube etcd $command is complete, which $who started at $at; run that command again"
   fi
-  umount $bundle
+  umount "$bundle"
   refuse "$reason"
 }
 
@@ -91,7 +95,7 @@ assert_claim_allows_run() {
 # secrets. The result is also kept in memory, because a full disk accepts neither the log's last line nor
 # the journal's. A run that a shutdown interrupts gets no result, as after a power cut: hakube starts it again.
 write_after_run() { # RUN-ID LOG
-  cat >$run/after-run.sh <<END
+  cat >"$run/after-run.sh" <<END
 exec 2>/dev/null # standard error is the log, and the log must end with the end record
 if [ "\${EXIT_CODE-}" = killed ] && [ "\$(systemctl is-system-running)" = stopping ]; then exit 0; fi
 result=\${SERVICE_RESULT:-unknown}
@@ -124,56 +128,57 @@ protect_from_needrestart() {
 # Standard output and standard error go to the same file, so that their lines stay in order.
 start_with_systemd() { # RUN-ID LOG
   protect_from_needrestart
-  systemd-run --quiet --collect --unit=$unit --description="hakube run $1" \
+  systemd-run --quiet --collect --unit="$unit" --description="hakube run $1" \
     --property=Type=exec --property=UMask=0077 \
     --property=StandardOutput="append:$2" --property=StandardError="append:$2" \
     --property=ExecStopPost="/bin/bash $run/after-run.sh" \
-    /bin/bash $bundle/script.sh run </dev/null 9>&-
+    /bin/bash "$bundle/script.sh" run </dev/null 9>&-
 }
 
 start_with_setsid() { # RUN-ID LOG
-  rm -f $run/pid
+  rm -f "$run/pid"
   # shellcheck disable=SC2016 # expanded by the shell that it starts
   setsid --fork /bin/bash -c '
     echo $$ >"$1/pid"
     if /bin/bash "$1/bundle/script.sh" run; then rc=0; else rc=$?; fi
     if [ $rc = 0 ]; then result=success; else result=exit-code; fi
-    SERVICE_RESULT=$result EXIT_STATUS=$rc /bin/bash "$1/after-run.sh"' - $run </dev/null >>"$2" 2>&1 9>&- || return 1
-  until [ -s $run/pid ]; do sleep 0.05; done # from here on, other installers see this run
+    SERVICE_RESULT=$result EXIT_STATUS=$rc /bin/bash "$1/after-run.sh"' - "$run" </dev/null >>"$2" 2>&1 9>&- || return 1
+  until [ -s "$run/pid" ]; do sleep 0.05; done # from here on, other installers see this run
 }
 
-# Keeps the boot script, so that people can see what another run would change. It contains no secrets.
-# Scripts of other operations are not kept. If the disk is full, no copy is better than an old one.
+# Keeps the boot script and its library, so that people can call its functions, and see what another run would
+# change. They contain no secrets. Operations are not kept. If the disk is full, no copy is better than an old one.
 save_boot_script() {
   local text
-  if [ -e $script.new ]; then rm -f $script.new || true; fi
+  if [ -e "$script.new" ]; then rm -f "$script.new" || true; fi
   # Uses bash itself, because each program is a process and up to a hundred nodes may share a small
   # machine.
-  read -r -d '' text <$bundle/run.json || true
+  read -r -d '' text <"$bundle/run.json" || true
   [[ $text == *'"phase": "node"'* ]] || return 0
-  : >$unfinished || true
-  if [[ $text =~ \"hakubeVersion\":\ \"([^\"]*) ]]; then echo "${BASH_REMATCH[1]}" >$version || true; fi
-  IFS='' read -r -d '' text <$bundle/script.sh || true
-  printf %s "$text" >$script.new || rm -f $script $script.new || true
+  : >"$unfinished" || true
+  if [[ $text =~ \"hakubeVersion\":\ \"([^\"]*) ]]; then echo "${BASH_REMATCH[1]}" >"$version" || true; fi
+  IFS='' read -r -d '' text <"$bundle/script.sh" || true
+  printf %s "$text" >"$script.new" || rm -f "$script" "$script.new" || true
+  if [ -d "$bundle/lib" ]; then cp --recursive "$bundle/lib" "${script%/*}" 2>/dev/null || true; fi
 }
 
 show_script() {
-  [ -f $script ] || refuse 'no script has run on this node'
+  [ -f "$script" ] || refuse 'no script has run on this node'
   answer script
-  cat $script
+  cat "$script"
 }
 
 start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
   local log=$logs/$1.log running old
-  mkdir -p $run $logs "${journal%/*}"
+  mkdir -p "$run" "$logs" "${journal%/*}"
   if [ "$runner" = setsid ] && [ -d /run/systemd/system ]; then
     refuse 'the setsid runner cannot be used on machines with systemd'
   fi
-  exec 9>$run/launcher.lock
+  exec 9>"$run/launcher.lock"
   flock --timeout 60 9 || refuse 'another installer is starting a run on this node'
   # A run needs a moment to exit after its last line.
   for _ in {1..100}; do
-    if [ -e $current ] || ! is_running; then break; fi
+    if [ -e "$current" ] || ! is_running; then break; fi
     sleep 0.1
   done
   running=$(current_run)
@@ -186,20 +191,20 @@ start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
   # Keep the logs of the last ten runs.
   old=("$logs"/*.log)
   if [ ${#old[@]} -ge 10 ]; then
-    find $logs -name '*.log' -printf '%T@ %p\n' | sort --numeric-sort --reverse | tail --lines=+10 |
+    find "$logs" -name '*.log' -printf '%T@ %p\n' | sort --numeric-sort --reverse | tail --lines=+10 |
       cut --delimiter=' ' --fields=2- | xargs --no-run-if-empty rm -f
   fi
   : >"$log"
-  rm -f $full $run/stop # a request to stop may have arrived after the last run had ended
+  rm -f "$full" "$run/stop" # a request to stop may have arrived after the last run had ended
   write_after_run "$1" "$log"
-  TZ=UTC printf '{"runId":"%s","scriptSha256":"%s","startedAt":"%(%FT%TZ)T","startedBy":"%s"}\n' "$1" "$2" -1 "$5" >$current
+  TZ=UTC printf '{"runId":"%s","scriptSha256":"%s","startedAt":"%(%FT%TZ)T","startedBy":"%s"}\n' "$1" "$2" -1 "$5" >"$current"
   save_boot_script # before the run starts: a short run may have deleted the bundle by the next request
   if ! "start_with_$runner" "$1" "$log"; then
-    umount --lazy $bundle
-    rm -f $current $script.new
+    umount --lazy "$bundle"
+    rm -f "$current" "$script.new"
     refuse 'the run could not be started; see the systemd journal on the node'
   fi
-  if [ -f $script.new ]; then mv $script.new $script; fi
+  if [ -f "$script.new" ]; then mv "$script.new" "$script"; fi
   exec 9>&-
   answer started
   show "$1" 0
@@ -207,7 +212,7 @@ start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
 
 is_current_run() { # RUN-ID
   local json
-  read -r json 2>/dev/null <$current && [[ $json == *"\"runId\":\"$1\""* ]]
+  read -r json 2>/dev/null <"$current" && [[ $json == *"\"runId\":\"$1\""* ]]
 }
 
 # Shows a run's output from byte OFFSET until the run ends or the installer disconnects.
@@ -223,11 +228,11 @@ show() { # RUN-ID OFFSET
   keeper=$!
   tail --bytes=+$(($2 + 1)) --follow --sleep-interval=0.2 --pid=$keeper "$log" 8>&- &
   tail=$!
-  while [ -e $current ]; do
+  while [ -e "$current" ]; do
     rc=0
     read -r -t 0.2 line || rc=$?
     if [ $rc = 0 ]; then
-      if [ "$line" = stop ]; then : >$run/stop; fi # the run checks for this file at safe points
+      if [ "$line" = stop ]; then : >"$run/stop"; fi # the run checks for this file at safe points
     elif [ $rc -le 128 ]; then # end of input: the installer has disconnected, but the run continues
       kill $tail
       return 0
@@ -244,7 +249,7 @@ show_rest() { # RUN-ID OFFSET
 }
 
 show_end_of_full_log() { # RUN-ID
-  if [ -e $full ] && is_recorded_end "$1" && ! log_has_end "$1"; then printf '\n\036%s\n' "$(<$ended)"; fi
+  if [ -e "$full" ] && is_recorded_end "$1" && ! log_has_end "$1"; then printf '\n\036%s\n' "$(<"$ended")"; fi
 }
 
 attach() { # RUN-ID OFFSET

@@ -1,4 +1,5 @@
-# Part of preflight: measures the disk below etcd. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: measures the disk below etcd. See main.sh.
 
 # Writes like etcd writes its log: 2300 bytes at a time into existing_directory space, and each write is on disk
 # before the next one starts. Perl is part of every Debian and Ubuntu, but perl-base has no module for

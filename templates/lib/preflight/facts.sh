@@ -1,4 +1,5 @@
-# Part of preflight: reports the machine's properties. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: reports the machine's properties. See main.sh.
 
 facts() { # PROTOCOL/PORT…
   printf '{"facts":true'

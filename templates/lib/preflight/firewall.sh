@@ -1,4 +1,5 @@
-# Part of preflight: the rules of ufw or firewalld. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: the rules of ufw or firewalld. See main.sh.
 #
 # A rule has five words: `in` or `forward`, protocol, ports (as 2379:2380), source and destination. The last four can
 # be `any`. The source `interface` means everybody who connects through the interface with the private address.

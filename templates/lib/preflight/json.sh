@@ -1,4 +1,5 @@
-# Part of preflight: prints its answers. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: prints its answers. See main.sh.
 
 # JSON is printed piece by piece. Every field except the first one of an object starts with a comma.
 

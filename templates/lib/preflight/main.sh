@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # hakube's preflight checks. hakube starts this as root on a node, as the command of an SSH session.
 #
 # It measures the machine and changes nothing permanently: no packages, settings or files. For a moment it

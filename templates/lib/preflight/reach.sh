@@ -1,4 +1,5 @@
-# Part of preflight: tests connections to other machines. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: tests connections to other machines. See main.sh.
 
 # Sends packets of several sizes, which must not be fragmented. Prints the largest size that this machine can
 # send, and the largest one that arrives.

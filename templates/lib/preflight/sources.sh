@@ -1,4 +1,5 @@
-# Part of preflight: downloads from the servers that this machine will install from. See ../preflight.sh.
+# shellcheck shell=bash
+# Part of preflight: downloads from the servers that this machine will install from. See main.sh.
 #
 # curl's configuration can contain passwords, so it is passed through a pipe. The CAs and the downloads have to be in
 # files, which are deleted afterwards.

@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Joining a running etcd cluster, as a new master or as one that lost its disk
 
 start_joining_member() {
@@ -7,7 +7,7 @@ start_joining_member() {
   elif [ "$(decision quorumSeen)" = no ]; then
     # The first installation was interrupted before etcd had quorum. Nothing was committed yet, so this
     # member cannot have lost anything.
-    write_initial_cluster existing <%= it.sh(it.initialCluster) %>
+    write_initial_cluster existing "$initial_cluster"
     systemctl start --no-block etcd
   elif quorum_is_lost; then
     die 'etcd has lost quorum, and a member without data must not vote on what was committed:' \
@@ -43,7 +43,7 @@ replace_member() {
     make_room_for_learner
     add_this_member
   fi
-  members=$(other_members | awk -F'\t' -v me=$node_name -v url=$peer_url \
+  members=$(other_members | awk -F'\t' -v me="$node_name" -v url="$peer_url" \
     '{ printf "%s%s=%s", (NR == 1 ? "" : ","), ($3 == url ? me : $5), $3 }')
   write_initial_cluster existing "$members"
   systemctl start --no-block etcd
@@ -58,7 +58,7 @@ readonly retry_later=75
 # https://github.com/etcd-io/etcd/blob/v3.6.0/server/etcdserver/server.go (mayAddMember)
 add_this_member() {
   local output
-  if output=$(etcd_client "$other_endpoints" member add $node_name --peer-urls=$peer_url --learner 2>&1); then return 0; fi
+  if output=$(etcd_client "$other_endpoints" member add "$node_name" --peer-urls="$peer_url" --learner 2>&1); then return 0; fi
   echo "$output" >&2
   if [[ $output == *'unhealthy cluster'* ]]; then exit $retry_later; fi
   exit 1
@@ -70,13 +70,13 @@ other_members() { list_members "$other_endpoints"; }
 # forgot what it agreed to must never vote again. A member with its name at another address is removed only
 # if nothing answers there.
 remove_lost_members() {
-  local id learner peer client name members
+  local id peer name members
   members=$(other_members) || die 'etcd did not list its members'
-  while IFS=$'\t' read -r id learner peer client name; do
-    if [ "$peer" = $peer_url ]; then
+  while IFS=$'\t' read -r id _ peer _ name; do
+    if [ "$peer" = "$peer_url" ]; then
       # A member that never started was added by an interrupted run. It can be used.
       if [ "$name" = - ]; then continue; fi
-    elif [ "$name" != $node_name ]; then
+    elif [ "$name" != "$node_name" ]; then
       continue
     elif address_answers "$peer"; then
       die "$node_name used to be at $peer, and that machine is still up:" \
@@ -102,13 +102,12 @@ make_room_for_learner() {
   done
 }
 
-own_member_id() { other_members | awk -F'\t' -v url=$peer_url '$3 == url { print $1 }'; }
+own_member_id() { other_members | awk -F'\t' -v url="$peer_url" '$3 == url { print $1 }'; }
 
 # Gives this node's member a vote. Succeeds if it already has one.
 promote_this_member() {
   local id learner
-  IFS=' ' read -r id learner < <(other_members | awk -F'\t' -v url=$peer_url '$3 == url { print $1, $2 }') ||
+  IFS=' ' read -r id learner < <(other_members | awk -F'\t' -v url="$peer_url" '$3 == url { print $1, $2 }') ||
     die "the other masters have no etcd member at $peer_url"
   [ "$learner" = false ] || etcd_client "$other_endpoints" member promote "$id"
 }
-

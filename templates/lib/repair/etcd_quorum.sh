@@ -1,3 +1,6 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Finding out whether etcd has lost quorum, or is only slow
+
 # address_answers URL: succeeds if something accepts connections there
 address_answers() {
   local address=${1#https://} host
@@ -35,6 +38,5 @@ quorum_is_lost() {
 # from it too, so it does not need quorum. That port offers HTTP/2, but does not speak it.
 voting_members() {
   curl --fail --silent --show-error --http1.1 --max-time 10 --noproxy '*' --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/peer.crt \
-    --key /etc/etcd/pki/peer.key $peer_url/members | sed 's/},{/}\n{/g' | grep --invert-match '"isLearner":true' || true
+    --key /etc/etcd/pki/peer.key "$peer_url/members" | sed 's/},{/}\n{/g' | grep --invert-match '"isLearner":true' || true
 }
-

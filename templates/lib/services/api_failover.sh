@@ -1,26 +1,19 @@
-<% const ip = it.serviceIP.includes(":") ? "ip6" : "ip"; -%>
-<% const usesCilium = it.network?.name === "cilium"; -%>
-#!/usr/bin/env bash
-# Written by hakube.
-#
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Moves the pods of this node away from a master that does not answer. Pods reach the API through the Service
 # `kubernetes`, not through haproxy. Without this script, their connections to a master that has lost power
 # would hang for 45 seconds or more. While all masters answer, the script changes nothing.
 set -euo pipefail
 shopt -s nullglob
 
-readonly service_ip=<%= it.serviceIP %> table='<%= ip %> hakube-api-failover'
-<% if (usesCilium) { -%>
+if [[ $service_ip == *:* ]]; then ip=ip6; else ip=ip; fi
+readonly table="$ip hakube-api-failover"
+declare -A masters rounds_left
+for index in "${!master_names[@]}"; do masters[${master_names[index]}]=${master_addresses[index]}; done
+remote_masters=${#masters[@]}
+if [ "$role" = master ]; then remote_masters=$((remote_masters - 1)); fi
+
 # Cilium chooses a master before the node sees a pod's packet. So these packets no longer have the Service's address.
-readonly pod_network=<%= it.definition.podNetworkCIDR %>
-<% } -%>
-declare -rA masters=(
-<% for (const { nodeName, privateIP } of it.definition.masters) { -%>
-  ['<%= nodeName %>']=<%= privateIP %>
-<% } -%>
-)
-readonly remote_masters=<%= it.definition.masters.length - (it.isMaster ? 1 : 0) %>
-declare -A rounds_left
+uses_cilium() { [ "$network_name" = cilium ]; }
 
 main() {
   local state previous=''
@@ -60,7 +53,7 @@ read_health_checks() {
 # Asks haproxy twice a second, over one connection. Each answer has one line of CSV per master.
 health_checks() {
   { echo prompt && while echo 'show stat'; do sleep 0.5; done; } |
-    socat - UNIX-CONNECT:<%= it.nodePaths.apiProxySocket %> |
+    socat - UNIX-CONNECT:/run/hakube-api-proxy/stats.sock |
     grep --line-buffered '^kubernetes-api,'
 }
 
@@ -71,7 +64,7 @@ find_lost_masters() {
   for address in "${masters[@]}"; do
     if [[ " ${silent[*]} " != *" $address "* ]]; then
       rounds_left[$address]=5
-    elif [ ${#silent[@]} -ge $remote_masters ]; then
+    elif [ ${#silent[@]} -ge "$remote_masters" ]; then
       # This node is probably the one without a network. When it is back, all checks need time to pass again.
       rounds_left[$address]=10
     elif [ "${rounds_left[$address]:=5}" -gt 0 ]; then
@@ -96,27 +89,28 @@ fail_over() {
 # These rules run before those of kube-proxy (priority -100). Packets still go to port 6443 of a master, so
 # firewalls and network policies need no change.
 redirect_new_connections() {
-  local index targets='' redirect
+  local index targets='' redirect cilium_rule=''
   for index in "${!ready[@]}"; do targets+="$index : ${ready[index]}, "; done
   redirect="dnat to numgen inc mod ${#ready[@]} map { $targets } : 6443"
+  if uses_cilium; then
+    cilium_rule="ip saddr $pod_network ip daddr { $(printf '%s, ' "${unreachable[@]}") } tcp dport 6443 $redirect"
+  fi
   nft --file - <<END
 add table $table
 delete table $table
 table $table {
   chain pods {
     type nat hook prerouting priority -110
-    <%= ip %> daddr $service_ip tcp dport 443 $redirect
-<% if (usesCilium) { -%>
-    ip saddr $pod_network ip daddr { $(printf '%s, ' "${unreachable[@]}") } tcp dport 6443 $redirect
-<% } -%>
+    $ip daddr $service_ip tcp dport 443 $redirect
+    $cilium_rule
   }
   chain host_network {
     type nat hook output priority -110
-    <%= ip %> daddr $service_ip tcp dport 443 $redirect
+    $ip daddr $service_ip tcp dport 443 $redirect
   }
   chain source_address {
     type nat hook postrouting priority 110
-    ct original <%= ip %> daddr $service_ip fib saddr type local masquerade
+    ct original $ip daddr $service_ip fib saddr type local masquerade
   }
 }
 END
@@ -142,10 +136,10 @@ close_connections() {
 # forget_connections MASTER: deletes and prints the kernel's entries for connections through the Service to
 # this master. conntrack fails if there are none.
 forget_connections() {
-  conntrack --delete --proto tcp --orig-dst $service_ip --reply-src "$1" || true
-<% if (usesCilium) { -%>
-  conntrack --delete --proto tcp --orig-src $pod_network --reply-src "$1" --reply-port-src 6443 || true
-<% } -%>
+  conntrack --delete --proto tcp --orig-dst "$service_ip" --reply-src "$1" || true
+  if uses_cilium; then
+    conntrack --delete --proto tcp --orig-src "$pod_network" --reply-src "$1" --reply-port-src 6443 || true
+  fi
 }
 
 "${1:-main}"

@@ -1,5 +1,5 @@
-#!/bin/bash
-# Lets machines join the cluster that boot with the output of `hakube user-data`. Written by hakube.
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Lets machines join the cluster that boot with the output of `hakube user-data`.
 #
 # A new machine creates a CertificateSigningRequest with the name that it wants to have, its public key and its address.
 # This script runs on every master. It answers with two certificates: one with which the machine joins as this node, and
@@ -12,25 +12,23 @@ umask 077
 export PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin LC_ALL=C KUBECONFIG=/etc/kubernetes/admin.conf
 cd "$RUNTIME_DIRECTORY"
 
-readonly prefix=<%= it.definition.autoscaling.namePrefix %> pki=/etc/kubernetes/pki
+readonly pki=/etc/kubernetes/pki
 readonly requests=certificatesigningrequests.certificates.k8s.io
 
 main() {
   local name
   # Server-side, because the other masters may create these objects at the same moment.
-  ask apply --server-side --force-conflicts --field-manager=hakube --filename=- <<'END_OF_FILE'
-<%~ it.autoscalingPermissions -%>
-END_OF_FILE
+  ask apply --server-side --force-conflicts --field-manager=hakube --filename=/etc/hakube/autoscaling.yaml
   # Shows all requests, and then each change. Every node can create requests, and their names can be any text, such as
   # an option for kubectl.
   # After an error, this script exits, and systemd starts it again.
   while IFS=/ read -r _ name; do
     if [[ $name =~ ^[a-z0-9][a-z0-9.-]{0,62}$ ]]; then answer "$name" </dev/null; fi
-  done < <(kubectl get $requests --field-selector=spec.signerName=<%= it.autoscalingSigner %> --watch --output=name)
+  done < <(kubectl get $requests --field-selector="spec.signerName=$autoscaling_signer" --watch --output=name)
 }
 
 # Uses the API server on this master.
-kubectl() { command kubectl --server=https://<%= it.urlHost(it.node.privateIP) %>:6443 "$@"; }
+kubectl() { command kubectl --server="https://$private_ip:6443" "$@"; }
 ask() { kubectl --request-timeout=20s "$@"; }
 
 answer() { # NAME
@@ -52,7 +50,7 @@ answer() { # NAME
     { sleep 15 && ask delete $requests "$1" --ignore-not-found; } &
   else
     issue "$1" clientAuth 1 >certificates.pem
-    issue "$1" serverAuth <%= it.validityDays %> "DNS:$1,IP:${addresses//,/,IP:}" >>certificates.pem
+    issue "$1" serverAuth "$validity_days" "DNS:$1,IP:${addresses//,/,IP:}" >>certificates.pem
     conclude "$1" status "{\"certificate\":\"$(base64 --wrap=0 certificates.pem)\"}"
     echo "accepted $1 at $addresses"
   fi
@@ -78,10 +76,10 @@ is_answered() { # NAME
 # Prints why this machine may not join, or nothing.
 objection() { # NAME USER ADDRESSES
   local node address used
-  if [ "$2" != <%= it.autoscalingUser %> ]; then
+  if [ "$2" != "$autoscaling_user" ]; then
     echo 'only machines with the credential in hakube user-data may join' && return
   fi
-  if [[ $1 != "$prefix"?* ]]; then echo "the name of the node must start with $prefix" && return; fi
+  if [[ $1 != "$autoscaling_prefix"?* ]]; then echo "the name of the node must start with $autoscaling_prefix" && return; fi
   # With "system:node:", it must fit into the 64 characters of a certificate's common name.
   if [ ${#1} -gt 52 ]; then echo 'the name of the node is too long' && return; fi
   if api_has -checkhost "$1"; then echo 'the API has this name' && return; fi

@@ -1,30 +1,24 @@
-#!/bin/bash
-# Backs up etcd: takes a snapshot, encrypts it, uploads it to S3, and reads it back. Written by hakube.
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Backs up etcd: takes a snapshot, encrypts it, uploads it to S3, and reads it back.
 #
 # A timer starts this script on every master, every ten minutes. Usually it finds a recent snapshot in the bucket,
 # and does nothing. When a snapshot is due, the masters take turns. If it fails, the master tries again ten minutes
 # later. After half an hour, the next master tries too.
 #
+# The node's script puts its values in front of this file:
+#   bucket_lists        pairs of a URL that may list the files, and their folder. A URL does not say whether its path
+#                       starts with the bucket.
+#   snapshot_recipient  the public key that encrypts the snapshots. Only its secret key can decrypt them.
+#   snapshot_patience   how many minutes this master leaves a snapshot to the others, by the master of the last one
+#
 #   journalctl --unit=hakube-snapshot    shows what happened on this master
-#   <%= it.nodePaths.snapshotScript %> now           takes a snapshot now
+#   /etc/hakube/snapshot.sh now           takes a snapshot now
 set -euo pipefail
 shopt -s inherit_errexit
 umask 077
 export PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin LC_ALL=C
 export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_CACERT=/etc/etcd/pki/ca.crt \
   ETCDCTL_CERT=/etc/etcd/pki/server.crt ETCDCTL_KEY=/etc/etcd/pki/server.key
-
-readonly cluster=<%= it.definition.clusterName %> master=<%= it.node.nodeName %>
-readonly bucket=<%= it.definition.snapshots.s3.url %>
-# Where the list of its files may be, and their folder. A URL does not say whether its path starts with the bucket.
-readonly lists=(<%= it.bucketLists.map(({ url, folder }) => `${it.sh(url)} ${it.sh(folder)}`).join(" ") %>)
-readonly keep=<%= it.definition.snapshots.keep %> # number of snapshots in the bucket
-readonly every=<%= it.definition.snapshots.everySeconds %> # seconds from one snapshot to the next
-# The snapshots are encrypted with this public key. Only its secret key can decrypt them.
-readonly recipient=<%= it.definition.snapshots.recipient %>
-
-# How many minutes this master leaves a snapshot to the others, by the master that has taken the last one
-declare -rA patience=(<%= it.snapshotTurns.map(([last, minutes]) => `[${last}]=${minutes}`).join(" ") %>)
 
 # The last snapshot of this master also stays here, encrypted.
 readonly directory=/var/lib/hakube/backup
@@ -36,7 +30,7 @@ main() {
   trap 'rm -f $directory/snapshot.db* $directory/{answer,problem}' EXIT
   newest=$(list_snapshots | tail --lines=1)
   if [ "${1:-}" = now ] || is_due "$newest"; then
-    take_snapshot "$cluster-$(date --utc +%Y%m%dT%H%M%SZ)-$master.db.age"
+    take_snapshot "$cluster_name-$(date --utc +%Y%m%dT%H%M%SZ)-$node_name.db.age"
   fi
   # This file stays until the snapshot has been read back. So a failed upload is repeated, even if the list shows it.
   if [ -e $directory/unconfirmed ]; then
@@ -54,10 +48,10 @@ is_due() {
   due=$(date --reference="$0" +%s) # The first snapshot is due as soon as this script is installed.
   if [ -n "$1" ]; then
     # The name is CLUSTER-20261128T093000Z-MASTER.db.age.
-    read -r time last < <(sed -E "s/^$cluster-(....)(..)(..T..)(..)(..Z)-(.*).db.age$/\1-\2-\3:\4:\5 \6/" <<<"$1")
-    due=$(($(date --date="$time" +%s) + every))
+    read -r time last < <(sed -E "s/^$cluster_name-(....)(..)(..T..)(..)(..Z)-(.*).db.age$/\1-\2-\3:\4:\5 \6/" <<<"$1")
+    due=$(($(date --date="$time" +%s) + snapshot_seconds))
   fi
-  [ "$(date +%s)" -ge $((due + 60 * ${patience[$last]:-${patience[none]}})) ]
+  [ "$(date +%s)" -ge $((due + 60 * ${snapshot_patience[$last]:-${snapshot_patience[none]}})) ]
 }
 
 take_snapshot() { # NAME
@@ -70,7 +64,7 @@ take_snapshot() { # NAME
   stored_sum=$(tail --bytes=32 $file | od --address-radix=n --format=x1 --output-duplicates | tr --delete ' \n')
   [ "$data_sum" = "$stored_sum" ] || die 'the snapshot is damaged: check the disk and the memory of this master'
   etcdutl snapshot status $file # reads all keys
-  age --recipient $recipient --output $file.encrypted $file
+  age --recipient "$snapshot_recipient" --output $file.encrypted $file
   rm -f $directory/unconfirmed $directory/*.age $file
   mv $file.encrypted "$directory/$1"
   echo "$1" >$directory/unconfirmed
@@ -99,7 +93,7 @@ upload() { # NAME
 # The newest snapshots always stay, even if they are old.
 delete_old_snapshots() {
   local name names
-  names=$(list_snapshots | head --lines=-$keep)
+  names=$(list_snapshots | head --lines="-$snapshots_kept")
   for name in $names; do
     s3 /dev/null --request DELETE "$bucket/$name" || die "cannot delete $name: $(problem)"
     echo "deleted $name"
@@ -109,15 +103,15 @@ delete_old_snapshots() {
 # Prints the names of this cluster's snapshots in the bucket. The newest one comes last. A name from the future, for
 # example from a master with a wrong clock, would end the schedule.
 list_snapshots() {
-  list_files | sed --quiet -E "/^$cluster-[0-9]{8}T[0-9]{6}Z-[a-z0-9.-]+\.db\.age$/p" | sort |
-    awk -v end="$cluster-$(date --utc --date=tomorrow +%Y%m%dT%H%M%SZ)" '$0 < end'
+  list_files | sed --quiet -E "/^$cluster_name-[0-9]{8}T[0-9]{6}Z-[a-z0-9.-]+\.db\.age$/p" | sort |
+    awk -v end="$cluster_name-$(date --utc --date=tomorrow +%Y%m%dT%H%M%SZ)" '$0 < end'
 }
 
 list_files() {
   local index first=''
-  for ((index = 0; index < ${#lists[@]}; index += 2)); do
-    if list_page "${lists[index]}" "${lists[index + 1]}"; then
-      print_pages "${lists[index]}" "${lists[index + 1]}"
+  for ((index = 0; index < ${#bucket_lists[@]}; index += 2)); do
+    if list_page "${bucket_lists[index]}" "${bucket_lists[index + 1]}"; then
+      print_pages "${bucket_lists[index]}" "${bucket_lists[index + 1]}"
       return
     fi
     first=${first:-$(problem)}
@@ -139,7 +133,7 @@ print_pages() {
 
 # Older versions of curl sign the parameters as they are, so they must be sorted and encoded.
 list_page() { # URL FOLDER [TOKEN]
-  s3 /dev/null "$1/?${3:+continuation-token=$(url_encode "$3")&}list-type=2&prefix=$(url_encode "$2$cluster-")" || return
+  s3 /dev/null "$1/?${3:+continuation-token=$(url_encode "$3")&}list-type=2&prefix=$(url_encode "$2$cluster_name-")" || return
   grep --quiet '<ListBucketResult' $directory/answer && return
   echo "$1 does not answer with a list of files; check snapshots.s3.url" >$directory/problem
   return 1
@@ -162,7 +156,7 @@ s3() {
   local sum status message
   sum=$(sha256sum "$1" | cut --characters=-64)
   : >$directory/answer
-  status=$(curl --config <%= it.nodePaths.s3Configuration %> --header "x-amz-content-sha256: $sum" --silent --show-error --retry 3 \
+  status=$(curl --config /etc/hakube/s3.curl --header "x-amz-content-sha256: $sum" --silent --show-error --retry 3 \
     --connect-timeout 20 --output $directory/answer --write-out '%{http_code}' "${@:2}" 2>$directory/problem) || return
   # For curl, a redirect is no error.
   [[ $status != 2?? ]] || return 0

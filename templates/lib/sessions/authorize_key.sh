@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Authorizes the public key on standard input for this user, unless it already is. Runs in any POSIX shell.
 set -eu
 umask 077

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Writes to the API through the load balancer several times per second while a master is down. hakube
 # starts this as root on another master, as the command of an SSH session. It writes small ConfigMaps and
 # deletes them at the end.

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Part of the launcher and of state.sh: reports which keys a master has, without revealing them.
 
 # Prints KIND:SHA256 for each key that all masters share. The first one of each kind is in use, and the others are

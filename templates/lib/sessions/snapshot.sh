@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Moves etcd snapshots between a master and the admin machine, and claims masters for an operation that stops
 # etcd. hakube starts this as root, as the command of an SSH session.
 #

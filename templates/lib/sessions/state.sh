@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Reads the state of a node in a running cluster. hakube starts this as root, as the command of an SSH
 # session, after shared_keys.sh. It changes nothing.
 #
@@ -357,7 +358,8 @@ in_effect() { # PATTERN...
     -- kubeletCertificate openssl x509 -in /var/lib/kubelet/pki/kubelet.crt -noout -enddate \
     -- running "${on_master[@]}" running_control_plane -- controlPlane "${on_master[@]}" control_plane_manifests \
     -- manifests "${on_master[@]}" manifest_changes -- keepalived "${on_master[@]}" expected_keepalived \
-    -- given "${on_master[@]}" cat /etc/hakube/kubeadm-init.yaml -- network "${on_master[@]}" last_network
+    -- given "${on_master[@]}" cat /etc/hakube/kubeadm-init.yaml -- network "${on_master[@]}" last_network \
+    -- services expected_services
 }
 
 unit_states() {
@@ -401,6 +403,14 @@ running_control_plane() {
 expected_keepalived() {
   local script=/var/lib/hakube/script.sh text
   if [ -e /etc/keepalived/keepalived.conf ] && text=$(bash $script keepalived_configuration); then sha256sum <<<"$text"; fi
+}
+
+# Prints the checksums that the scripts of hakube's services should have.
+expected_services() {
+  local script=/var/lib/hakube/script.sh name text
+  for name in api-failover snapshot autoscaling; do
+    if [ -e /etc/hakube/$name.sh ] && text=$(bash $script "${name#api-}_script"); then sha256sum <<<"$text"; fi
+  done
 }
 
 # ---------------------------------------------------------------------------------------------------------

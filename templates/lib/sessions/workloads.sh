@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The request `workloads` of state.sh: what decides whether a drain succeeds, and what it interrupts. Each list has one
 # object per line, with fields separated by tabs. Text that users choose is inside JSON, so it cannot start a line.
 workloads() {

@@ -1,7 +1,6 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # The cluster's SSH keys in authorized_keys. Their lines end with `hakube CLUSTER NODE`.
 
-<%~ include("@steps/user_home", it) -%>
 key_is_authorized() { # USER LINE
   local home
   home=$(user_home "$1")
@@ -21,8 +20,6 @@ authorize_key() {
   # Without a line feed at the end of the file, the new key would become part of its last line.
   if [ -n "$(as_user "$1" tail --bytes=1 "$keys")" ]; then echo | as_user "$1" tee --append "$keys" >/dev/null; fi
   printf '%s\n' "$2" | as_user "$1" tee --append "$keys" >/dev/null
-<% if (it.node.packageManager === "dnf") { -%>
   # With SELinux, sshd only reads files that have the right label.
   if type restorecon >/dev/null 2>&1; then restorecon -R "${keys%/*}"; fi
-<% } -%>
 }

@@ -1,3 +1,6 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# kubeadm's configuration in the cluster
+
 # Changes kubeadm's configuration in the cluster. All its other settings must stay as they are, because new control planes
 # are made from them.
 patch_cluster_configuration() { # JSON
@@ -9,4 +12,3 @@ patch_cluster_configuration() { # JSON
     --from-file=ClusterConfiguration=/dev/stdin <<<"$configuration" |
     apply_objects
 }
-

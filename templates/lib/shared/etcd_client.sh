@@ -1,5 +1,8 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Asking etcd
+
+# shellcheck disable=SC2034 # for other files
 readonly etcd_endpoint=https://127.0.0.1:2379 peer_url=https://$private_ip:2380
-readonly other_endpoints=<%= it.sh(it.otherEtcdEndpoints) %>
 
 # etcd_client ENDPOINTS ARGUMENT...: runs etcdctl with this master's certificate. It asks only members that can
 # read, because a learner refuses most requests, and etcdctl does not try the next member then.
@@ -39,4 +42,3 @@ members_are_healthy() {
   local endpoint
   for endpoint in ${1//,/ }; do etcd_client "$endpoint" get health || return 1; done
 }
-

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # host_process PROGRAM: prints its process ID. Other pods may run the same program, but not in the network of this machine.
 host_process() {
   local pid
@@ -9,4 +10,3 @@ host_process() {
   done
   return 1
 }
-

@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Certificates that kubeadm issues on this master. The API server loads a new one at once, so it has to be
 # complete. That is why kubeadm writes to a copy of the directory.
 
@@ -21,5 +21,4 @@ install_new_certificates() {
 # While `hakube rotate ca` replaces the CA, ca.crt has several certificates. The first one belongs to the CA that
 # signs. One of the others is from the old CA and confirms the new one. The API server sends it to its clients,
 # so pods that only know the old CA keep working.
-other_cas() { sed '1,/-END CERTIFICATE-/d' $cluster_ca; }
-
+other_cas() { sed '1,/-END CERTIFICATE-/d' "$cluster_ca"; }

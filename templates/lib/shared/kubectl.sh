@@ -1,8 +1,13 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Asking the API servers
+
 readonly admin_conf=/etc/kubernetes/admin.conf
+# shellcheck disable=SC2034 # for other files
+cluster_ca=/etc/kubernetes/pki/ca.crt
 
 # Runs kubectl as administrator against the API server on this machine, so it does not depend on the load
 # balancer.
-kubectl_admin() { kubectl --kubeconfig=$admin_conf --server=https://$private_ip:6443 --request-timeout=20s "$@"; }
+kubectl_admin() { kubectl --kubeconfig=$admin_conf --server="https://$private_ip:6443" --request-timeout=20s "$@"; }
 
 # Creates or changes the objects on standard input. Server-side, because several masters may do it at the same moment.
 apply_objects() { kubectl_admin apply --server-side --force-conflicts --field-manager=hakube --filename=-; }
@@ -10,9 +15,9 @@ apply_objects() { kubectl_admin apply --server-side --force-conflicts --field-ma
 # Runs kubectl with the permissions of this node.
 kubectl_node() { kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=20s "$@"; }
 
-wait_for_api_server() { wait_for 200 'the API server on this node' /bin/bash "$script" api_server_is_ready; }
+wait_for_api_server() { wait_for 200 'the API server on this node' in_new_shell api_server_is_ready; }
 
-api_server_is_ready() { kubectl_node --server=https://$private_ip:6443 get --raw=/readyz; }
+api_server_is_ready() { kubectl_node --server="https://$private_ip:6443" get --raw=/readyz; }
 
 # Fails the step if the API server does not answer.
 node_exists() { # NODE
@@ -21,4 +26,3 @@ node_exists() { # NODE
     die "the API server did not answer whether the node $1 exists"
   [ -n "$name" ]
 }
-

@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Protecting etcd's quorum. A script must hold a lock while it adds, stops, restarts or removes a member,
 # and check the quorum again while holding it, because the installer's own check may be out of date.
 
@@ -9,7 +9,7 @@ with_etcd_lock() {
     die 'etcd is full and refuses all changes; to free space: hakube help etcd'
   fi
   report_waiting &
-  etcd_client "$1" lock --ttl=60 /hakube/locks/members /bin/bash "$script" run_with_lock $! "${@:2}"
+  etcd_client "$1" lock --ttl=60 /hakube/locks/members in_new_shell run_with_lock $! "${@:2}"
 }
 
 report_waiting() {
@@ -25,8 +25,8 @@ run_with_lock() { # PROCESS FUNCTION [ARGUMENT...]
 # require_quorum ACTION PEER-URL ENDPOINTS: fails the step unless etcd keeps quorum when the member with
 # this peer URL is stopped for a while, restarted or removed. Called while holding the lock.
 require_quorum() {
-  local id learner peer client name voters=0 healthy=0 target=none
-  while IFS=$'\t' read -r id learner peer client name; do
+  local learner peer client name voters=0 healthy=0 target=none
+  while IFS=$'\t' read -r _ learner peer client name; do
     if [ "$learner" = true ]; then continue; fi
     voters=$((voters + 1))
     if [ "$peer" = "$2" ]; then target=dead; fi
@@ -67,4 +67,3 @@ has_quorum_after() {
     "$left of $voters members would be healthy, $((voters / 2 + 1)) are needed" >&2
   return 1
 }
-

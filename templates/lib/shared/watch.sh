@@ -1,9 +1,9 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Watching this node after a program has got new settings. "It has started" does not mean "it works".
 
 readonly state_before=$bundle/state-before
 
-note_node_state() { node_state >$state_before; }
+note_node_state() { node_state >"$state_before"; }
 
 # watch_node PROGRAM SECONDS: succeeds if the program has run for that long, and the node is as well as it was at
 # note_node_state. Otherwise it prints why not.
@@ -32,12 +32,12 @@ is_too_young() { # PROGRAM SECONDS
 # Prints the conditions that this node has, its pods, and whether a Service answers here.
 node_state() {
   local kubectl=(kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=10s)
-  "${kubectl[@]}" get node $node_name \
+  "${kubectl[@]}" get node "$node_name" \
     --output='jsonpath={range .status.conditions[?(@.status=="True")]}condition,{.type}{"\n"}{end}' || true
-  "${kubectl[@]}" get pods --all-namespaces --field-selector=spec.nodeName=$node_name \
+  "${kubectl[@]}" get pods --all-namespaces --field-selector="spec.nodeName=$node_name" \
     --output='jsonpath={range .items[*]}pod,{.metadata.namespace}/{.metadata.name},{.status.phase}{.metadata.deletionTimestamp},{.status.conditions[?(@.type=="Ready")].status},{.status.reason}{"\n"}{end}' || true
   if curl --silent --output /dev/null --max-time 3 --noproxy '*' --cacert /etc/kubernetes/pki/ca.crt \
-    https://<%= it.urlHost(it.serviceIP) %>/livez; then echo service; fi
+    "https://$service_endpoint/livez"; then echo service; fi
 } 2>/dev/null
 
 # Compares the state on standard input with the one before. Pods that are deleted or complete do not count. The kubelet
@@ -54,6 +54,5 @@ new_troubles() {
     END {
       if (("condition Ready" in before) && !("condition Ready" in now)) print "the node is not Ready, or cannot reach the API"
       if (("service " in before) && !("service " in now)) print "the Service kubernetes does not answer on this node"
-    }' $state_before -
+    }' "$state_before" -
 }
-

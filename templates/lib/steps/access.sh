@@ -1,7 +1,5 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # access: installs the cluster's SSH key for this node. Only the installer knows which user it logged in with.
-
-readonly login_key=<%= it.sh(it.loginPublicKey) %>
 
 login_user_has_access() {
   local user
@@ -23,5 +21,3 @@ keys_are_read_only() { # USER
   if as_user "$1" /bin/bash -c '[ -w "$1" ]' - "$path"; then return 1; fi
   echo "$1 may not write to $path, so $1 does not get the cluster's SSH key: hakube can only log in with your own" >&2
 }
-
-<%~ include("@steps/authorized_keys", it) -%>

@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # administrator: `sudo kubectl` works without options. For people, `hakube kubeconfig` creates kubeconfigs that
 # expire soon. Those that an earlier hakube made in /etc/kubernetes/users stay, and `hakube status` lists them.
 
@@ -19,6 +19,5 @@ make_root_administrator() {
   rm -f $super_admin_conf
   mkdir -p "${root_kubeconfig%/*}"
   # Never replace a kubeconfig that a person created.
-  if ! root_has_kubeconfig; then ln --symbolic --force $admin_conf "$root_kubeconfig"; fi
+  if ! root_has_kubeconfig; then ln --symbolic --force "$admin_conf" "$root_kubeconfig"; fi
 }
-

@@ -1,3 +1,6 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# What is particular to Debian and Ubuntu: packages with apt, and the list of trusted CAs
+
 is_installed() { # PACKAGE VERSION
   [[ $(installed_version "$1") == "$2"-* ]] || die "$1 $2 is not installed"
   [ -n "$(apt-mark showhold "$1")" ] || die "$1 is not on hold"
@@ -10,16 +13,13 @@ installed_version() { # PACKAGE
 
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and holds the packages
 install_versions() {
-<% if (it.filesOf("packages").length > 0) { -%>
-  package_files write
-<% } if (it.secretsOf("packages").length > 0) { -%>
-  package_secrets install_secret
-<% } -%>
+  if_listed package_files write
+  if_listed package_secrets install_secret
   if ! type curl gpg >/dev/null 2>&1; then
-    install_from_distribution <%= it.distributionPackages.programs.join(" ") %>
+    install_from_distribution ca-certificates curl gnupg
   fi
   # containerd needs libseccomp2. kubeadm's preflight checks require the others.
-  install_from_distribution <%= it.distributionPackages.kubernetes.join(" ") %>
+  install_from_distribution conntrack ethtool iptables iproute2 libseccomp2 mount socat
   repositories add_repository
   repair_dpkg
   retry_for 120 cluster_apt update --error-on=any
@@ -54,9 +54,11 @@ repair_dpkg() {
   DEBIAN_FRONTEND=noninteractive dpkg --configure --pending --force-confold
 }
 
+repair_packages() { repair_dpkg; }
+
 # The daily update of a fresh machine can hold these locks for minutes. apt does not wait for the lock on its
 # package lists.
-wait_for_apt() { may_stop=yes wait_for 600 'another apt or dpkg to finish' /bin/bash "$script" apt_is_idle; }
+wait_for_apt() { may_stop=yes wait_for 600 'another apt or dpkg to finish' in_new_shell apt_is_idle; }
 
 apt_is_idle() {
   if lslocks --noheadings --output=PATH | grep --extended-regexp '^/var/lib/(apt/lists|dpkg)/lock'; then
@@ -67,7 +69,7 @@ apt_is_idle() {
 # Runs apt-get without questions. It waits for another apt, and keeps configuration files that were changed.
 # needrestart could restart other services, or this run.
 apt() {
-  DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 NEEDRESTART_MODE=l <% if (it.proxy.length > 0) { %>"${through_proxy[@]}" <% } %>apt-get --quiet --yes \
+  DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 NEEDRESTART_MODE=l "${through_proxy[@]}" apt-get --quiet --yes \
     -o DPkg::Lock::Timeout=600 -o Acquire::Retries=3 \
     -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
 }
@@ -83,12 +85,10 @@ repositories() {
   local ID VERSION_CODENAME
   # shellcheck source=/dev/null # says which distribution this is, and which release of it
   . /etc/os-release
-  "$1" kubernetes <%= it.sh(it.sources.kubernetes.url) %>/ / '' \
-    <%= it.sh(it.sources.kubernetes.keyUrl) %> <%= it.sources.kubernetes.fingerprint %><%~ it.curlOptions("kubernetesPackages") %>
-
-  "$1" containerd <%= it.sh(it.sources.containerd.url) %>/"$ID" "$VERSION_CODENAME" stable \
-    <%= it.sh(it.sources.containerd.url) %>/"$ID"/gpg <%= it.sources.containerd.fingerprint %><%~ it.curlOptions("containerdPackages") %>
-
+  "$1" kubernetes "$kubernetes_repository/" / '' \
+    "$kubernetes_key_url" "$kubernetes_fingerprint" "${kubernetes_curl[@]}"
+  "$1" containerd "$containerd_repository/$ID" "$VERSION_CODENAME" stable \
+    "$containerd_repository/$ID/gpg" "$containerd_fingerprint" "${containerd_curl[@]}"
 }
 
 add_repository() { # NAME URL SUITE COMPONENTS KEY-URL FINGERPRINT [CURL-OPTION...]
@@ -115,3 +115,16 @@ Signed-By: /etc/hakube/apt/$1.gpg
 END
 }
 
+# shellcheck disable=SC2034 # for other files
+trusted_cas=/usr/local/share/ca-certificates
+
+update_trusted_cas() { update-ca-certificates "$@"; } # [--fresh]
+
+# The system's list has a link with the same name to the file.
+is_in_trust_list() { # PATH MODE
+  local name=${1##*/}
+  if ! [ "/etc/ssl/certs/${name%.crt}.pem" -ef "$1" ] ||
+    ! grep --quiet --fixed-strings "$(sed -n 2p "$1")" /etc/ssl/certs/ca-certificates.crt; then
+    die "$1 is not in the system's list of trusted CAs"
+  fi
+}

@@ -1,39 +1,22 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # autoscaling: a service that lets machines join by themselves
-
-<% if (it.definition.autoscaling) { -%>
-autoscaling_files() {
-<%~ include("@steps/files", { ...it, files: it.filesOf("autoscaling") }) -%>
-}
 
 # autoscaling_script: prints the script that the service runs
 autoscaling_script() {
-  cat <<'END_OF_SCRIPT'
-<%~ include("@autoscaling", it) -%>
-END_OF_SCRIPT
+  service_script autoscaling.sh private_ip autoscaling_prefix autoscaling_signer autoscaling_user validity_days
 }
 
 machines_may_join() {
   autoscaling_files file_matches
-  autoscaling_script | file_matches <%= it.nodePaths.autoscalingScript %> 0755
+  autoscaling_script | file_matches /etc/hakube/autoscaling.sh 0755
   systemctl is-enabled hakube-autoscaling
-  has_loaded hakube-autoscaling <%= it.nodePaths.autoscalingScript %> <%= it.nodePaths.autoscalingService %>
+  has_loaded hakube-autoscaling /etc/hakube/autoscaling.sh /etc/hakube/autoscaling.yaml /etc/systemd/system/hakube-autoscaling.service
 }
 
 let_machines_join() {
   autoscaling_files write
-  autoscaling_script | write <%= it.nodePaths.autoscalingScript %> 0755
+  autoscaling_script | write /etc/hakube/autoscaling.sh 0755
   systemctl daemon-reload
   systemctl enable --quiet hakube-autoscaling
   systemctl restart hakube-autoscaling
 }
-<% } else { -%>
-machines_may_join() { [ ! -e <%= it.nodePaths.autoscalingService %> ] || die 'the definition has no autoscaling, but the service exists'; }
-
-let_machines_join() {
-  systemctl disable --quiet --now hakube-autoscaling
-  rm -f <%= it.nodePaths.autoscalingService %> <%= it.nodePaths.autoscalingScript %>
-  systemctl daemon-reload
-}
-<% } -%>
-

@@ -1,3 +1,6 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# preinstall: the bundled hook "aws"
+
 # Sets the hostname to the name that EC2 has for this machine. AWS's cloud-controller-manager finds the
 # machine by it.
 preinstall_hook() {
@@ -5,11 +8,11 @@ preinstall_hook() {
   command -v curl >/dev/null ||
     die 'the hook "aws" needs curl to find the name of this machine: install curl in the image'
   wait_for 60 'the metadata of this machine (IMDSv2 at 169.254.169.254; the instance must allow it)' \
-    /bin/bash "$script" ec2_name
+    in_new_shell ec2_name
   name=$(ec2_name) short=${name%%.*}
-  if [ "$name" != $node_name ]; then
+  if [ "$name" != "$node_name" ]; then
     die "this machine is called $name in EC2, but $node_name in the definition:" \
-      "write \"nodeName\": \"$name\" for the node with privateIP <%= it.node.privateIP %>, and render again"
+      "write \"nodeName\": \"$name\" for the node with privateIP ${node_addresses[0]}, and render again"
   fi
   # Otherwise cloud-init would change the name back at the next boot.
   if [ -d /etc/cloud/cloud.cfg.d ]; then
@@ -17,8 +20,8 @@ preinstall_hook() {
   fi
   write /etc/hostname 0644 <<<"$name"
   hostname "$name"
-  if ! grep --quiet --line-regexp --fixed-strings "<%= it.node.privateIP %> $name $short" /etc/hosts; then
-    echo "<%= it.node.privateIP %> $name $short" >>/etc/hosts
+  if ! grep --quiet --line-regexp --fixed-strings "${node_addresses[0]} $name $short" /etc/hosts; then
+    echo "${node_addresses[0]} $name $short" >>/etc/hosts
   fi
 }
 

@@ -1,3 +1,6 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# What is particular to RHEL and its relatives: packages with dnf, and the list of trusted CAs
+
 is_installed() { # PACKAGE VERSION
   [[ $(installed_version "$1") == "$2"-* ]] || die "$1 $2 is not installed"
   grep --quiet "^$1-[0-9]*:$2-" $locked_versions || die "the version of $1 is not locked"
@@ -9,14 +12,13 @@ installed_version() { # PACKAGE
 
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and locks the versions
 install_versions() {
-<% if (it.filesOf("packages").length > 0) { -%>
-  package_files write
-<% } -%>
+  if_listed package_files write
   if ! type openssl >/dev/null 2>&1; then
-    install_from_distribution <%= it.distributionPackages.programs.join(" ") %>
+    install_from_distribution openssl
   fi
   # containerd needs its policy for SELinux. kubeadm's preflight checks require most others.
-  install_from_distribution <%= it.distributionPackages.kubernetes.join(" ") %>
+  install_from_distribution conntrack-tools container-selinux ethtool iproute iproute-tc \
+    iptables-nft libseccomp python3-dnf-plugin-versionlock socat util-linux
   repositories add_repository
   forget_old_versions "${@%%=*}"
   local packages=("${@/=/-}")
@@ -28,6 +30,9 @@ install_versions() {
 }
 
 available_versions() { cluster_dnf repoquery --queryformat='%{version}' "$1"; } # PACKAGE
+
+# Unlike dpkg, rpm keeps working after a power cut.
+repair_packages() { :; }
 
 # After a power cut in the middle of an upgrade, rpm still lists the old version next to the new one.
 forget_old_versions() { # PACKAGE...
@@ -58,7 +63,7 @@ install_missing() { # PACKAGE...
 }
 
 # Runs dnf without questions. It waits for another dnf.
-dnf() { <% if (it.proxy.length > 0) { %>"${through_proxy[@]}" <% } %>/usr/bin/dnf --quiet --assumeyes "$@"; }
+dnf() { "${through_proxy[@]}" /usr/bin/dnf --quiet --assumeyes "$@"; }
 
 # Runs dnf with only the cluster's repositories, which no other dnf sees. Without plugins, it ignores locked versions.
 # containerd.io would replace other packages with runc, which may be in use.
@@ -69,27 +74,21 @@ repositories() {
   local VERSION_ID
   # shellcheck source=/dev/null # says which release this is
   . /etc/os-release
-  "$1" kubernetes <%= it.sh(it.sources.kubernetes.keyUrl) %> \
-    <%= it.sources.kubernetes.fingerprint %><%~ it.curlOptions("kubernetesPackages") %> <<END
-baseurl=<%= it.sources.kubernetes.url %>/
-repo_gpgcheck=1
-<% if (it.definition.mirrors.kubernetesPackages?.ca) { -%>
-sslcacert=<%= it.mirrorCAPath("kubernetesPackages") %>
-<% } if (it.definition.mirrors.kubernetesPackages?.credentialsFile) { -%>
-$(cat "$bundle/secrets/mirrors/kubernetes.dnf")
-<% } -%>
+  "$1" kubernetes "$kubernetes_key_url" "$kubernetes_fingerprint" "${kubernetes_curl[@]}" <<END
+baseurl=$kubernetes_repository/
+repo_gpgcheck=1$(mirror_options "$kubernetes_ca" "$kubernetes_login")
 END
   # Docker does not say how to check the signature of the list.
-  "$1" containerd <%= it.sh(it.sources.containerd.url) %>/rhel/gpg \
-    <%= it.sources.containerd.fingerprint %><%~ it.curlOptions("containerdPackages") %> <<END
-baseurl=<%= it.sources.containerd.url %>/rhel/${VERSION_ID%%.*}/$(uname --machine)/stable/
-repo_gpgcheck=0
-<% if (it.definition.mirrors.containerdPackages?.ca) { -%>
-sslcacert=<%= it.mirrorCAPath("containerdPackages") %>
-<% } if (it.definition.mirrors.containerdPackages?.credentialsFile) { -%>
-$(cat "$bundle/secrets/mirrors/containerd.dnf")
-<% } -%>
+  "$1" containerd "$containerd_repository/rhel/gpg" "$containerd_fingerprint" "${containerd_curl[@]}" <<END
+baseurl=$containerd_repository/rhel/${VERSION_ID%%.*}/$(uname --machine)/stable/
+repo_gpgcheck=0$(mirror_options "$containerd_ca" "$containerd_login")
 END
+}
+
+# mirror_options CA-FILE BUNDLED-LOGIN: prints the lines that a mirror needs, each after a line feed
+mirror_options() {
+  if [ -n "$1" ]; then printf '\nsslcacert=%s' "$1"; fi
+  if [ -n "$2" ]; then echo && cat "$bundle/secrets/$2"; fi
 }
 
 add_repository() { # NAME KEY-URL FINGERPRINT [CURL-OPTION...]
@@ -110,3 +109,13 @@ repository() {
   cat
 }
 
+# shellcheck disable=SC2034 # for other files
+trusted_cas=/etc/pki/ca-trust/source/anchors
+
+update_trusted_cas() { update-ca-trust extract; }
+
+is_in_trust_list() { # PATH MODE
+  # The lines of the list can have another length.
+  grep --quiet --fixed-strings "$(sed '1d; $d' "$1" | tr --delete '\n')" \
+    <(tr --delete '\n' </etc/pki/tls/certs/ca-bundle.crt) || die "$1 is not in the system's list of trusted CAs"
+}

@@ -1,30 +1,5 @@
-# ---------------------------------------------------------------------------------------------------------
-# Steps for the whole cluster. They run on one master, chosen by the installer.
-
-# A kubelet may not set every label on its own node, so the labels are set here.
-node_labels() {
-<% for (const { nodeName, labels } of it.labels) { -%>
-  "$1" <%= it.sh(nodeName) %><% for (const [key, value] of labels) { %> <%= it.sh(key + "=" + value) %><% } %>
-
-<% } -%>
-  true
-}
-
-labels_are_set() { node_labels node_has_labels; }
-
-set_labels() { node_labels label_node; }
-
-# Nodes that have not joined yet get their labels later.
-node_has_labels() { # NODE LABEL...
-  local selector
-  if ! node_exists "$1"; then return 0; fi
-  selector=$(printf '%s,' "${@:2}")
-  kubectl_admin get nodes --selector="${selector%,}" --output=name | grep --line-regexp "node/$1"
-}
-
-label_node() { # NODE LABEL...
-  if node_exists "$1"; then kubectl_admin label node "$1" --overwrite "${@:2}"; fi
-}
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# dns: spreads CoreDNS over several nodes. It runs on one master, after all nodes are done.
 
 # kubeadm deploys CoreDNS with two pods. If both run on one node, they fail together. If they run on
 # workers, losing a master affects neither. They started before the workers had joined, and Kubernetes does
@@ -32,17 +7,24 @@ label_node() { # NODE LABEL...
 # placement is up to the scheduler.
 dns_is_spread() {
   local hosts nodes
-<% if (it.definition.hooks.cloudProvider) { -%>
-  if ! /bin/bash "$script" nodes_are_initialized; then
+  if [ "$has_cloud_provider" = yes ] && ! in_new_shell nodes_are_initialized; then
     echo 'CoreDNS and all other pods wait for a cloud-controller-manager, which you have to install'
     return 0
   fi
-<% } -%>
   hosts=$(ready_dns_nodes | sort --unique) nodes=$(ready_nodes '')
   if [ "$(count "$hosts")" -lt 2 ] && [ "$(count "$hosts")" -lt "$(count "$nodes")" ]; then
     die "CoreDNS runs only on: $hosts"
   fi
   if dns_should_move "$hosts"; then die 'CoreDNS still runs on a master; it should move to workers'; fi
+}
+
+# Until the cloud-controller-manager has initialized a node, the node accepts only pods that tolerate its
+# taint.
+nodes_are_initialized() {
+  local waiting
+  waiting=$(kubectl_admin get nodes --output='jsonpath={range .items[*]}{.metadata.name}{" "}{.spec.taints[*].key}{"\n"}{end}' |
+    awk '/ node\.cloudprovider\.kubernetes\.io\/uninitialized/ { printf " %s", $1 }')
+  if [ -n "$waiting" ]; then die "not yet initialized by a cloud-controller-manager:$waiting"; fi
 }
 
 dns_should_move() { # HOSTS
@@ -80,14 +62,13 @@ spread_dns() {
   # node, and then Kubernetes takes at least 10 seconds to try again.
   if dns_was_restarted; then
     wait_for_dns
-    if may_fail /bin/bash "$script" dns_is_spread; then return 0; fi
+    if may_fail in_new_shell dns_is_spread; then return 0; fi
   fi
   # A node that has just become ready may still have a taint, and then both pods start on another one.
   for _ in 1 2 3; do
     kubectl_admin --namespace=kube-system rollout restart deployment coredns
     wait_for_dns
-    if wait_for 20 'CoreDNS to run on two nodes' /bin/bash "$script" dns_is_spread; then return 0; fi
+    if wait_for 20 'CoreDNS to run on two nodes' in_new_shell dns_is_spread; then return 0; fi
   done
   return 1
 }
-

@@ -1,5 +1,4 @@
-<% if (it.hasDnsRules) { -%>
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # dns-rules: the two pods of CoreDNS run on different nodes. kubeadm drops these rules in each upgrade.
 
 # A cluster may have another DNS server, or its own rules.
@@ -12,7 +11,5 @@ dns_has_rules() {
 
 add_dns_rules() {
   control_plane_files write
-  kubectl_admin --namespace=kube-system patch deployment coredns --patch-file=<%= it.nodePaths.coreDNSPatch %>
+  kubectl_admin --namespace=kube-system patch deployment coredns --patch-file=/etc/hakube/coredns-patch.yaml
 }
-
-<% } -%>

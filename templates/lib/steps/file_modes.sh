@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # file-modes: only root can read the kubelet's unit and configuration (CIS 4.1.1 and 4.1.9). The package and
 # kubeadm create them for everybody.
 
@@ -13,4 +13,3 @@ kubelet_files_are_private() {
 }
 
 make_kubelet_files_private() { private_kubelet_paths | xargs chmod 0600; }
-

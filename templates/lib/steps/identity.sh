@@ -1,11 +1,11 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # identity: asks the masters for the certificates of this node
 
-has_identity() { [ -s $bundle/secrets/discovery.conf ] || die 'this machine has no certificate yet'; }
+has_identity() { [ -s "$bundle/secrets/discovery.conf" ] || die 'this machine has no certificate yet'; }
 
 request_identity() {
   local server
-  cd $bundle/secrets
+  cd "$bundle/secrets" || exit
   if ! sed -n 's/^ *client-certificate-data: //p' credential.conf | base64 --decode | openssl x509 -noout -checkend 0; then
     echo 'this user data has expired: print new user data with hakube user-data' >&2
     exit 78 # systemd does not try again
@@ -15,8 +15,8 @@ request_identity() {
   # The masters connect to this port to check that the address belongs to this machine.
   openssl s_server -accept 10250 -key node.key -cert node.crt -www -quiet &>/dev/null </dev/null &
   server=$!
-  wait_for 300 'the API server to accept the request' /bin/bash "$script" create_request
-  wait_for 300 'the masters to answer' /bin/bash "$script" request_is_answered
+  wait_for 300 'the API server to accept the request' in_new_shell create_request
+  wait_for 300 'the masters to answer' in_new_shell request_is_answered
   kill $server
   request_field '{.status.certificate}' | base64 --decode >certificates.pem
   [ -s certificates.pem ] || die "the masters have refused this machine: $(request_field '{.status.conditions[*].message}')"
@@ -27,12 +27,12 @@ request_identity() {
   mv discovery.conf.new discovery.conf
 }
 
-kubectl_new() { kubectl --kubeconfig=$bundle/secrets/credential.conf --request-timeout=20s "$@"; }
+kubectl_new() { kubectl --kubeconfig="$bundle/secrets/credential.conf" --request-timeout=20s "$@"; }
 
 # Succeeds if an earlier attempt has created the request, even if its answer was lost.
 request_exists() {
   request_field '{.spec.request}' | base64 --decode | openssl req -noout -pubkey |
-    cmp --silent - <(openssl pkey -in $bundle/secrets/node.key -pubout)
+    cmp --silent - <(openssl pkey -in "$bundle/secrets/node.key" -pubout)
 }
 
 create_request() {
@@ -42,15 +42,14 @@ apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest
 metadata:
   name: $node_name
-  annotations: { hakube/addresses: "<%= it.node.privateIPs.join(",") %>" }
+  annotations: { hakube/addresses: "$(IFS=, && echo "${node_addresses[*]}")" }
 spec:
-  signerName: <%= it.autoscalingSigner %>
+  signerName: $autoscaling_signer
   usages: [digital signature, client auth, server auth]
-  request: $(openssl req -new -key $bundle/secrets/node.key -subj "/CN=$node_name" | base64 --wrap=0)
+  request: $(openssl req -new -key "$bundle/secrets/node.key" -subj "/CN=$node_name" | base64 --wrap=0)
 END
 }
 
 request_field() { kubectl_new get certificatesigningrequest "$node_name" --output="jsonpath=$1"; } # FIELD
 
 request_is_answered() { request_field '{.status}' | grep --extended-regexp 'certificate|Denied'; }
-

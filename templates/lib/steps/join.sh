@@ -1,17 +1,13 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # join: adds this machine to the cluster. The kubeconfig in the bundle contains the cluster's CA and a
 # certificate for joining, which is valid only for the name of this node, and for two hours.
-
-join_files() {
-<%~ include("@steps/files", { ...it, files: it.filesOf("join") }) -%>
-}
 
 node_has_joined() {
   join_files file_matches
   [ -e /etc/kubernetes/kubelet.conf ] || die "$node_name has not joined"
   # The kubelet may still be starting after a boot.
   systemctl is-active --quiet kubelet || wait_for 30 'the kubelet' systemctl is-active kubelet
-  kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=20s get node $node_name --output=name
+  kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=20s get node "$node_name" --output=name
 }
 
 join_cluster() {
@@ -25,17 +21,17 @@ join_cluster() {
     # No answer is not "no": join again only if the cluster answers and does not know this node.
     wait_for 300 "$control_plane_endpoint to answer" \
       kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=20s get --raw=/readyz
-    if wait_for 60 "the node $node_name to appear in the cluster" /bin/bash "$script" node_has_joined; then return 0; fi
+    if wait_for 60 "the node $node_name to appear in the cluster" in_new_shell node_has_joined; then return 0; fi
     echo 'an earlier join did not finish: starting over'
   fi
-  may_stop=yes wait_for 1800 "the masters to accept new nodes at $control_plane_endpoint" /bin/bash "$script" cluster_accepts_nodes
+  may_stop=yes wait_for 1800 "the masters to accept new nodes at $control_plane_endpoint" in_new_shell cluster_accepts_nodes
   # kubeadm gives up after ten seconds if the API server that answers it fails.
-  retry_for 60 /bin/bash "$script" run_kubeadm_join
+  retry_for 60 in_new_shell run_kubeadm_join
   # Until it had its certificate, the kubelet was refused as an anonymous user and backed off. A restart
   # makes it retry at once.
   systemctl restart kubelet
   # kubeadm exits when the kubelet has its certificate, which is before the node is registered.
-  wait_for 120 "the node $node_name to appear in the cluster" /bin/bash "$script" node_has_joined
+  wait_for 120 "the node $node_name to appear in the cluster" in_new_shell node_has_joined
 }
 
 # Starts by removing what an earlier join left, because that would stop this one.
@@ -48,7 +44,6 @@ run_kubeadm_join() {
 
 # Reads what a join reads first. Succeeds if the cluster is initialized and the certificate is valid.
 cluster_accepts_nodes() {
-  kubectl --kubeconfig=$bundle/secrets/discovery.conf --request-timeout=10s --namespace=kube-system \
+  kubectl --kubeconfig="$bundle/secrets/discovery.conf" --request-timeout=10s --namespace=kube-system \
     get configmap kubelet-config --output=name
 }
-

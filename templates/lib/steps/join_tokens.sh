@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # join-tokens: kubeadm allows every holder of a join token to become any node. hakube's nodes join with a
 # certificate for their own name, so nothing needs these permissions. kubeadm creates them with the cluster,
 # and again with every upgrade.
@@ -18,4 +18,3 @@ join_tokens_are_disabled() {
 }
 
 disable_join_tokens() { kubectl_admin delete "${token_permissions[@]}" --ignore-not-found; }
-

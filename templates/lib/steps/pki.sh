@@ -1,12 +1,11 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # pki: installs this master's certificates and keys from the bundle. The CA keys of etcd and of the front
 # proxy are not in the bundle. They never leave the admin machine.
 
-readonly cluster_ca=/etc/kubernetes/pki/ca.crt
+secrets() { pki_secrets if_sent "$1"; } # FUNCTION
 
-secrets() {
-<%~ include("@steps/secrets", { ...it, secrets: it.secretsOf("pki") }) -%>
-}
+# if_sent FUNCTION BUNDLED FILE MODE OWNER: an operation gets only the secrets that it needs
+if_sent() { if [ -z "$hakube_operation" ] || [ -f "$bundle/secrets/$2" ]; then "$@"; fi; }
 
 secrets_are_installed() { secrets secret_is_installed; }
 
@@ -19,7 +18,7 @@ has_first_entry() {
 
 assert_current_keys() {
   # Installing over a node of another cluster would destroy that cluster.
-  has_first_entry $cluster_ca '1,/-END /p' ||
+  has_first_entry "$cluster_ca" '1,/-END /p' ||
     die 'this machine belongs to another cluster (its CA is different): remove it from that cluster first'
   # With an old key, the API server could not read the Secrets after its next start, or would reject all pods.
   if ! has_first_entry /etc/kubernetes/pki/sa.pub '1,/-END /p' ||
@@ -34,4 +33,3 @@ install_secrets() {
   install --directory --mode=0755 /etc/kubernetes/pki/etcd
   secrets install_secret
 }
-

@@ -1,20 +1,10 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # snapshots: a timer that backs up etcd to S3
-
-<% if (it.definition.snapshots) { -%>
-snapshot_files() {
-<%~ include("@steps/files", { ...it, files: it.filesOf("snapshots") }) -%>
-}
-
-snapshot_secrets() {
-<%~ include("@steps/secrets", { ...it, secrets: it.secretsOf("snapshots") }) -%>
-}
 
 # snapshot_script: prints the script that the timer starts
 snapshot_script() {
-  cat <<'END_OF_SCRIPT'
-<%~ include("@scheduled_snapshot", it) -%>
-END_OF_SCRIPT
+  service_script scheduled_snapshot.sh cluster_name node_name bucket bucket_lists \
+    snapshots_kept snapshot_seconds snapshot_recipient snapshot_patience
 }
 
 readonly newest_snapshot=/var/lib/hakube/backup/newest
@@ -23,7 +13,7 @@ snapshots_are_scheduled() {
   [ -n "$(installed_version age)" ] || die 'age is not installed'
   snapshot_files file_matches
   snapshot_secrets secret_is_installed
-  snapshot_script | file_matches <%= it.nodePaths.snapshotScript %> 0755
+  snapshot_script | file_matches /etc/hakube/snapshot.sh 0755
   systemctl is-enabled hakube-snapshot.timer
   systemctl is-active hakube-snapshot.timer
   [ -e $newest_snapshot ] || die 'the backup has not succeeded yet'
@@ -32,25 +22,15 @@ snapshots_are_scheduled() {
 schedule_snapshots() {
   dpkg --compare-versions "$(installed_version curl)" ge 7.88 ||
     die 'the curl of this system cannot sign uploads to S3: use Debian 12, Ubuntu 24.04 or newer, or remove snapshots from the definition'
-  install_from_distribution <%= it.distributionPackages.snapshots.join(" ") %>
+  install_from_distribution age
   rm -f $newest_snapshot # it may be from another bucket
   snapshot_files write
   snapshot_secrets install_secret
-  snapshot_script | write <%= it.nodePaths.snapshotScript %> 0755
+  snapshot_script | write /etc/hakube/snapshot.sh 0755
   systemctl daemon-reload
   systemctl enable --quiet hakube-snapshot.timer
   systemctl restart hakube-snapshot.timer
   # With a wrong setting, this step must fail. If the bucket has no snapshot yet, the first master takes one.
-  <%= it.nodePaths.snapshotScript %>
+  /etc/hakube/snapshot.sh
   systemctl reset-failed hakube-snapshot 2>/dev/null || true # it is not loaded if it has never run
 }
-<% } else { -%>
-snapshots_are_scheduled() { [ ! -e <%= it.nodePaths.snapshotTimer %> ] || die 'the definition has no snapshots, but the timer exists'; }
-
-schedule_snapshots() {
-  systemctl disable --quiet --now hakube-snapshot.timer
-  rm -f <%= it.nodePaths.snapshotTimer %> <%= it.nodePaths.snapshotService %> <%= it.nodePaths.snapshotScript %> <%= it.nodePaths.s3Configuration %>
-  systemctl daemon-reload
-}
-<% } -%>
-

@@ -1,3 +1,5 @@
+import { Buffer } from "node:buffer";
+import { linesIf } from "../../../definition/quote.ts";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument } from "../../../safe_text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
@@ -21,6 +23,7 @@ export function addUserDataCommand(program: Program, context: CommandContext): v
         "workers to the cluster.",
     )
     .option("--ttl <duration>", `how long machines can use it to join, at most ${maxHours}h`, "1h")
+    .option("--short", "fit the 32 KiB of Hetzner, even if EC2 would not accept the result")
     .addHelpText(
       "after",
       example(
@@ -35,7 +38,7 @@ export function addUserDataCommand(program: Program, context: CommandContext): v
 
 async function runUserData(
   path: string,
-  options: ClusterFlags & { readonly ttl: string },
+  options: ClusterFlags & { readonly ttl: string; readonly short?: true | undefined },
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
@@ -45,11 +48,12 @@ async function runUserData(
       `use at most ${maxHours}h, and print new user data before it expires`,
     ]);
   }
-  const [{ loadCluster }, { createUserData }, { readUserSecrets }] = await Promise.all([
-    import("../../session/load_cluster.ts"),
-    import("../../../runs/user_data.ts"),
-    import("../../session/user_secrets.ts"),
-  ]);
+  const [{ loadCluster }, { createUserData, isForEc2, userDataLimits }, { readUserSecrets }] =
+    await Promise.all([
+      import("../../session/load_cluster.ts"),
+      import("../../../runs/user_data.ts"),
+      import("../../session/user_secrets.ts"),
+    ]);
   const { plan, assets } = await loadCluster(path, { ...options, allowEdited: true }, context);
   if (plan.definition.autoscaling === undefined) {
     throw new UsageError(
@@ -65,15 +69,23 @@ async function runUserData(
     plan,
     ttlHours,
     { ...secrets, assets, ports },
+    options.short,
   );
-  if (!options.quiet && compressedSize > ec2Limit) {
-    const size = (compressedSize / 1024).toFixed(1);
-    warn(terminal, `this user data has ${size} KiB after gzip, but EC2 accepts only 16 KiB`);
-  }
+  const warnings = linesIf([
+    compressedSize > userDataLimits.ec2 && !options.short,
+    `${kibibytes(compressedSize)} after gzip, but EC2 accepts only 16 KiB`,
+  ], [
+    Buffer.byteLength(text) > userDataLimits.hetzner && !isForEc2(plan.definition),
+    `${kibibytes(Buffer.byteLength(text))}, but Hetzner accepts only 32 KiB${
+      options.short ? "" : "; try --short"
+    }`,
+  ]);
+  if (!options.quiet) { for (const size of warnings) warn(terminal, `this user data has ${size}`); }
   if (!options.json) return terminal.out(safeDocument(text));
   const document = { kind: "UserData", expires, compressedSize, userData: text } as const;
   printDocument<typeof userDataDocument>(terminal, document);
 }
 
-/** In bytes, before base64. Other clouds accept more. */
-const ec2Limit = 16 * 1024;
+function kibibytes(bytes: number): string {
+  return `${(bytes / 1024).toFixed(1)} KiB`;
+}

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import { z } from "zod";
+import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { assertPathFree } from "../../../cluster/snapshot/receive_snapshot.ts";
 import { fileFields, originFields } from "../../../cluster/snapshot/snapshot_fields.ts";
 import { recordPath, type SnapshotRecord } from "../../../cluster/snapshot/snapshot_record.ts";
@@ -59,10 +60,11 @@ export async function runEtcdSnapshot(
   await assertPathFree(ports.files, target);
 
   await using masters = await connectMasters(path, cluster, options, context);
-  const source = await findSnapshotSource(masters, ports.files);
+  const programs = builtInPrograms(ports.files);
+  const source = await findSnapshotSource(masters, programs);
   if (file === undefined) await makeIgnoredDirectory(ports.files, dirname(target.path));
   using work = plainWork(options, context);
-  const record = await takeSnapshot(source, target, { ...cluster, ...work });
+  const record = await takeSnapshot(source, target, { ...cluster, ...work }, programs);
 
   if (options.json) {
     printDocument<typeof etcdSnapshotDocument>(terminal, { ...record, path: target.path });

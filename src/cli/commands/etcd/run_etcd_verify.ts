@@ -1,4 +1,5 @@
 import { basename, join } from "node:path";
+import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { LoadedCluster, WorkContext } from "../../../cluster/live_cluster.ts";
 import {
@@ -95,7 +96,10 @@ async function verifySnapshot(
   const download = async (): Promise<string> => {
     const userSecrets = await readUserSecrets(definition, path, context);
     const access = { ...cluster, masters: [master], userSecrets };
-    return await fetchSnapshot(options.directory, file, access);
+    return await fetchSnapshot(options.directory, file, {
+      ...access,
+      programs: builtInPrograms(context.ports.files),
+    });
   };
   const snapshot = local ?? await open(await download());
   const name = local === undefined ? `s3:${basename(snapshot.path)}.age` : file;

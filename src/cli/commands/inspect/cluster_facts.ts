@@ -4,9 +4,11 @@ import type { NodeGroup } from "../../../assets/inspection/node_groups.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { formatEndpoint } from "../../../definition/endpoint.ts";
+import { hookKinds } from "../../../definition/hook_references.ts";
 import { formatCount, listNames } from "../../../definition/quote.ts";
 import { findNetworkProvider, networkRelease } from "../../../plan/network/network_providers.ts";
 import type { PlannedSecret, SecretSource } from "../../../plan/plan.ts";
+import { type ChangeRow, changeRows } from "./machine_changes.ts";
 import { describeNetworks, settingsFacts } from "./settings_facts.ts";
 
 /** The main facts about a cluster, as pairs of label and text. */
@@ -64,10 +66,24 @@ function describeLogins(nodes: readonly NodeDefinition[]): string {
       ...(port === undefined ? [] : [`port ${port}`]),
       ...(jumpHost === undefined || jumpHost === "none" ? [] : [`through ${jumpHost}`]),
     ].join(", ");
-    groups.set(login, [...groups.get(login) ?? [], nodeName]);
+    const names = groups.get(login) ?? [];
+    names.push(nodeName);
+    groups.set(login, names);
   }
   if (groups.size === 1) return [...groups.keys()].join();
   return [...groups].map(([login, names]) => `${listNames(names, 3)}: ${login}`).join("; ");
+}
+
+/** What changes on the selected nodes. */
+export function changeSummary({ plan, nodes }: Inspection): ChangeRow[] {
+  const selected = new Set(nodes.map(({ node }) => node));
+  return changeRows(plan.definition, plan.nodes.filter(({ node }) => selected.has(node)));
+}
+
+/** Says that hooks are not in the summary. @returns no line if the definition has none */
+export function hookNote({ plan: { definition: { hooks } } }: Inspection): string[] {
+  const own = hookKinds.flatMap((kind) => hooks[kind]?.source === "file" ? [kind] : []);
+  return own.length === 0 ? [] : [`Your hooks can change more: ${own.join(", ")}.`];
 }
 
 /** Decisions about the whole cluster, and who makes them (docs/design.md). */

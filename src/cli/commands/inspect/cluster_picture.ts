@@ -18,9 +18,12 @@ export function clusterPicture(definition: ClusterDefinition, width: number): Pi
 
 class Drawing {
   readonly #canvas: Canvas;
+  /** Each node has its own load balancer. One box for all would look like a single point of failure. */
+  readonly #isLocal: boolean;
 
   constructor(readonly definition: ClusterDefinition, readonly width: number) {
     this.#canvas = new Canvas(width);
+    this.#isLocal = definition.loadBalancer.type === "local";
   }
 
   draw(): Picture {
@@ -51,18 +54,25 @@ class Drawing {
       look: loadBalancer.type === "keepalived" ? "api moving" : "api",
     };
     this.#canvas.box(admin, "this machine", "assets, CA keys");
-    const kinds = {
-      external: "load balancer",
-      keepalived: "virtual IP (keepalived)",
-      local: "load balancer on each node",
-    };
-    this.#canvas.box(api, formatEndpoint(address), kinds[loadBalancer.type]);
+    if (this.#isLocal) {
+      // Only a line, on which the connections of all load balancers meet.
+      this.#canvas.nameAndNote(
+        api,
+        `${formatEndpoint(address)} on each node`,
+        "its haproxy uses any ready API server",
+      );
+      const line = { ...api, x: this.width / 2, y: api.y + api.height, width: 0, height: 0 };
+      return { admin, api: line, bottom: line.y };
+    }
+    const kind = loadBalancer.type === "keepalived" ? "virtual IP (keepalived)" : "load balancer";
+    this.#canvas.box(api, formatEndpoint(address), kind);
     return { admin, api, bottom: api.y + api.height };
   }
 
   /** @returns the lower edge */
   #drawMasters(masters: readonly NodeDefinition[], top: number, api: Rect): number {
-    const sizes = { minWidth: 86, maxWidth: 230, height: 118, rowGap: peersGap };
+    const pills = [...this.#isLocal ? ["haproxy"] : [], "API server", "etcd"];
+    const sizes = { minWidth: 86, maxWidth: 230, height: 58 + 30 * pills.length, rowGap: peersGap };
     const cells = this.#canvas.cells(masters.length, top + 34, sizes);
     const bottom = (cells.at(-1)?.y ?? top) + sizes.height + peersGap;
     this.#canvas.group(top, bottom, formatCount(masters.length, "master"));
@@ -72,8 +82,14 @@ class Drawing {
       if (cell === undefined) return;
       this.#canvas.rect(cell);
       this.#canvas.nameAndNote({ ...cell, height: 54 }, node.nodeName, node.privateIP);
-      this.#canvas.pill(cell, cell.y + 56, "API server", "pill");
-      this.#canvas.pill(cell, cell.y + 86, "etcd", "pill etcd");
+      pills.forEach((name, row) => {
+        this.#canvas.pill(
+          cell,
+          cell.y + 56 + 30 * row,
+          name,
+          name === "etcd" ? "pill etcd" : "pill",
+        );
+      });
     });
     if (masters.length > 1) this.#drawPeers(cells);
     return bottom;
@@ -103,7 +119,7 @@ class Drawing {
       const y = row + (inRow[0]?.height ?? 0) + peersGap / 2;
       const middles = inRow.map(({ x, width }) => x + width / 2);
       for (const x of middles) {
-        this.#canvas.line("peers", `M${x} ${row + 110} V${y}`);
+        this.#canvas.line("peers", `M${x} ${y - peersGap / 2 - 8} V${y}`);
       }
       const from = rows.length > 1 ? side : Math.min(...middles);
       this.#canvas.line("peers", `M${from} ${y} H${Math.max(...middles)}`);
@@ -117,16 +133,19 @@ class Drawing {
   #drawWorkers(workers: readonly NodeDefinition[], top: number): number {
     const shown = workers.length > maxWorkers ? maxWorkers - 1 : workers.length;
     const tiles = workers.length > shown ? shown + 1 : shown;
-    const sizes = { minWidth: 96, maxWidth: 180, height: 54, rowGap: gap };
+    const sizes = { minWidth: 96, maxWidth: 180, height: this.#isLocal ? 88 : 54, rowGap: gap };
     const cells = this.#canvas.cells(tiles, top + 34, sizes);
-    const bottom = (cells.at(-1)?.y ?? top) + 54 + 16;
+    const bottom = (cells.at(-1)?.y ?? top) + sizes.height + 16;
     this.#canvas.group(top, bottom, formatCount(workers.length, "worker"));
     cells.forEach((cell, index) => {
       const node = index < shown ? workers[index] : undefined;
-      const look = node === undefined ? "more" : "node";
       if (node === undefined) {
-        this.#canvas.box({ ...cell, look }, `+ ${workers.length - shown}`, "more");
-      } else this.#canvas.box({ ...cell, look }, node.nodeName, node.privateIP);
+        this.#canvas.box({ ...cell, look: "more" }, `+ ${workers.length - shown}`, "more");
+        return;
+      }
+      this.#canvas.rect(cell);
+      this.#canvas.nameAndNote({ ...cell, height: 54 }, node.nodeName, node.privateIP);
+      if (this.#isLocal) this.#canvas.pill(cell, cell.y + 56, "haproxy", "pill");
     });
     return bottom;
   }

@@ -47,3 +47,14 @@ Deno.test("clusterPicture() shortens long host names, but not addresses", () => 
   assert.ok(texts.includes("master2"), texts.join());
   assert.ok(texts.includes("10.88.2.255"), texts.join());
 });
+
+Deno.test("clusterPicture() draws a local load balancer on each node, and no central one", () => {
+  const definition = resolvedDefinition({ loadBalancer: { type: "local" } });
+  const { rects, texts } = clusterPicture(definition, 1000);
+  const { masters, workers } = definition;
+  assert.equal(
+    texts.filter(({ text }) => text === "haproxy").length,
+    masters.length + workers.length,
+  );
+  assert.deepEqual(rects.filter(({ look }) => look === "api"), []);
+});

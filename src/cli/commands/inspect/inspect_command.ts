@@ -9,12 +9,13 @@ export function addInspectCommand(program: Program, context: CommandContext): vo
     .description(
       "Show what install will do on each node, step by step. You can use it before or after " +
         "render.\n\n" +
-        "With --html, it writes a single HTML file that contains no secrets. You can send it to " +
+        "With --html, it writes a single HTML file with all scripts, but no secrets. You can send it to " +
         "others for review.",
     )
     .argument("[nodes...]", "names of nodes; default: all")
+    .option("--summary", "show only what changes on a machine, on one screen")
     .option("--html <file>", "write an HTML page instead of text")
-    .addHelpText("after", example("hakube inspect", "hakube inspect --html cluster.html"))
+    .addHelpText("after", example("hakube inspect --summary", "hakube inspect --html cluster.html"))
     .action(async (path, nodes, _options, command) => {
       const { runInspect } = await import("./run_inspect.ts");
       await runInspect(path, nodes, command.optsWithGlobals(), context);

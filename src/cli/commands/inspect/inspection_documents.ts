@@ -85,6 +85,14 @@ export const inspectionDocument = jsonDocument("Inspection", {
     filesToRender: z.int().describe("Number of files that are out of date."),
   }).describe("State of the assets."),
   nodes: z.array(nodeShape).describe("The selected nodes."),
+  changes: z.array(z.object({
+    nodes: z.array(z.string()).describe("Nodes with these changes."),
+    packages: z.array(z.string()).describe("Packages, with the version if it is fixed."),
+    services: z.array(z.string()).describe("Units of systemd."),
+    ports: z.array(z.string()).describe("Ports, each with the program that listens."),
+    kernel: z.array(z.string()).describe("Modules and settings of the kernel."),
+    files: z.array(z.string()).describe("Paths. Those of directories end with a slash."),
+  })).describe("What changes on the machines. Hooks can change more."),
   cluster: z.object({
     before: z.array(stepShape).meta({
       description: "Always empty: no step runs before the nodes start.",

@@ -5,17 +5,21 @@ import yaml from "highlight.js/lib/languages/yaml";
 import type { InspectedCertificate } from "../../../assets/inspection/inspect_certificates.ts";
 import type { InspectedStep, Inspection } from "../../../assets/inspection/inspect_cluster.ts";
 import { groupFiles, type NodeGroup, nodeGroups } from "../../../assets/inspection/node_groups.ts";
+import { ownLines, ScriptCode } from "../../../assets/inspection/script_code.ts";
 import type { PageTemplate } from "../../../assets/page_template.ts";
+import { mapLimit } from "../../../concurrency.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { hakubeVersion } from "../../../version.ts";
 import {
   certificateHolders,
   certificateState,
+  changeSummary,
   clusterFacts,
   decisions,
   formatDuration,
   groupSecretSource,
   groupTitle,
+  hookNote,
   transientSources,
   usageText,
 } from "./cluster_facts.ts";
@@ -27,12 +31,13 @@ const maxNodes = 100;
 const maxFileVersions = 5;
 
 /** Renders an inspection as a self-contained HTML page. */
-export function inspectionPage(
+export async function inspectionPage(
   inspection: Inspection,
   template: PageTemplate,
   now: Date,
-): string {
+): Promise<string> {
   const { plan: { definition }, certificates, secrets, clusterSteps } = inspection;
+  const masterCode = await codeOf(definition.masters[0]?.nodeName ?? "", inspection);
   return template({
     clusterName: definition.clusterName,
     // The page has its own line about the assets.
@@ -44,8 +49,15 @@ export function inspectionPage(
       { look: "narrow", ...clusterPicture(definition, 400) },
     ],
     decisions,
-    groups: nodeGroups(inspection.nodes).map(groupData),
-    after: clusterSteps.map((step, index) => stepData(step, index, undefined)),
+    changes: changeSummary(inspection),
+    hookNote: hookNote(inspection),
+    groups: await mapLimit(
+      nodeGroups(inspection.nodes),
+      1,
+      (group) => groupData(group, inspection),
+    ),
+    library: libraryData(inspection),
+    after: clusterSteps.map((step, index) => stepData(step, index, masterCode, undefined)),
     certificates: certificates.map(certificateData),
     secrets: secrets.map(({ path, exists, nodes }) => ({
       path,
@@ -57,9 +69,21 @@ export function inspectionPage(
   });
 }
 
-function groupData(group: NodeGroup): object {
+async function codeOf(nodeName: string, { script, sharedFiles }: Inspection): Promise<ScriptCode> {
+  return new ScriptCode(`${nodeName}.sh`, await script(nodeName), sharedFiles);
+}
+
+async function groupData(group: NodeGroup, inspection: Inspection): Promise<object> {
   const { role, nodes } = group;
-  const [first] = nodes;
+  const [first, ...others] = nodes;
+  const code = await codeOf(first.node.nodeName, inspection);
+  const text = await inspection.script(first.node.nodeName);
+  const known = new Set(text.split("\n"));
+  const differences = await mapLimit(others, 1, async ({ node, script }) => {
+    const lines = ownLines(await inspection.script(node.nodeName), known);
+    const numbered = lines.map(([number, line]) => `${`${number}`.padStart(4)}  ${line}\n`);
+    return { path: script.path, text: numbered.join("") };
+  });
   return {
     id: `${role}-${first.node.nodeName}`,
     title: groupTitle(group),
@@ -71,13 +95,20 @@ function groupData(group: NodeGroup): object {
       isRendered: script.isRendered,
     })),
     further: Math.max(0, nodes.length - maxNodes),
-    steps: first.steps.map((step, index) => stepData(step, index, group)),
+    steps: first.steps.map((step, index) => stepData(step, index, code, group)),
+    script: { path: first.script.path, lines: first.script.lines, code: highlight(text, "bash") },
+    differences,
     transientSecrets: transientSources(first),
   };
 }
 
-function stepData(step: InspectedStep, index: number, group: NodeGroup | undefined): object {
-  const { name, kind, deadlineSeconds, does, decides, hook, functions, secrets } = step;
+function stepData(
+  step: InspectedStep,
+  index: number,
+  code: ScriptCode,
+  group: NodeGroup | undefined,
+): object {
+  const { name, kind, deadlineSeconds, does, decides, hook, secrets } = step;
   return {
     number: index + 1,
     name,
@@ -100,8 +131,64 @@ function stepData(step: InspectedStep, index: number, group: NodeGroup | undefin
       owner: secret.installAs?.owner,
       source: groupSecretSource(secret, group),
     })),
-    code: highlight(functions.join("\n\n"), "bash"),
+    excerpts: code.of(step).map(({ file, text }) => ({ file, code: highlight(text, "bash") })),
   };
+}
+
+/** The sections of the library, by the start of their paths. The first that fits a file gets it. */
+const folders = [
+  ["lib/steps/", "Steps", "What the boot scripts do. Each loads only the steps that it has."],
+  [
+    "lib/repair/",
+    "Repairs",
+    "These are only for a cluster that runs already, or whose installation was interrupted.",
+  ],
+  ["lib/services/", "Services", "These stay on a node, and run there without hakube."],
+  ["lib/operations/parts/", "Parts of operations", "Functions that several operations share."],
+  [
+    "lib/operations/",
+    "Operations",
+    "What apply, upgrade, reset and the other commands run. Their plans name these files.",
+  ],
+  [
+    "cluster/",
+    "Values for operations",
+    "The only file in this section that belongs to this cluster.",
+  ],
+  [
+    "lib/launcher/",
+    "Launcher",
+    "It starts with each login, reports the state of the node, and starts runs.",
+  ],
+  ["lib/preflight/", "Preflight", "It measures a machine before its installation."],
+  [
+    "lib/sessions/",
+    "Sessions",
+    "These answer hakube during a login, for example for status and snapshots.",
+  ],
+  ["lib/", "How a step runs", "The runner, and the functions that steps share."],
+] as const;
+
+function libraryData({ sharedFiles, plan: { definition } }: Inspection): object[] {
+  const byFolder = Map.groupBy(
+    sharedFiles,
+    ([name]) => folders.find(([start]) => name.startsWith(start)),
+  );
+  return folders.map((folder) => ({
+    title: folder[1],
+    about: folder[2],
+    files: (byFolder.get(folder) ?? []).map(([name, text]) => ({
+      path: `${definition.scriptsDir}/${name}`,
+      summary: firstSentence(text),
+      code: highlight(text, "bash"),
+    })),
+  }));
+}
+
+/** Of the comment at the start of a file. */
+function firstSentence(text: string): string {
+  const comment = /^(?:# .*\n)+/.exec(text)?.[0].replace(/^# shellcheck.*\n/, "") ?? "";
+  return comment.replaceAll(/^# |\n# |\n/g, " ").split(/\. /, 1)[0]?.trim() ?? "";
 }
 
 function certificateData(certificate: InspectedCertificate): object {

@@ -12,25 +12,43 @@ import { limitLines } from "../../output/table.ts";
 import {
   certificateHolders,
   certificateState,
+  changeSummary,
   clusterFacts,
   decisions,
   formatDuration,
   groupSecretSource,
   groupTitle,
+  hookNote,
   transientSources,
   usageText,
 } from "./cluster_facts.ts";
 
+/** The short form: the cluster, and what changes on a machine. @param columns width of paragraphs */
+export function summaryText(inspection: Inspection, columns: number): string {
+  const facts = clusterFacts(inspection).map(([name, value]) => `  ${name.padEnd(9)} ${value}`);
+  const changes = changeSummary(inspection).map(({ kind, parts }) => {
+    const lines = parts.map(({ label, text }) => label === "" ? text : `on ${label} also: ${text}`);
+    return `  ${kind.padEnd(9)} ${indent(lines.join("\n"), 12, columns).trimStart()}`;
+  });
+  return [
+    `Cluster ${inspection.plan.definition.clusterName}`,
+    ...facts,
+    "",
+    "WHAT CHANGES ON A MACHINE",
+    ...changes,
+    ...hookNote(inspection).map((line) => `  ${line}`),
+  ].join("\n") + "\n";
+}
+
 /** Formats an inspection as text. @param columns width of paragraphs */
 export function inspectionText(inspection: Inspection, columns: number): string {
-  const { plan, nodes, clusterSteps, certificates, secrets } = inspection;
+  const { nodes, clusterSteps, certificates, secrets } = inspection;
   const steps = new StepText(columns);
-  const facts = clusterFacts(inspection).map(([name, value]) => `  ${name.padEnd(9)} ${value}`);
   const questions = decisions.map(({ question, answer }) =>
     `  ${question}\n${indent(answer, 4, columns)}`
   );
   return [
-    [`Cluster ${plan.definition.clusterName}`, ...facts],
+    [summaryText(inspection, columns).trimEnd()],
     ["DECISIONS", ...questions],
     ...nodeGroups(nodes).map((group) => groupLines(group, steps)),
     [

@@ -4,12 +4,14 @@ import {
   type InspectedStep,
   type Inspection,
 } from "../../../assets/inspection/inspect_cluster.ts";
+import { nodeGroups } from "../../../assets/inspection/node_groups.ts";
 import { readPageTemplate } from "../../../assets/page_template.ts";
 import { previewRender } from "../../../assets/preview_render.ts";
 import { scriptRenderer } from "../../../assets/render_script.ts";
 import { readTemplates } from "../../../assets/templates.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import type { DocumentFields } from "../../../json_document.ts";
+import { getNodePlan } from "../../../plan/plan.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
@@ -18,13 +20,17 @@ import { assertPageWritable, writePageFile } from "../../output/write_output.ts"
 import { loadPlan } from "../../session/load_cluster.ts";
 import { secretSource } from "./cluster_facts.ts";
 import type { inspectionDocument } from "./inspection_documents.ts";
-import { inspectionText } from "./inspection_text.ts";
+import { inspectionText, summaryText } from "./inspection_text.ts";
+import { machineChanges } from "./machine_changes.ts";
 
 /** Paragraphs are at most this wide, even in a wider window. */
 const maxColumns = 100;
 
 /** The options of `hakube inspect`. */
-export type InspectOptions = ClusterFlags & { readonly html?: string | undefined };
+export type InspectOptions = ClusterFlags & {
+  readonly html?: string | undefined;
+  readonly summary?: true | undefined;
+};
 
 /** `hakube inspect`: load, preview a render, print what install will do. */
 export async function runInspect(
@@ -37,8 +43,8 @@ export async function runInspect(
   const plan = await loadPlan(path, options, context, "next");
   const nodes = selectNodes(plan, names);
 
-  const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
-  const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
+  const renderer = scriptRenderer(plan, await readTemplates(ports.files));
+  const preview = await previewRender(plan, renderer, options.assetsDir, ports);
   const inspection = await inspectCluster(plan, nodes, preview, ports);
 
   if (options.html !== undefined) await writePage(inspection, options.html, options, context);
@@ -46,7 +52,9 @@ export async function runInspect(
     printDocument<typeof inspectionDocument>(terminal, inspectionFields(inspection));
   } else if (options.html === undefined) {
     const columns = Math.min(terminal.window()?.columns ?? maxColumns, maxColumns);
-    terminal.out(safeDocument(inspectionText(inspection, columns)));
+    terminal.out(
+      safeDocument((options.summary ? summaryText : inspectionText)(inspection, columns)),
+    );
   }
 }
 
@@ -59,7 +67,7 @@ async function writePage(
   const { inspectionPage } = await import("./inspection_page.ts");
   await assertPageWritable(files, path);
   const template = await readPageTemplate(files, "inspect");
-  await writePageFile(files, path, inspectionPage(inspection, template, clock.now()));
+  await writePageFile(files, path, await inspectionPage(inspection, template, clock.now()));
   if (!quiet && !json) terminal.err(safe`wrote ${path}; open it in a browser\n`);
 }
 
@@ -76,6 +84,10 @@ function inspectionFields(inspection: Inspection): Fields {
     containerdVersion,
     assets: { directory, filesToRender },
     nodes: inspection.nodes.map(nodeFields),
+    changes: nodeGroups(inspection.nodes).map(({ nodes }) => ({
+      nodes: nodes.map(({ node }) => node.nodeName),
+      ...machineChanges(definition, getNodePlan(inspection.plan, nodes[0].node.nodeName)),
+    })),
     cluster: { before: [], after: inspection.clusterSteps.map(stepFields) },
     certificates: inspection.certificates.map(({ current, ...certificate }) => ({
       ...certificate,

@@ -15,6 +15,12 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
   ["FILE.new", "0600", "A new key, while `hakube rotate` replaces the old one."],
   ["encryption.key.old", "0600", "Earlier keys, to restore older etcd snapshots."],
   [`${scriptsDir}/NODE.sh`, "0644", "Boot script of a node. It contains no secrets."],
+  [
+    `${scriptsDir}/lib/`,
+    "0644",
+    "All other code that runs as root. It is the same for every cluster.",
+  ],
+  [`${scriptsDir}/cluster/`, "0644", "Values that only operations need."],
   [assetPaths.knownHosts, "0644", "SSH host keys that you accepted."],
   [assetPaths.manifest, "0644", "Checksums of all files and of the definition."],
   [
@@ -38,14 +44,15 @@ const renderingAgain = "You can run `hakube render` again at any time. It only w
   "must change:\n\n" +
   "- CAs and keys stay the same.\n" +
   "- Certificates are renewed if their names change, if their validity becomes longer, or if they expire soon.\n" +
-  "- Boot scripts are replaced. `--no-overwrite-scripts` keeps them.\n" +
+  "- Scripts are replaced. `--no-overwrite-scripts` keeps them.\n" +
   "- Files of removed nodes are listed. `--prune` deletes them.\n" +
   "- `--overwrite-secrets` replaces all secrets, but not those of a running cluster. The old files " +
   "stay in `replaced-TIME`.";
 
 const rejected =
   "`hakube install` rejects assets that belong to another cluster or are older than " +
-  "the definition. It also rejects boot scripts that you edited, unless you add `--allow-edited`.";
+  "the definition. Without `--allow-edited`, no command runs a script that you edited. " +
+  "Backups, restores and commands that only read use the scripts in the binary instead, and say so.";
 
 /** Builds the page about the assets directory. */
 export function assetsPage(): ReferencePage {

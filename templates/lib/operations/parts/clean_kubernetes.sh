@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # kubernetes: removes the kubelet, the pods, and everything that kubeadm created
 
 readonly containerd_socket=/run/containerd/containerd.sock
@@ -47,4 +47,3 @@ remove_containers() {
     ctr --namespace k8s.io containers delete "$id"
   done
 }
-

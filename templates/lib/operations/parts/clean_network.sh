@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # network: removes the interfaces, addresses and rules of the pod network and of Services. Those of the
 # machine stay.
 
@@ -14,7 +14,7 @@ network_is_gone() {
     [ -z "$(cluster_rules "$variant")" ] || die "$variant still has rules of the cluster"
   done
   [ -z "$(cluster_tables)" ] || die "nftables still has these tables:$(cluster_tables)"
-  [ -z "$(network_files)" ] || die "these files still exist: $(network_files | paste --serial --delimiters=' ')"
+  [ -z "$(network_paths)" ] || die "these files still exist: $(network_paths | paste --serial --delimiters=' ')"
 }
 
 cluster_interfaces() {
@@ -34,7 +34,7 @@ cluster_rules() { "$1-save" 2>/dev/null | grep --extended-regexp "$cluster_rule"
 cluster_tables() { if command -v nft >/dev/null; then nft list tables | grep --extended-regexp "$cluster_table" || true; fi; }
 
 # The pod network's configuration and state, and the programs that it has copied to the machine
-network_files() {
+network_paths() {
   {
     find /etc/cni/net.d /var/lib/{cni,calico,weave} /run/{flannel,calico,cilium} -mindepth 1 -maxdepth 1
     find /opt/cni/bin /etc/sysctl.d -regextype posix-extended -regex '.*/(flannel|calico(-ipam)?|weave-.*|.*cilium.*)'
@@ -46,7 +46,7 @@ remove_network() {
   for directory in /run/cilium/cgroupv2 /run/calico/cgroup; do
     if mountpoint --quiet $directory; then umount $directory; fi
   done
-  network_files | xargs --delimiter='\n' --no-run-if-empty rm -r
+  network_paths | xargs --delimiter='\n' --no-run-if-empty rm -r
   for interface in $(cluster_interfaces); do
     # If one end of a veth pair is deleted, the other one disappears too.
     ip link delete "$interface" || [ ! -e "/sys/class/net/$interface" ]
@@ -68,4 +68,3 @@ remove_network() {
   # What Cilium has pinned stays in the kernel until its files are deleted.
   rm -rf /sys/fs/bpf/cilium /sys/fs/bpf/tc/globals/cilium_*
 }
-

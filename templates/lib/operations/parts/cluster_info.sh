@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # cluster-info: this ConfigMap tells programs outside of the cluster its address and its CA
 
 cluster_info() {
@@ -14,4 +14,3 @@ set_in_cluster_info() { # FIELD VALUE
     kubectl create configmap cluster-info --namespace=kube-public --dry-run=client --output=yaml --from-file=kubeconfig=/dev/stdin |
     apply_objects
 }
-

@@ -1,3 +1,7 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Reads ConfigMaps, and puts their old data back.
+
+# shellcheck disable=SC2034 # the operations use it
 readonly old_kubelet_configmap=/var/lib/hakube/old-kubelet-config.json
 
 # Prints the data of a ConfigMap as JSON, or nothing if there is none.
@@ -6,4 +10,3 @@ stored_configmap() { kubectl_admin --namespace=kube-system get configmap "$1" --
 restore_configmap() { # NAME DATA
   kubectl_admin --namespace=kube-system patch configmap "$1" --type=merge --patch-file=/dev/stdin <<<"{\"data\":$2}"
 }
-

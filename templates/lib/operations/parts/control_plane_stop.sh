@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Stops the control plane on this machine. What it has in memory will not match the restored etcd, so it
 # has to start from scratch. The kubelet is stopped first, because it would start the other programs again.
 
@@ -18,9 +18,9 @@ stop_control_plane() {
   disarm_drill
   if systemctl is-active --quiet kubelet; then systemctl stop kubelet; fi
   kill_control_plane TERM
-  if wait_for 60 'the control plane to stop' /bin/bash "$script" control_plane_is_stopped; then return 0; fi
+  if wait_for 60 'the control plane to stop' in_new_shell control_plane_is_stopped; then return 0; fi
   kill_control_plane KILL
-  wait_for 30 'the control plane to stop' /bin/bash "$script" control_plane_is_stopped
+  wait_for 30 'the control plane to stop' in_new_shell control_plane_is_stopped
 }
 
 # Removes what an interrupted drill left. Its timer would start etcd while its data is being replaced. Its
@@ -50,4 +50,3 @@ kill_control_plane() { # SIGNAL
     ctr --namespace=k8s.io tasks kill --signal="SIG$1" "$id" || true # it may have just exited
   done
 }
-

@@ -1,8 +1,9 @@
-<%~ include("@operations/pods", it) -%>
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Drains a node for an upgrade or a reboot, and makes it schedulable again afterwards. Pods are evicted as fast
 # as their PodDisruptionBudgets allow. In between, the annotation hakube/upgrade records whether the node was
 # already cordoned.
+
+use operations/parts/pods.sh
 
 # Marks nodes that have to reboot. No kubelet can set it, because the API servers protect labels with this prefix.
 # Otherwise, a compromised worker could mark itself, and `hakube reboot` would leave out all other nodes.
@@ -65,4 +66,3 @@ uncordon() { # NODE [LABEL]: also removes the label
   if [ $# = 2 ]; then labels="{\"$2\":null}"; fi
   kubectl_admin patch node "$1" --patch="{\"metadata\":{\"annotations\":{\"hakube/upgrade\":null},\"labels\":$labels}}"
 }
-

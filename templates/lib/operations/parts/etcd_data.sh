@@ -1,7 +1,8 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Replacing etcd's data. New and old data are kept on the same file system, so that every change is a
 # rename.
 
+# shellcheck disable=SC2034 # for other files
 readonly data=/var/lib/etcd snapshots=/var/lib/hakube/snapshots
 
 # Prints the name of the new etcd cluster. Members of the old cluster do not know it and cannot interfere.
@@ -38,4 +39,3 @@ move_data_aside() {
   mv --no-target-directory --backup=numbered $data/member "$(old_data_directory)/member"
   echo "the old etcd data is now in $(old_data_directory)"
 }
-

@@ -1,11 +1,11 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Creating etcd's new data from a snapshot
 
 # Prints the directory in which the new data waits until etcd has stopped.
 new_data_directory() { echo "$data/restoring-$(token)"; }
 
 new_data_is_ready() {
-  if /bin/bash "$script" data_is_restored 2>/dev/null; then return 0; fi
+  if in_new_shell data_is_restored 2>/dev/null; then return 0; fi
   [ -d "$(new_data_directory)/member" ] || die 'the new etcd data has not been created yet'
 }
 
@@ -15,9 +15,9 @@ create_new_data() {
   snapshot=$snapshots/$(token).db new=$(new_data_directory)
   rm -rf "$new.incomplete"
   # etcdutl first verifies the checksum at the end of the snapshot.
-  /usr/local/bin/etcdutl snapshot restore "$snapshot" --data-dir="$new.incomplete" --name=$node_name \
+  /usr/local/bin/etcdutl snapshot restore "$snapshot" --data-dir="$new.incomplete" --name="$node_name" \
     --initial-cluster="$(decision members)" --initial-cluster-token="$(token)" \
-    --initial-advertise-peer-urls=$peer_url --bump-revision="$(revision_bump "$snapshot")" --mark-compacted
+    --initial-advertise-peer-urls="$peer_url" --bump-revision="$(revision_bump "$snapshot")" --mark-compacted
   chown --recursive etcd:etcd "$new.incomplete"
   sync
   mv --no-target-directory "$new.incomplete" "$new"
@@ -35,4 +35,3 @@ revision_bump() { # SNAPSHOT
   [ -n "$revision" ] || die 'etcdutl did not report the revision of the snapshot'
   if [ "$floor" -gt "$revision" ]; then echo $((floor - revision + 1000000000)); else echo 1000000000; fi
 }
-

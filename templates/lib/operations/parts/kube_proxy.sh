@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # kube-proxy: reads its ConfigMap when it starts. It has no readiness probe, so a rollout of Kubernetes would not stop
 # at a pod that crashes. Here, the pod on this master restarts first. Nodes that are off get the settings when they boot.
 
@@ -6,19 +6,19 @@ change_kube_proxy() {
   local old nodes restarted=("$node_name")
   if [ "$(decision first)" = no ] || [ "$(decision kubeProxy)" = no ]; then return 0; fi
   if ! runs_kube_proxy; then
-<% if (it.needsKubeProxy) { -%>
-    stage_configuration
-    upload_kube_proxy
-    wait_for 90 "kube-proxy on $node_name" kube_proxy_has_settled $node_name
-    if has_crashed "$(kube_proxy_pods $node_name)"; then die 'the new kube-proxy does not keep running'; fi
-<% } -%>
+    if [ "$needs_kube_proxy" = yes ]; then
+      stage_configuration
+      upload_kube_proxy
+      wait_for 90 "kube-proxy on $node_name" kube_proxy_has_settled "$node_name"
+      if has_crashed "$(kube_proxy_pods "$node_name")"; then die 'the new kube-proxy does not keep running'; fi
+    fi
     return 0
   fi
   old=$(stored_configmap kube-proxy)
   nodes=$(other_kube_proxy_nodes)
   note_node_state
   upload_kube_proxy_settings
-  if restart_kube_proxy $node_name && watch_node kube-proxy 15 && restart_other_kube_proxies "$nodes"; then return 0; fi
+  if restart_kube_proxy "$node_name" && watch_node kube-proxy 15 && restart_other_kube_proxies "$nodes"; then return 0; fi
   kubectl_admin --namespace=kube-system logs --tail=3 "$(kube_proxy_pods "${restarted[-1]}" | cut --delimiter=' ' --fields=1)" >&2 || true
   [ -n "$old" ] || die 'kube-proxy does not work'
   restore_configmap kube-proxy "$old"
@@ -29,7 +29,7 @@ change_kube_proxy() {
 # Only the ConfigMap. A change of the DaemonSet would restart all pods.
 upload_kube_proxy_settings() {
   stage_configuration
-  kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml --print-manifest |
+  kubeadm init phase addon kube-proxy --config="$bundle/kubeadm-init.yaml" --print-manifest |
     awk '/^---$/ { if (is_wanted) printf "%s", text; text = ""; is_wanted = 0; next }
       { text = text $0 "\n" } /^kind: ConfigMap$/ { is_wanted = 1 } END { if (is_wanted) printf "%s", text }' |
     apply_objects
@@ -38,7 +38,7 @@ upload_kube_proxy_settings() {
 # Prints the other nodes that are Ready, and have a pod of kube-proxy.
 other_kube_proxy_nodes() {
   local ready
-  ready=$(kubectl_admin get nodes --no-headers | awk -v own=$node_name '$1 != own && $2 ~ /^Ready(,|$)/ { print $1 }')
+  ready=$(kubectl_admin get nodes --no-headers | awk -v own="$node_name" '$1 != own && $2 ~ /^Ready(,|$)/ { print $1 }')
   # shellcheck disable=SC2086 # one argument per node
   kube_proxy_pods $ready | awk '{ print $2 }' | sort --unique
 }
@@ -56,7 +56,7 @@ restart_other_kube_proxies() { # NODES
 restart_kube_proxy() { # NODE...
   sleep 2 # the kubelets have to learn about the ConfigMap
   kube_proxy_pods "$@" | cut --delimiter=' ' --fields=1 |
-    xargs --no-run-if-empty kubectl --kubeconfig=$admin_conf --server=https://$private_ip:6443 --namespace=kube-system delete pod --wait=false ||
+    xargs --no-run-if-empty kubectl --kubeconfig="$admin_conf" --server="https://$private_ip:6443" --namespace=kube-system delete pod --wait=false ||
     return 1
   # A node is Ready for most of a minute after it has failed.
   wait_for 45 "the old kube-proxy on $* to stop" old_kube_proxy_is_gone "$@" || echo 'a node does not answer, and gets a new pod when it returns'
@@ -81,4 +81,3 @@ kube_proxy_pods() { # NODE...
     --output='jsonpath={range .items[*]}{.metadata.name} {.spec.nodeName} {.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].started} deleted={.metadata.deletionTimestamp}{"\n"}{end}' |
     awk -v nodes=" $* " 'index(nodes, " " $2 " ")'
 }
-

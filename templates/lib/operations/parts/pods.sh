@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Evicting the pods of a node. Controllers create them again on other nodes, as fast as their
 # PodDisruptionBudgets allow. Pods of DaemonSets and static pods stay, because they would return at once.
 
@@ -70,4 +70,3 @@ budget_selectors() {
 }
 
 words() { paste --serial --delimiters=' ' <<<"$1"; } # LINES
-

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Matches the cluster's SSH key for this node, also if it was installed for another cluster. The keys of other
 # nodes stay, because nodes may share home directories.
 readonly cluster_key="ssh-ed25519 [^ ]* hakube [^ ]* $node_name\$"
@@ -34,4 +35,3 @@ remove_cluster_keys() {
     as_user "$user" sed --in-place --follow-symlinks "\|^${1-}\$|!{/$cluster_key/d}" "$home/.ssh/authorized_keys"
   done
 }
-

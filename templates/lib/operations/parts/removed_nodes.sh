@@ -1,21 +1,19 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Removed nodes: Kubernetes cannot revoke the certificate of a kubelet. So the API servers refuse to register
 # removed nodes again. A policy reads their names from a ConfigMap. hakube reads them from etcd, and allows a
 # node again when it is installed.
 
 refuse_node() { # NODE
-  etcd_client $etcd_endpoint put "/hakube/removed/$1" "$(decision runId)"
-  apply_objects <<'END_OF_FILE'
-<%~ it.removedNodesPolicy -%>
-END_OF_FILE
+  etcd_client "$etcd_endpoint" put "/hakube/removed/$1" "$(decision runId)"
+  removed_nodes_policy | apply_objects
   patch_removed_nodes "{\"data\":{\"$1\":\"\"}}"
-  wait_for 30 "the API server to refuse $1" /bin/bash "$script" node_is_refused "$1"
+  wait_for 30 "the API server to refuse $1" in_new_shell node_is_refused "$1"
 }
 
 allow_node() { # NODE
   patch_removed_nodes "{\"data\":{\"$1\":null}}"
-  wait_for 30 "the API server to accept $1" /bin/bash "$script" node_is_allowed "$1"
-  etcd_client $etcd_endpoint del "/hakube/removed/$1"
+  wait_for 30 "the API server to accept $1" in_new_shell node_is_allowed "$1"
+  etcd_client "$etcd_endpoint" del "/hakube/removed/$1"
 }
 
 patch_removed_nodes() { kubectl_admin --namespace=kube-system patch configmap hakube-removed-nodes --type=merge --patch="$1"; } # PATCH
@@ -26,7 +24,6 @@ try_to_register() { # NODE
     <<<"{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"$1\"}}" || true
 }
 
-node_is_refused() { try_to_register "$1" | grep --fixed-strings <%= it.sh(it.removedNodeMessage) %>; } # NODE
+node_is_refused() { try_to_register "$1" | grep --fixed-strings "$removed_node_message"; } # NODE
 
 node_is_allowed() { try_to_register "$1" | grep --extended-regexp 'created|already exists'; } # NODE
-

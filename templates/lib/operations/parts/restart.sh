@@ -1,4 +1,4 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Restarting programs, so that they read their new files
 
 etcd_runs_since() { # EPOCH-SECONDS
@@ -47,12 +47,12 @@ restart_etcd() {
 
 # Called while holding the lock.
 restart_member() { # FUNCTION
-  require_quorum restart $peer_url "${other_endpoints:-$etcd_endpoint}"
+  require_quorum restart "$peer_url" "${other_endpoints:-$etcd_endpoint}"
   stop_api_server
   "$1"
   systemctl daemon-reload
   systemctl restart etcd # returns when etcd has quorum
-  wait_for 60 'the etcd member on this machine' members_are_healthy $etcd_endpoint
+  wait_for 60 'the etcd member on this machine' members_are_healthy "$etcd_endpoint"
 }
 
 # Without its etcd, the API server would return errors until the load balancer notices. So it is stopped
@@ -66,4 +66,3 @@ wait_for_admin_access() { wait_for 290 'the API server on this node to accept ad
 admin_has_access() {
   kubectl_admin get --raw=/readyz && kubectl_admin get namespace kube-system --output=name
 }
-

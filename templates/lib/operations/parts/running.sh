@@ -1,10 +1,9 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Checking that the running program is the installed one, because it may have been started before an update
 
 # latest_mtime FILE...: prints when the newest of these files was written
 latest_mtime() { stat --format=%Y "$@" | sort --numeric-sort | tail --lines=1; }
 
-<%~ include("@steps/host_process", it) -%>
 # runs_since PROGRAM EPOCH-SECONDS: fails the step if the program was started earlier, or is not running
 runs_since() {
   local pid age
@@ -12,4 +11,3 @@ runs_since() {
   age=$(ps --no-headers --format etimes --pid "$pid")
   [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
 }
-

@@ -1,9 +1,7 @@
-# ---------------------------------------------------------------------------------------------------------
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # The settings that the cluster stores for kube-proxy, for nodes that join, and for upgrades
 
-control_plane_files() {
-<%~ include("@steps/files", { ...it, files: it.filesOf("control-plane") }) -%>
-}
+use operations/parts/cluster_info.sh
 
 # Writes kubeadm's configuration into the bundle. If the definition already has another version of Kubernetes, the
 # running one stays: `hakube upgrade` changes it.
@@ -12,16 +10,16 @@ stage_configuration() {
   # A person may have damaged one of the manifests.
   version=$(sed -En 's/^ *image: .*kube-(apiserver|controller-manager|scheduler)://p' /etc/kubernetes/manifests/kube-*.yaml | sed -n 1p)
   control_plane_files stage
-  sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $bundle/kubeadm-init.yaml
+  sed --in-place "s/^kubernetesVersion: .*/kubernetesVersion: $version/" "$bundle/kubeadm-init.yaml"
 }
 
 upload_settings() {
   stage_configuration
-  kubeadm init phase upload-config all --config=$bundle/kubeadm-init.yaml
-  set_in_cluster_info server https://$control_plane_endpoint
+  kubeadm init phase upload-config all --config="$bundle/kubeadm-init.yaml"
+  set_in_cluster_info server "https://$control_plane_endpoint"
 }
 
-upload_kube_proxy() { kubeadm init phase addon kube-proxy --config=$bundle/kubeadm-init.yaml; }
+upload_kube_proxy() { kubeadm init phase addon kube-proxy --config="$bundle/kubeadm-init.yaml"; }
 
 # Pod networks such as Cilium can replace it.
 runs_kube_proxy() {
@@ -30,5 +28,3 @@ runs_kube_proxy() {
     die 'the API server did not say whether kube-proxy runs'
   [ -n "$name" ]
 }
-
-<%~ include("@operations/cluster_info", it) -%>

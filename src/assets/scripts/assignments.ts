@@ -1,0 +1,53 @@
+import { quoteForShell } from "../../quote_for_shell.ts";
+
+/** The value of a shell variable: a word, an array, or an associative array. */
+export type ShellValue = string | readonly string[] | ReadonlyMap<string, string>;
+
+/** Variables that belong together. */
+export interface ValueGroup {
+  /** Lines of a comment. */
+  readonly comment: readonly string[];
+  readonly values: Readonly<Record<string, ShellValue>>;
+  /** These identify a script. They are on one line, where earlier releases of hakube look for them too. */
+  readonly isReadonly?: boolean;
+}
+
+const maxColumns = 118;
+
+/** Writes groups of variables as bash, with an empty line before each comment. */
+export function groupsText(groups: readonly ValueGroup[], withComments = true): string {
+  return groups.map(({ comment, values, isReadonly }, index) => {
+    const all = Object.entries(values).map(([name, value]) => assignment(name, value));
+    return [
+      ...(withComments && index > 0 && comment.length > 0 ? [""] : []),
+      ...(withComments ? comment.map((line) => `# ${line}`) : []),
+      ...(isReadonly ? [`readonly ${all.join(" ")}`] : all),
+    ].map((line) => `${line}\n`).join("");
+  }).join("");
+}
+
+/** Writes a variable as bash. A long array gets several lines. */
+export function assignment(name: string, value: ShellValue): string {
+  if (typeof value === "string") return `${name}=${quoteForShell(value)}`;
+  if (!("get" in value)) return array(name, value.map(quoteElement));
+  const entries = [...value].map(([key, one]) => `[${quoteForShell(key)}]=${quoteForShell(one)}`);
+  return array(`declare -A ${name}`, entries);
+}
+
+/** Without quotes, a comma would look like the end of the element. */
+function quoteElement(word: string): string {
+  const quoted = quoteForShell(word);
+  return quoted === word && word.includes(",") ? `'${word}'` : quoted;
+}
+
+function array(name: string, words: readonly string[]): string {
+  const short = `${name}=(${words.join(" ")})`;
+  if (short.length <= maxColumns) return short;
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    if (last === undefined || last.length + word.length >= maxColumns) lines.push(`  ${word}`);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return [`${name}=(`, ...lines, ")"].join("\n");
+}

@@ -1,0 +1,198 @@
+import assert from "node:assert/strict";
+import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
+import { otherDefinitions } from "../../../tests/fakes/other_definitions.ts";
+import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { planSample, sampleNames } from "../../../tests/golden/rendered_samples.ts";
+import { operationNames } from "../../plan/operations.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import { operationValuesFile, scriptRenderer } from "../render_script.ts";
+import { readTemplates } from "../templates.ts";
+import { bootParts, partsOfScript, partText, programParts, usedParts } from "./library.ts";
+import { calledFunctions, onlyCode, type ShellPiece, shellPieces } from "./shell_functions.ts";
+
+/** shellcheck sees one file at a time. These tests check that the files of a run fit together. */
+
+const templates = await readTemplates(new ProgramFiles());
+const { library } = templates;
+/** Between them, they have each load balancer and each package manager. */
+const withOperations = await Promise.all(["minimal", "rocky", "keepalived", "ha"].map(planSample));
+const plans = [
+  ...withOperations,
+  ...await Promise.all((await sampleNames()).map(planSample)),
+  ...Object.values(otherDefinitions).map((keys) => planCluster(resolvedDefinition(keys))),
+];
+
+/** Everything that bash has loaded for one phase on one node. */
+interface Run {
+  readonly title: string;
+  readonly phase: string;
+  readonly isMaster: boolean;
+  readonly parts: readonly string[];
+  /** Without comments, and without the content of files. */
+  readonly texts: readonly string[];
+}
+
+const workerOperations = [
+  ...["api_address", "apply_settings", "upgrade_node", "reboot_node", "ssh_key", "clean"],
+  ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services"],
+];
+
+function runsOf(plan: ClusterPlan): Run[] {
+  const hasOperations = withOperations.includes(plan);
+  const renderer = scriptRenderer(plan, templates);
+  const values = renderer.sharedFiles.get(operationValuesFile) ?? "";
+  const byRole = new Map(plan.nodes.map((one) => [one.node.role, one]));
+  return [...byRole].flatMap(([role, nodePlan]) => {
+    const script = renderer.bootScript(nodePlan, "key");
+    const isMaster = role === "master";
+    const phases = ["node", ...isMaster ? ["cluster"] : []];
+    if (hasOperations) phases.push(...isMaster ? operationNames : workerOperations);
+    return phases.map((phase) => {
+      const isBoot = phase === "node" || phase === "cluster";
+      const parts = new Set([
+        ...partsOfScript(script),
+        ...isBoot ? [] : [`operations/${phase}.sh`],
+      ]);
+      for (const part of parts) usedParts(partText(library, part)).forEach((one) => parts.add(one));
+      const loaded = [...parts].filter((part) => !part.startsWith("services/"));
+      const own = [script, isBoot ? "" : values].map((text) =>
+        onlyCode(text.replaceAll(/<<'(END_OF_FILE_*)'\n[^]*?^\1\n/gm, "\n"))
+      );
+      const texts = [...own, ...loaded.map((part) => code.get(part) ?? "")];
+      return {
+        title: `${phase} on ${nodePlan.node.nodeName}`,
+        phase,
+        isMaster,
+        parts: [...parts],
+        texts,
+      };
+    });
+  });
+}
+
+const code = new Map([...library].map(([part, text]) => [part, onlyCode(text)]));
+const runs = plans.flatMap(runsOf);
+
+const knownPieces = new Map<string, ShellPiece[]>();
+
+/** Most runs load the same texts. */
+function piecesOf(texts: readonly string[]): ShellPiece[] {
+  return texts.flatMap((text) => {
+    const pieces = knownPieces.get(text) ?? shellPieces(text);
+    knownPieces.set(text, pieces);
+    return pieces;
+  });
+}
+
+function functionsOf(texts: readonly string[]): Map<string, string> {
+  return new Map(
+    piecesOf(texts).flatMap(({ name, text }) => name === undefined ? [] : [[name, text]]),
+  );
+}
+
+function matches(text: string, pattern: RegExp): string[] {
+  return [...text.matchAll(pattern)].flatMap(([, words = ""]) => words.match(/\b[a-z_]\w*/g) ?? []);
+}
+
+function constantsIn(text: string): string[] {
+  return [...text.matchAll(/^readonly .*/gm)].flatMap(([line]) =>
+    line.match(/(?<= )\w+(?==)/g) ?? []
+  );
+}
+
+/** The text outside of functions, and that of the functions which the steps can reach. */
+function reachedText({ texts, phase }: Run): string {
+  const functions = functionsOf(texts);
+  const outside = piecesOf(texts).filter(({ name }) => name === undefined)
+    .map(({ text }) => text).join("");
+  return outside + calledFunctions(`${outside} ${phase}_steps`, functions)
+    .map((name) => functions.get(name)).join("");
+}
+
+Deno.test("each part of the library is used, and each operation has a part", () => {
+  const { definition } = plans[0] as ClusterPlan;
+  const used = new Set([
+    ...runs.flatMap(({ parts }) => parts),
+    ...Object.values(programParts).flat(),
+    ...bootParts(definition, { role: "worker", packageManager: "apt" }, true),
+  ]);
+  assert.deepEqual([...used].sort(), [...library.keys()].sort());
+});
+
+Deno.test("the library has no template tags, and shellPieces() loses none of its text", () => {
+  for (const [part, text] of library) {
+    assert.doesNotMatch(text, /<%/, part);
+    const pieces = shellPieces(text);
+    assert.equal(pieces.map((piece) => piece.text).join(""), text, part);
+    const defined = text.replaceAll(/<<END\n[^]*?^END/gm, "").match(/^\w+(?=\(\) [{(])/gm);
+    assert.deepEqual(pieces.flatMap(({ name }) => name ?? []), defined ?? [], part);
+  }
+});
+
+Deno.test("no run defines a function twice, or changes a constant", () => {
+  for (const { title, texts } of runs) {
+    const names = piecesOf(texts).flatMap(({ name }) => name ?? []);
+    assert.deepEqual(names.filter((name, index) => names.indexOf(name) !== index), [], title);
+    const text = texts.join("");
+    const constants = constantsIn(text);
+    const twice = constants.filter((name, index) => constants.indexOf(name) !== index);
+    assert.deepEqual(twice, [], title);
+  }
+  for (const run of runs) {
+    const text = reachedText(run);
+    const constants = new Set(constantsIn(text));
+    const locals = matches(
+      text.replaceAll(/=(?:\(.*\)|\S*)/g, ""),
+      /\b(?:local|for(?= \w+ in)) ([\w ]+)/g,
+    );
+    assert.deepEqual(locals.filter((name) => constants.has(name)), [], run.title);
+  }
+});
+
+Deno.test("a list of steps has only commands that list_steps replaces, and names functions that are loaded", () => {
+  for (const run of runs) {
+    const functions = functionsOf(run.texts);
+    const lines = functions.get(`${run.phase}_steps`)?.trim().split("\n").slice(1, -1);
+    assert.ok(lines, run.title);
+    for (const line of lines) {
+      assert.match(line, /^ +(?:(?:step|hook|wait_step|check|report|trap|if) |fi$)/, run.title);
+      const called = /^ {2}(?:step|hook|wait_step|check) +\S+ +\d+ +(.*)/.exec(line)?.[1];
+      if (called === undefined || run.phase === "load_balancer") continue;
+      for (const name of called.split(/ +/)) {
+        assert.ok(functions.has(name), `${run.title}: ${name}`);
+      }
+    }
+  }
+});
+
+/** Functions and values that the library uses only if the definition has the feature. */
+const optional = new Set([
+  ...["package_files", "package_secrets", "containerd_secrets", "ca_files", "cloud_files"],
+  ...["cloud_manager", "virtual_address", "helm_releases", "helm_curl", "helm_sha256"],
+  ...["network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
+  ...["start_load_balancer", "configure_load_balancer"],
+  ...["known_masters_are_reported", "report_known_masters"],
+]);
+
+Deno.test("boot scripts, and operations on masters, have all functions and values that they use", () => {
+  const loadable = runs.flatMap(({ texts }) => texts);
+  const anywhere = functionsOf([...new Set(loadable)]);
+  const missing = new Set<string>();
+  for (const run of runs.filter(({ isMaster, phase }) => isMaster || phase === "node")) {
+    const text = reachedText(run);
+    const functions = functionsOf(run.texts);
+    const calls = (text.match(/(?<![\w$/.{-])[a-z]+_\w+(?![\w/=-])/g) ?? [])
+      .filter((name) => anywhere.has(name) && !functions.has(name));
+    const set = new Set([
+      ...matches(text, /\b(\w+)\+?=/g),
+      ...matches(text, /\{\{range ([^:}]+) :=/g), // variables of a template for kubectl
+      ...matches(text, /\b(?:local|for|read|mapfile|declare -A|printf -v) ([\w -]+)/g),
+    ]);
+    const unset = matches(text, /\$\{?[#!]?([a-z_]\w+)\b(?!:?[-+S])/g).filter((name) =>
+      !set.has(name)
+    );
+    for (const name of [...calls, ...unset]) if (!optional.has(name)) missing.add(name);
+  }
+  assert.deepEqual([...missing], []);
+});

@@ -1,0 +1,79 @@
+import { gzipSync } from "node:zlib";
+import { bundleDirectory, type ClusterPlan, type PlannedFile } from "../../plan/plan.ts";
+import { planNewWorker } from "../../plan/plan_cluster.ts";
+import { hakubeVersion } from "../../version.ts";
+import { scriptRenderer, templateRenderer } from "../render_script.ts";
+import type { Templates } from "../templates.ts";
+import { bootParts, type Library, partText } from "./library.ts";
+import {
+  calledFunctions,
+  onlyCode,
+  shellFunctions,
+  shellPieces,
+  withoutComments,
+  withoutIndentation,
+} from "./shell_functions.ts";
+
+/** What a machine needs to join by itself, in addition to its script. */
+export interface UserDataSecrets {
+  /** ISO 8601. */
+  readonly expires: string;
+  /** Texts by path below `secrets/`. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+/**
+ * Renders the user data for cloud-init with which a machine joins by itself. Clouds accept little, so it leaves out
+ * everything that the machine does not run.
+ * @param isCompressed whether to compress all but the user's hooks. That halves the text, but it grows after gzip.
+ */
+export function renderUserData(
+  plan: ClusterPlan,
+  templates: Templates,
+  { expires, files }: UserDataSecrets,
+  isCompressed = false,
+): string {
+  const { node, secrets, files: planned } = planNewWorker(plan.definition);
+  const written = planned.filter(({ step }) => step !== "upgrade").map(withShortComment);
+  const texts = new Map([...templates.texts].map(([name, text]) => [name, withoutComments(text)]));
+  const script = scriptRenderer(plan, { ...templates, texts }, true)
+    .bootScript({ node, secrets, files: written }, "");
+  const library = usedCode(templates.library, bootParts(plan.definition, node, true), script);
+  const pieces = shellPieces(script);
+  const textOf = (hooks: boolean): string =>
+    pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)
+      .map(({ text }) => text).join("");
+  const code = `${textOf(false)}${withoutIndentation(library)}"$@"\n`;
+  return templateRenderer(plan, templates)("user_data", {
+    node,
+    plain: textOf(true) + (isCompressed ? "" : code),
+    compressed: isCompressed ? gzipSync(code, { level: 9 }).toString("base64") : "",
+    bundleDirectory,
+    expires,
+    hakubeVersion,
+    secretFiles: [...files],
+  });
+}
+
+/** YAML stays as it is, because it can contain any text of the user. */
+function withShortComment(file: PlannedFile): PlannedFile {
+  if (file.path.endsWith(".yaml")) return file;
+  const content = withoutComments(file.content).replace(/^(# Written by hakube\.).*/, "$1");
+  return { ...file, content };
+}
+
+/** These parts as one text, without comments, and without the functions that neither the script nor its hooks call. */
+export function usedCode(library: Library, parts: readonly string[], script: string): string {
+  const code = (part: string): string => onlyCode(partText(library, part));
+  const services = parts.filter((part) => part.startsWith("services/"));
+  const loaded = parts.filter((part) => !services.includes(part)).map(code).join("");
+  const pieces = shellPieces(loaded);
+  const outside = pieces.filter(({ name }) => name === undefined).map(({ text }) => text);
+  const called = calledFunctions([script, "run", ...outside].join("\n"), shellFunctions(loaded));
+  const kept = pieces.filter(({ name }) => name === undefined || called.includes(name));
+  // A worker has at most one service.
+  const printers = services.map((part) =>
+    `print_service() {\n  cat <<'END_OF_SERVICE'\n${code(part)}END_OF_SERVICE\n}\n`
+  );
+  return [...kept.map(({ text }) => text), ...printers].join("");
+}

@@ -1,0 +1,181 @@
+import { join } from "node:path";
+import type { OperationName } from "../../plan/operations.ts";
+import { type ClusterPlan, getNodePlan, sharedScriptPath } from "../../plan/plan.ts";
+import type { CheckedAssets } from "../check_assets.ts";
+import { sha256 } from "../digest.ts";
+import type { Manifest } from "../manifest.ts";
+import { operationValuesFile, type ScriptRenderer, scriptRenderer } from "../render_script.ts";
+import type { Templates } from "../templates.ts";
+import {
+  type Library,
+  libraryDigest,
+  partsOfScript,
+  type ProgramName,
+  programParts,
+  programText,
+  usedParts,
+} from "./library.ts";
+import { nodeValues, sharedValues } from "./script_values.ts";
+
+/** What a node gets for one run, apart from settings and secrets. */
+export interface RunCode {
+  /** The node's boot script. An operation gets its values from it too. */
+  readonly script: string;
+  /** The files that the script reads, by their path next to it. */
+  readonly companions: ReadonlyMap<string, string>;
+}
+
+/** The companion that tells the runs of operations apart. One master may do the same one for several nodes. */
+export const parametersFile = "parameters.json";
+
+/** Where operations and programs come from. Boot scripts always come from the assets. */
+export type ScriptSource = "assets" | "binary";
+
+/** Whether the assets were rendered with this library. Only then do their programs understand this hakube. */
+export function hasLibrary(
+  { files }: Pick<Manifest, "files">,
+  { definition }: ClusterPlan,
+  library: Library,
+): boolean {
+  return library.entries().every(([part, text]) =>
+    files[sharedScriptPath(definition, `lib/${part}`)] === sha256(text)
+  );
+}
+
+/** Collects the code that one command sends to nodes. */
+export class RunnableScripts {
+  /** Texts by their path next to the boot scripts. All nodes get the same ones. */
+  readonly #shared = new Map<string, Promise<string>>();
+  #renderer: ScriptRenderer | undefined;
+
+  constructor(
+    readonly plan: ClusterPlan,
+    readonly assets: Pick<CheckedAssets, "directory" | "read" | "script" | "edited">,
+    readonly templates: Templates,
+    readonly source: ScriptSource,
+  ) {}
+
+  /** Where the user can read the operations; undefined if they come from the binary. */
+  get operationsDirectory(): string | undefined {
+    if (this.source === "binary") return undefined;
+    return join(this.assets.directory, sharedScriptPath(this.plan.definition, "lib/operations"));
+  }
+
+  /** The boot script of a node, with its library. @throws AssetsError if a file is missing or has changed */
+  async boot(nodeName: string): Promise<RunCode> {
+    const script = await this.assets.script(nodeName);
+    return { script, companions: await this.#libraryOf(script, [], "assets") };
+  }
+
+  /**
+   * An operation on a node.
+   * @param plan has the values and files for this run
+   * @throws AssetsError if a file is missing or has changed
+   */
+  async operation(
+    operation: OperationName,
+    nodeName: string,
+    inputs: Readonly<Record<string, string>>,
+    plan: ClusterPlan = this.plan,
+  ): Promise<RunCode> {
+    // A master that was deleted from the definition has no script in the assets any more.
+    const isDefined = this.plan.nodes.some(({ node }) => node.nodeName === nodeName);
+    const script = isDefined
+      ? await this.#scriptOf(nodeName)
+      : scriptRenderer(plan, this.templates).bootScript(getNodePlan(plan, nodeName), "");
+    const replaced = isDefined ? replacements(this.plan, plan, nodeName) : [];
+    const parameters = { operation, inputs, replaced: sha256(JSON.stringify(replaced)) };
+    return {
+      script,
+      companions: new Map([
+        ...await this.#libraryOf(script, [`operations/${operation}.sh`], this.source),
+        [operationValuesFile, await this.#read(operationValuesFile, this.source)],
+        [parametersFile, `${JSON.stringify(parameters)}\n`],
+        ...replaced,
+      ]),
+    };
+  }
+
+  /** The text of a program for an SSH session. */
+  async program(name: ProgramName): Promise<string> {
+    return programText(name, await this.#readParts(programParts[name], this.source));
+  }
+
+  async #scriptOf(nodeName: string): Promise<string> {
+    const stored = this.source === "assets" ? await this.assets.script(nodeName) : "";
+    // `render --no-overwrite-scripts` can keep the script of an earlier hakube.
+    if (partsOfScript(stored).length > 0) return stored;
+    return this.#builtIn.bootScript(getNodePlan(this.plan, nodeName), "");
+  }
+
+  get #builtIn(): ScriptRenderer {
+    return this.#renderer ??= scriptRenderer(this.plan, this.templates);
+  }
+
+  async #libraryOf(
+    script: string,
+    others: readonly string[],
+    source: ScriptSource,
+  ): Promise<Map<string, string>> {
+    const parts = partsOfScript(script);
+    const library = await this.#readParts([...parts, ...others], source);
+    const files = new Map([...library].map(([part, text]) => [`lib/${part}`, text]));
+    // The user has allowed these edits, so the script must not refuse them.
+    if (source === "assets" && this.assets.edited.length > 0 && parts.length > 0) {
+      files.set("values/library_sha256", `${libraryDigest(library, parts)}\n`);
+    }
+    return files;
+  }
+
+  /** Also reads the parts that these use. */
+  async #readParts(parts: readonly string[], source: ScriptSource): Promise<Library> {
+    const library = new Map<string, string>();
+    const wanted = new Set(parts);
+    for (const part of wanted) {
+      const text = await this.#read(`lib/${part}`, source);
+      library.set(part, text);
+      for (const used of usedParts(text)) wanted.add(used);
+    }
+    return library;
+  }
+
+  async #read(name: string, source: ScriptSource): Promise<string> {
+    if (source === "binary") {
+      const text = this.#builtIn.sharedFiles.get(name);
+      if (text === undefined) throw new Error(`hakube has no script "${name}"`);
+      return text;
+    }
+    const text = this.#shared.get(name) ??
+      this.assets.read(sharedScriptPath(this.plan.definition, name))
+        .then((bytes) => new TextDecoder().decode(bytes));
+    this.#shared.set(name, text);
+    return await text;
+  }
+}
+
+/**
+ * The values and files of a node that are different in another plan. They are sent as data, so that the script stays the
+ * one in the assets: see `replace_values` and `with_file` in the library.
+ * @returns texts by their path next to the script
+ */
+export function replacements(
+  rendered: ClusterPlan,
+  other: ClusterPlan,
+  nodeName: string,
+): [path: string, text: string][] {
+  if (other === rendered) return [];
+  const [before, after] = [rendered, other].map((plan) => {
+    const nodePlan = getNodePlan(plan, nodeName);
+    const groups = [...nodeValues(plan, nodePlan, ""), ...sharedValues(plan, nodePlan.node)];
+    // No operation reads an associative array that can differ: they have checksums, or belong to a service.
+    const values = groups.flatMap((group) => Object.entries(group.values))
+      .flatMap(([name, value]) => value instanceof Map ? [] : [[name, [value].flat()] as const]);
+    return new Map([
+      ...values.map(([name, words]) =>
+        [`values/${name}`, words.map((word) => `${word}\n`).join("")] as const
+      ),
+      ...nodePlan.files.map(({ path, content }) => [`files${path}`, content] as const),
+    ]);
+  });
+  return [...after ?? []].filter(([path, text]) => before?.get(path) !== text);
+}

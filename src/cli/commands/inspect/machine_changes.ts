@@ -1,0 +1,146 @@
+import { basename, dirname } from "node:path/posix";
+import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
+import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
+import { nodePaths } from "../../../plan/node_paths.ts";
+import { keepsSwap } from "../../../plan/node_settings.ts";
+import type { NodePlan } from "../../../plan/plan.ts";
+import {
+  containerdPackages,
+  kubernetesDependencies,
+  kubernetesPackages,
+  neededDistributionPackages,
+} from "../../../plan/sources/packages.ts";
+import { listPorts } from "../../../preflight/measurements.ts";
+
+/** The kinds of changes, in the order in which they are shown. */
+export const changeKinds = ["packages", "services", "ports", "kernel", "files"] as const;
+
+export type ChangeKind = typeof changeKinds[number];
+
+/** What an installation changes on a machine. Hooks can change more. */
+export type MachineChanges = Readonly<Record<ChangeKind, readonly string[]>>;
+
+/** What an installation changes on this node. */
+export function machineChanges(definition: ClusterDefinition, nodePlan: NodePlan): MachineChanges {
+  const { node } = nodePlan;
+  const paths = writtenPaths(definition, nodePlan);
+  const units = paths.filter((path) => /^\/etc\/systemd\/system\/[^/]+$/.test(path))
+    .map((path) => basename(path, ".service"));
+  return {
+    packages: packages(definition, node),
+    services: [
+      "containerd",
+      "kubelet",
+      ...runsKeepalived(definition, node) ? ["keepalived"] : [],
+      ...units,
+    ],
+    ports: [
+      ...listPorts(node, definition).map(({ port, process }) =>
+        `${port} ${process || "pod network"}`
+      ),
+      ...runsKeepalived(definition, node) ? ["VRRP keepalived"] : [],
+      ...usesKubeProxy(definition) ? ["those of NodePort Services"] : [],
+    ],
+    kernel: kernelSettings(definition, nodePlan),
+    files: paths,
+  };
+}
+
+function runsKeepalived({ loadBalancer }: ClusterDefinition, { role }: NodeDefinition): boolean {
+  return loadBalancer.type === "keepalived" && role === "master";
+}
+
+function packages(definition: ClusterDefinition, node: NodeDefinition): string[] {
+  const isMaster = node.role === "master";
+  return [
+    ...[...kubernetesPackages(definition), ...containerdPackages(definition)]
+      .map(({ name, version }) => `${name} ${version.replace("-*", "")}`),
+    ...kubernetesDependencies(definition),
+    ...neededDistributionPackages(definition, node.packageManager)
+      .filter((name) => isMaster || name !== "keepalived" && name !== "age"),
+    ...isMaster ? [`etcd ${definition.etcdVersion} (from its release, with the user etcd)`] : [],
+  ];
+}
+
+function kernelSettings(definition: ClusterDefinition, { files }: NodePlan): string[] {
+  const linesOf = (...paths: string[]): string[] =>
+    files.filter(({ path }) => paths.includes(path))
+      .flatMap(({ content }) => content.match(/^[^#\n].*/gm) ?? []);
+  return [
+    ...linesOf(nodePaths.kernelModules).map((name) => `module ${name}`),
+    ...keepsSwap(definition) ? [] : ["swap off"],
+    ...linesOf(nodePaths.sysctls, nodePaths.limits).map((line) => line.replaceAll(/^-| /g, "")),
+  ];
+}
+
+/** The files that the script lists, and those that the library writes by itself. A directory ends with a slash. */
+function writtenPaths(definition: ClusterDefinition, { node, files, secrets }: NodePlan): string[] {
+  const { loadBalancer, snapshots, autoscaling, hooks } = definition;
+  const isMaster = node.role === "master";
+  const others: [boolean, ...string[]][] = [
+    [true, `/etc/hakube/${node.packageManager}/`, "/etc/kubernetes/", "/var/lib/kubelet/"],
+    [true, "/var/lib/hakube/", "/var/log/hakube/", "~/.ssh/authorized_keys"],
+    [!keepsSwap(definition), "/etc/fstab"],
+    [loadBalancer.type === "local", nodePaths.apiFailoverScript],
+    [runsKeepalived(definition, node), "/etc/keepalived/"],
+    [
+      hooks.preinstall?.reference === "aws",
+      "/etc/hostname",
+      "/etc/hosts",
+      "/etc/cloud/cloud.cfg.d/",
+    ],
+    [isMaster, "/etc/etcd/", `${nodePaths.etcdData}/`, "~root/.kube/config"],
+    [isMaster, ...["etcd", "etcdctl", "etcdutl"].map((name) => `/usr/local/bin/${name}`)],
+    [isMaster && definition.audit, `${nodePaths.auditLogs}/`],
+    [isMaster && snapshots !== undefined, nodePaths.snapshotScript],
+    [isMaster && autoscaling !== undefined, nodePaths.autoscalingScript],
+  ];
+  const paths = [
+    ...files.filter(({ step }) => step !== "upgrade").map(({ path }) => path),
+    ...secrets.flatMap(({ installAs }) => installAs?.path ?? []),
+    ...others.flatMap(([isWritten, ...some]) => isWritten ? some : []),
+  ];
+  const directories = paths.filter((path) => path.endsWith("/"));
+  return paths.filter((path) => !directories.some((one) => path !== one && path.startsWith(one)))
+    .sort();
+}
+
+/** One kind of changes, for people. */
+export interface ChangeRow {
+  readonly kind: ChangeKind;
+  /** First what all nodes have in common, with an empty label. Then what only some have. */
+  readonly parts: readonly { readonly label: string; readonly text: string }[];
+}
+
+/** Merges the changes of some nodes into one screen. */
+export function changeRows(definition: ClusterDefinition, nodes: readonly NodePlan[]): ChangeRow[] {
+  const isMixed = new Set(nodes.map(({ node }) => node.packageManager)).size > 1;
+  const labelOf = ({ node }: NodePlan): string =>
+    `${node.role}s${isMixed ? ` with ${node.packageManager}` : ""}`;
+  const groups = [...new Map(nodes.map((one) => [labelOf(one), one]))]
+    .map(([label, one]) => ({ label, changes: machineChanges(definition, one) }));
+  return changeKinds.map((kind) => {
+    const isCommon = (item: string): boolean =>
+      groups.every(({ changes }) => changes[kind].includes(item));
+    const parts = [
+      { label: "", items: groups[0]?.changes[kind].filter(isCommon) ?? [] },
+      ...groups.map(({ label, changes }) => ({
+        label,
+        items: changes[kind].filter((item) => !isCommon(item)),
+      })),
+    ].filter(({ items }) => items.length > 0);
+    const format = (items: string[]): string[] => kind === "files" ? withBraces(items) : items;
+    return {
+      kind,
+      parts: parts.map(({ label, items }) => ({ label, text: format(items).join(", ") })),
+    };
+  });
+}
+
+/** `/etc/{a,b}` for the files in one directory. */
+function withBraces(paths: readonly string[]): string[] {
+  return [...Map.groupBy(paths, dirname)].map(([directory, inside]) => {
+    const names = inside.map((path) => path.slice(directory.length + 1));
+    return `${directory}/${names.length === 1 ? names.join() : `{${names.join()}}`}`;
+  });
+}

@@ -1,0 +1,73 @@
+import { join } from "node:path";
+import { editedError, listPaths, type UnverifiedAssets } from "../../assets/check_assets.ts";
+import { sha256 } from "../../assets/digest.ts";
+import { sharedScripts } from "../../assets/manifest.ts";
+import { programParts, readLibrary } from "../../assets/scripts/library.ts";
+import { hasLibrary, RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
+import { readTemplates } from "../../assets/templates.ts";
+import type { LoadedCluster } from "../../cluster/live_cluster.ts";
+import type { Operation } from "../../operations/change.ts";
+import { type ClusterPlan, sharedScriptPath } from "../../plan/plan.ts";
+import type { CommandContext, GlobalOptions } from "../cli_context.ts";
+import { warn } from "../output/terminal.ts";
+
+type NoteOptions = Pick<GlobalOptions, "json" | "quiet">;
+
+/**
+ * Operations run the scripts in the assets. If they cannot, they use those in the binary, and say so.
+ * @throws AssetsError if the library was edited, unless the user allows that or the cluster has to be rescued
+ */
+export async function chooseScripts(
+  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { rescues = false }: Operation,
+  options: NoteOptions & { readonly allowEdited?: true | undefined },
+  context: CommandContext,
+): Promise<RunnableScripts> {
+  const templates = await readTemplates(context.ports.files);
+  const { directory, manifest } = assets;
+  const edited = options.allowEdited ? [] : assets.edited;
+  const inDirectory = (path: string): string => join(directory, path);
+  const shared = sharedScripts(manifest).filter((path) => edited.includes(path));
+  if (shared.length > 0 && !rescues) throw editedError(shared.map(inDirectory));
+  const reason = !hasLibrary(manifest, plan, templates.library)
+    ? otherRelease(directory)
+    : edited.length > 0
+    ? editedByHand(edited.map(inDirectory))
+    : undefined;
+  if (reason !== undefined) note(reason, options, context);
+  return new RunnableScripts(plan, assets, templates, reason === undefined ? "assets" : "binary");
+}
+
+/** Commands that only read always work, and never run edited code. They say if the assets have other programs. */
+export async function noteBuiltInPrograms(
+  plan: ClusterPlan,
+  { directory, manifest, read }: UnverifiedAssets,
+  options: NoteOptions,
+  context: CommandContext,
+): Promise<void> {
+  const parts = new Set(Object.values(programParts).flat());
+  const library = await readLibrary(context.ports.files, [...parts]);
+  if (!hasLibrary(manifest, plan, library)) return note(otherRelease(directory), options, context);
+  const edited: string[] = [];
+  for (const part of parts) {
+    const path = sharedScriptPath(plan.definition, `lib/${part}`);
+    if (sha256(await read(path) ?? "") !== manifest.files[path]) edited.push(join(directory, path));
+  }
+  if (edited.length > 0) note(editedByHand(edited), options, context);
+}
+
+function otherRelease(directory: string): string {
+  return `an earlier hakube rendered ${directory}`;
+}
+
+function editedByHand(paths: readonly string[]): string {
+  return `${listPaths(paths)} ${paths.length === 1 ? "was" : "were"} edited`;
+}
+
+function note(reason: string, { json, quiet }: NoteOptions, { terminal }: CommandContext): void {
+  if (json || quiet) return;
+  warn(
+    terminal,
+    `${reason}, so hakube uses the scripts in its binary; hakube render writes them to the assets`,
+  );
+}

@@ -1,0 +1,72 @@
+import { z } from "zod";
+import type { OperationName } from "../plan/operations.ts";
+import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
+
+/** A file in `lib/operations` that a stage can run. */
+export interface PlannedScript {
+  readonly operation: OperationName;
+  /** Those that the plan decides. Others depend on the node, or on what hakube finds on its way. */
+  readonly parameters: ScriptInputs;
+}
+
+/** The field of each plan that names its scripts. */
+export const scriptsField = {
+  scripts: z.array(z.object({
+    operation: z.string().describe("Name of a file in `scripts/lib/operations`, without `.sh`."),
+    parameters: z.record(z.string(), z.string()).describe("Those that the plan decides."),
+  })).optional().describe(
+    "What can run as root besides boot scripts. Only the command's first plan has it, if there is any.",
+  ),
+};
+
+/**
+ * Names scripts that get the same parameters.
+ * @param operations `false` stands for one that the stage does not need this time
+ */
+export function scriptsOf(
+  operations: readonly (OperationName | false)[],
+  values: Readonly<Record<string, string | number | boolean>> = {},
+): PlannedScript[] {
+  const text = (value: string | number | boolean): string =>
+    typeof value === "boolean" ? value ? "yes" : "no" : `${value}`;
+  const parameters = Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, text(value)]),
+  );
+  return operations.flatMap((operation) => operation === false ? [] : [{ operation, parameters }]);
+}
+
+/** The scripts of several stages, each once. */
+export function allScripts(
+  stages: readonly { readonly scripts: readonly PlannedScript[] }[],
+): PlannedScript[] {
+  const scripts = stages.flatMap((stage) => stage.scripts);
+  return [...new Map(scripts.map((script) => [JSON.stringify(script), script])).values()];
+}
+
+/** One line for each set of parameters, with the files that get them. */
+export function describeOperations(scripts: readonly PlannedScript[]): string[] {
+  const groups = Map.groupBy(
+    scripts,
+    ({ parameters }) => Object.entries(parameters).map((pair) => pair.join("=")).join(" "),
+  );
+  return [...groups].map(([words, group]) =>
+    `  ${group.map(({ operation }) => `${operation}.sh`).join(", ")}${words && ` with ${words}`}`
+  );
+}
+
+/** Runs only what the user has seen in the plan. Anything else is a bug in hakube, so it throws an Error. */
+export function onlyPlanned(
+  runs: Pick<ScriptRuns, "run">,
+  scripts: readonly PlannedScript[],
+): Pick<ScriptRuns, "run"> {
+  return {
+    async run(node, operation, inputs = {}, onFact) {
+      const isPlanned = scripts.some((script) =>
+        script.operation === operation &&
+        Object.entries(script.parameters).every(([name, value]) => inputs[name] === value)
+      );
+      if (!isPlanned) throw new Error(`the plan has no script ${operation} with these parameters`);
+      return await runs.run(node, operation, inputs, onFact);
+    },
+  };
+}

@@ -1,0 +1,17 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Hooks: scripts from the cluster definition
+
+# run_hook: runs the hook on standard input, which can use the variables and functions of this script. Its text
+# is data until then, so it cannot change this script.
+run_hook() {
+  local text mistakes
+  text=$(cat)
+  # bash only warns about a here-document without an end, but that is a mistake too.
+  if ! mistakes=$(/bin/bash -n 2>&1 <<<"$text") || [ -n "$mistakes" ]; then
+    echo "this hook has a syntax error: $mistakes" >&2
+    exit 2
+  fi
+  if [ -n "${check_only-}" ]; then return 0; fi
+  if [ ${#through_proxy[@]} -gt 0 ]; then export "${through_proxy[@]:1}"; fi
+  eval "$text"
+}

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
+import { resolvedDefinition } from "./resolved_definition.ts";
+
+const [master] = resolvedDefinition().masters;
+const { hooks } = resolvedDefinition();
+assert.ok(master);
+const ownHook = { reference: "./x.sh", source: "file", text: "echo hello" } as const;
+
+/** Features that no sample uses. */
+export const otherDefinitions: Readonly<Record<string, Partial<ClusterDefinition>>> = {
+  "no network, audit and encryption": {
+    hooks: {
+      ...hooks,
+      cloudProvider: "external",
+      networkProvider: { reference: "none", source: "bundled", text: "" },
+    },
+    audit: false,
+    encryptionAtRest: false,
+  },
+  "a custom network provider": {
+    hooks: { ...hooks, networkProvider: ownHook, postinstall: ownHook },
+  },
+  "weave, and a cloud": {
+    hooks: {
+      ...hooks,
+      cloudProvider: "external",
+      cloudProviderConfig: "./cloud.conf",
+      networkProvider: { reference: "weave", source: "bundled", text: "" },
+      cloudControllerManager: ownHook,
+    },
+  },
+  "the aws hooks, with a cloud configuration": {
+    hooks: {
+      ...hooks,
+      cloudProvider: "external",
+      cloudProviderConfig: "./cloud.conf",
+      preinstall: { reference: "aws", source: "bundled", text: "" },
+      cloudControllerManager: { reference: "aws", source: "bundled", text: "" },
+    },
+  },
+  "snapshots and autoscaling": {
+    autoscaling: { namePrefix: "auto-", packageManager: "apt" },
+    snapshots: {
+      everySeconds: 3600,
+      keep: 3,
+      recipient: "age1",
+      s3: { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" },
+    },
+  },
+  "a single master": { masters: [master], workers: [] },
+};
