@@ -23,6 +23,14 @@ export function renderName(nodes: number, round: "first run" | "no changes"): st
   return `render, ${nodes} nodes, ${round}`;
 }
 
+/** The commands that compare a definition with the assets of 5000 nodes, in which all scripts have to change. */
+export const previews = ["inspect", "diff"] as const;
+
+/** The name of a measurement of one of these. */
+export function previewName(command: typeof previews[number]): string {
+  return `${command}, 5000 nodes, all changed`;
+}
+
 /** The tools to compare. The first is hakube. */
 export const installers = ["hakube", "ssh", "ssh (login only)", "Ansible"] as const;
 
@@ -98,6 +106,12 @@ const renderGoals: readonly Goal[] = [
     atMost: maxMegabytes,
     measured: (samples) => maxMemory(samples, renderName(500, "first run")),
   },
+  ...previews.map((command): Goal => ({
+    what: `\`${command}\`, 5000 nodes, memory`,
+    unit: "MB",
+    atMost: 300,
+    measured: (samples) => maxMemory(samples, previewName(command)),
+  })),
 ];
 
 /** The goals for an installation with this number of nodes. */

@@ -1,20 +1,21 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { renderName } from "./bench_goals.ts";
+import { previewName, previews, renderName } from "./bench_goals.ts";
 import type { BenchPrograms } from "./bench_programs.ts";
-import { Sampler, type Samples } from "./measure.ts";
+import { measure, Sampler, type Samples } from "./measure.ts";
 
 /** Number of nodes and of runs. Slow measurements run less often. */
 const sizes = [[50, 7], [500, 7], [5000, 3]] as const;
 
 /** Returns a definition with three masters. All other nodes are workers. */
-function definitionOf(nodes: number): string {
+function definitionOf(nodes: number, others: object = {}): string {
   const node = (name: string, number: number) => ({
     nodeName: `${name}${number}`,
     privateIP: `172.16.${number >> 8}.${number & 255}`,
   });
   const numbers = Array.from({ length: nodes }, (_, index) => index + 1);
   return JSON.stringify({
+    ...others,
     clusterName: "bench",
     masterLoadBalancerAddress: "192.168.0.9",
     // Room for 16,384 nodes.
@@ -53,9 +54,26 @@ export async function benchRender(programs: BenchPrograms): Promise<Samples> {
         await renderTwice(sampler, directory, nodes, programs.source, ", from source");
       }
     }
+    await previewChange(sampler, directory, programs.chosen);
     return sampler.samples;
   } finally {
     await Deno.remove(directory, { recursive: true });
+  }
+}
+
+/** Another version of containerd changes the script of each node. */
+async function previewChange(
+  sampler: Sampler,
+  directory: string,
+  program: readonly string[],
+): Promise<void> {
+  const define = (containerdVersion: string) =>
+    Deno.writeTextFile(`${directory}/cluster.json`, definitionOf(5000, { containerdVersion }));
+  await define("2.3.5");
+  await measure([...program, "--quiet", "render", "cluster.json"], directory, Deno.env.toObject());
+  await define("2.3.6");
+  for (const command of previews) {
+    await sampler.take(previewName(command), [...program, command, "cluster.json"]);
   }
 }
 
