@@ -13,6 +13,9 @@ etcd_client() {
     --cert=/etc/etcd/pki/server.crt --key=/etc/etcd/pki/server.key "${@:2}"
 }
 
+# holding_lock ENDPOINTS NAME FUNCTION [ARGUMENT...]: etcdctl can only start a program, so the function gets a new shell
+holding_lock() { etcd_client "$1" lock --ttl=60 "/hakube/locks/$2" /bin/bash "$script" "${@:3}"; }
+
 # readable_endpoints ENDPOINTS: asks all endpoints at once, and prints those that answer within two seconds
 readable_endpoints() {
   local endpoint

@@ -9,7 +9,7 @@ with_etcd_lock() {
     die 'etcd is full and refuses all changes; to free space: hakube help etcd'
   fi
   report_waiting &
-  etcd_client "$1" lock --ttl=60 /hakube/locks/members in_new_shell run_with_lock $! "${@:2}"
+  holding_lock "$1" members run_with_lock $! "${@:2}"
 }
 
 report_waiting() {

@@ -8,7 +8,7 @@ cloud_is_applied() {
 }
 
 apply_cloud() {
-  etcd_client "$etcd_endpoint" lock --ttl=60 /hakube/locks/cloud in_new_shell apply_cloud_if_missing
+  holding_lock "$etcd_endpoint" cloud apply_cloud_if_missing
 }
 
 # Called while holding the lock. Another master may have been faster.

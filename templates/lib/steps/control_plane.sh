@@ -47,7 +47,7 @@ start_control_plane() {
     reset_unfinished_kubeadm
     kubeadm init --config=/etc/hakube/kubeadm-init.yaml \
       --skip-phases=upload-config/kubeadm,bootstrap-token,addon,show-join-command
-    etcd_client "$etcd_endpoint" lock --ttl=60 /hakube/locks/cluster in_new_shell initialize_cluster
+    holding_lock "$etcd_endpoint" cluster initialize_cluster
   fi
 }
 

@@ -3,7 +3,7 @@
 # network_is_applied and apply_network_once are in network_bundled.sh or in network_hook.sh.
 
 apply_network() {
-  etcd_client "$etcd_endpoint" lock --ttl=60 /hakube/locks/network in_new_shell apply_network_if_missing
+  holding_lock "$etcd_endpoint" network apply_network_if_missing
 }
 
 # Called while holding the lock. Another master may have been faster.
