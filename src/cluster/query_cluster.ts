@@ -8,7 +8,8 @@ import {
   listNodeCertificates,
 } from "./certificates/list_certificates.ts";
 import { factsOf, type LiveCluster } from "./live_cluster.ts";
-import { type KubernetesNode, parseReadyz } from "./state/cluster_state.ts";
+import type { KubernetesNode } from "./state/cluster_state.ts";
+import { parseReadyz } from "./state/master_state.ts";
 import type { EtcdMember } from "./state/etcd_members.ts";
 import { fetchEtcdMembers, queryConnected, type QueryResults } from "./state/query_nodes.ts";
 import type { StateRequest } from "./state/state_protocol.ts";

@@ -46,7 +46,12 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
     containerd: standIn({ "*": prints(`containerd containerd.io v${containerdVersion}\n`) }),
     etcd: standIn({ "*": prints(`etcd Version: ${etcdVersion}\n`) }),
     kubeadm: standIn({ "version*": prints(`v${kubernetesVersion}\n`) }),
-    curl: standIn({ "*/readyz": prints("200") }),
+    curl: standIn({
+      "*/readyz": `for word; do case $word in *http_code*) echo "\${word%% *} 200" ;; esac; done`,
+      "*/configmaps/*": prints(
+        JSON.stringify(JSON.parse(storedAnswer(plan).objects).items).slice(1, -1),
+      ),
+    }),
     etcdctl: standIn({
       "*'member list'*": prints(etcd.members),
       "*'endpoint health'*": prints(etcd.health),
@@ -56,7 +61,6 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
     kubectl: standIn({
       "*'get nodes'*": prints(cluster.nodes),
       "*'get pods'*": prints(cluster.pods + proxies.join("")),
-      "*configmap/*": prints(storedAnswer(plan).objects),
     }),
     // It starts the programs that connect to the load balancer, and to the ports of etcd.
     timeout: standIn({

@@ -9,6 +9,7 @@ import { initDocuments } from "../../src/plan/kubeadm_documents.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import { controlPlaneManifests } from "./observed_masters.ts";
+import { certificateEnding } from "./node_certificate.ts";
 
 /** Answers of `lib/sessions/state.sh` about what is in effect, for a cluster without changes by hand. */
 
@@ -75,7 +76,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     kubelet: documents(settings)[2] ?? "",
     kubeletFlags: `KUBELET_KUBEADM_ARGS="--node-ip=${nodePlan.node.privateIP}"\n`,
     sysctls: "",
-    kubeletCertificate: "notAfter=Nov  1 00:00:00 2037 GMT\n",
+    kubeletCertificate: certificateEnding("2037-11-01"),
     keepalived: "",
     services: `${service}  -\n`,
     running: onMaster(running.join("")),

@@ -2,11 +2,13 @@ import type { ClusterSettings } from "../../src/assets/cluster_settings.ts";
 import { configuredFlags } from "../../src/cluster/settings/settings_in_effect.ts";
 import { Buffer } from "node:buffer";
 import { allNodes } from "../../src/definition/cluster_definition.ts";
-import { parseClusterState, parseMasterState } from "../../src/cluster/state/cluster_state.ts";
+import { parseClusterState } from "../../src/cluster/state/cluster_state.ts";
+import { parseMasterState } from "../../src/cluster/state/master_state.ts";
 import { parseEtcdMembers } from "../../src/cluster/state/etcd_members.ts";
 import type { MasterObservation } from "../../src/cluster/state/observe_masters.ts";
 import { type StateAnswer, stateAnswers } from "../../src/cluster/state/state_protocol.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
+import { certificateEnding } from "./node_certificate.ts";
 
 type Answer = StateAnswer<"status">;
 
@@ -48,13 +50,13 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
     master: {
       etcdWaits: "100.5 2.50 1000 3.000\n100.6 2.51 1002 3.001\n",
       versions: `etcd ${etcdVersion}\ncontainerd ${containerdVersion}\n`,
-      certificates: "/etc/etcd/pki/server.crt\tnotAfter=Nov  1 00:00:00 2027 GMT\n" +
-        "/var/lib/kubelet/pki/kubelet-client-current.pem\tnotAfter=Jan 10 00:00:00 2027 GMT\n",
+      certificates: `/etc/etcd/pki/server.crt\t${certificateEnding("2027-11-01")}\n` +
+        `/var/lib/kubelet/pki/kubelet-client-current.pem\t${certificateEnding("2027-01-10")}\n`,
       restore: "inactive\n",
       apiServers: [`${host}:${port}`, ...masters.map(({ privateIP }) => `${privateIP}:6443`)]
         .map((address) => `${address} 200\n`).join(""),
-      answers: `own sha256 Fingerprint=A${own}\n` +
-        masters.map((_, index) => `seen sha256 Fingerprint=A${index}\n`).join(""),
+      answers: `own A${own}\n` +
+        masters.map((_, index) => `seen A${index}\n`).join(""),
       virtualAddress: definition.loadBalancer.type === "keepalived" && own === 0 ? host : "",
       etcdQuota: "2.147483648e+09\n",
       sharedKeys: "",

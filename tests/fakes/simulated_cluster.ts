@@ -439,7 +439,7 @@ export class SimulatedCluster {
     const node = this.nodes.get(name);
     const answer = inEffectAnswer(name, node ?? { installed: plan, script: "" });
     const pem = node?.certificates.get(kubeletCertificate);
-    return this.#damaged({ ...answer, kubeletCertificate: pem ? notAfter(pem) : "" }, name);
+    return this.#damaged({ ...answer, kubeletCertificate: btoa(pem ?? "") }, name);
   }
 
   #damaged(answer: Readonly<Record<string, string>>, name?: string): object {
@@ -462,7 +462,7 @@ export class SimulatedCluster {
     const etcdFiles = getNodePlan(plan, name).files
       .map(({ path, content }) => `${sha256(content)}  ${path}\n`).join("");
     master.certificates = [...certificates].filter(([, pem]) => pem !== "")
-      .map(([path, pem]) => `${path}\t${notAfter(pem)}\n`).join("");
+      .map(([path, pem]) => `${path}\t${btoa(pem)}\n`).join("");
     const answers: Readonly<Record<string, object>> = {
       etcd,
       master,
@@ -493,12 +493,6 @@ export class SimulatedCluster {
     };
     return { greeting: { hakube: "state", protocol: 1 }, answer };
   }
-}
-
-/** As openssl prints it. */
-function notAfter(pem: string): string {
-  const [, day, month, year, time] = certificateFacts(pem).notAfter.toUTCString().split(" ");
-  return `notAfter=${month} ${day} ${time} ${year} GMT`;
 }
 
 function requestIn(bytes: Uint8Array): string {

@@ -27,6 +27,8 @@ echo 'secret,admin,admin,system:masters' >tokens
   --service-account-signing-key-file=sa.key --disable-admission-plugins=ServiceAccount >api.log 2>&1 &
 source <(sed '$d' state.sh)
 kubectl_admin() { "$KUBECTL" --server=https://127.0.0.1:$port --token=secret --insecure-skip-tls-verify "$@"; }
+own_api_server() { echo https://127.0.0.1:$port; }
+curl_admin() { curl --silent --insecure --noproxy '*' --user-agent hakube --oauth2-bearer secret "$@"; }
 for _ in {1..120}; do
   if kubectl_admin get --raw=/readyz >/dev/null 2>&1; then break; fi
   sleep 1

@@ -45,7 +45,12 @@ export const programParts = {
   launcher: ["sessions/shared_keys.sh", "launcher/facts.sh", "launcher/run.sh", "launcher/main.sh"],
   preflight: ["json", "facts", "disk", "sources", "reach", "firewall", "main"]
     .map((name) => `preflight/${name}.sh`),
-  state: ["sessions/shared_keys.sh", "sessions/workloads.sh", "sessions/state.sh"],
+  state: [
+    "sessions/shared_keys.sh",
+    ..."etcd master cluster certificates versions settings in_effect adoption workloads".split(" ")
+      .map((name) => `sessions/state/${name}.sh`),
+    "sessions/state.sh",
+  ],
   snapshot: ["sessions/snapshot.sh"],
   availability_probe: ["sessions/availability_probe.sh"],
   authorize_key: ["sessions/authorize_key.sh"],

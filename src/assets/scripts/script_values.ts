@@ -203,7 +203,7 @@ function controlPlaneValues(definition: ClusterDefinition): ValueGroup[] {
 
 function networkValues(definition: ClusterDefinition): ValueGroup[] {
   if (!hasNetwork(definition)) return [];
-  // lib/sessions/state.sh finds the pod network of a master by these two lines.
+  // lib/sessions/state/settings.sh finds the pod network of a master by these two lines.
   const comment = [
     "network: the pod network",
     `Provider: ${definition.hooks.networkProvider.reference}`,

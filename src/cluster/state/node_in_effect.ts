@@ -1,6 +1,6 @@
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { NodePlan } from "../../plan/plan.ts";
-import { parseNotAfter, parsePairs } from "./cluster_state.ts";
+import { certificateEnd, parsePairs } from "./master_state.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 /** What is in effect on a node. Only the node vouches for it, so it must not decide anything about other nodes. */
@@ -77,7 +77,7 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
       .filter((words) => words.every((word) => /^[\w.-]{1,64}$/.test(word))).slice(0, 20),
     kubelet: answer.kubelet,
     kubeletFlags: [...answer.kubeletFlags.matchAll(/(?<=[" ]--)[a-z-]{1,64}(?=[= "])/g)].flat(),
-    kubeletCertificateEnd: parseNotAfter(answer.kubeletCertificate.trim()),
+    kubeletCertificateEnd: certificateEnd(answer.kubeletCertificate),
     keepalivedSha256: /^[0-9a-f]{64}/.exec(answer.keepalived)?.[0] ?? "",
     servicesSha256: answer.services.match(/^[0-9a-f]{64}/gm) ?? [],
     controlPlane: { manifests, controlPlane, given, network, running },

@@ -3,7 +3,7 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
 import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
 import type { SshConnection } from "../../ports.ts";
-import { parseMasterState } from "./cluster_state.ts";
+import { parseMasterState } from "./master_state.ts";
 import { type NodeInEffect, observedPaths, parseNodeInEffect } from "./node_in_effect.ts";
 import {
   apiAddresses,

@@ -2,13 +2,8 @@ import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { ConnectionError } from "../../errors.ts";
 import type { SshConnection } from "../../ports.ts";
-import {
-  type ClusterState,
-  type KubernetesNode,
-  type MasterState,
-  parseClusterState,
-  parseMasterState,
-} from "./cluster_state.ts";
+import { type ClusterState, type KubernetesNode, parseClusterState } from "./cluster_state.ts";
+import { type MasterState, parseMasterState } from "./master_state.ts";
 import { type EtcdMember, parseEtcdMembers } from "./etcd_members.ts";
 import { openStateSession, type StateSession } from "./state_protocol.ts";
 

@@ -28,24 +28,24 @@ const etcd = z.object({
 });
 
 const master = z.object({
-  /** What etcd has waited for, before and after it answered a read. Only in `status`; see `etcd_waits` in `state.sh`. */
+  /** What etcd has waited for, before and after it answered a read. Only in `status`; see `etcd_waits`. */
   etcdWaits: output,
   etcdQuota: output,
   /** See `shared_keys.sh`. */
   sharedKeys: output,
   /** `PROGRAM VERSION`, one per line. */
   versions: output,
-  /** `FILE`, a tab, `notAfter=DATE`, one per line. */
+  /** `FILE`, a tab, and its first certificate in base64, one per line. */
   certificates: output,
   /** State of the timer that `hakube drill` sets. */
   restore: output,
   /** `HOST:PORT STATUS` of `/readyz`, one per line, including the load balancer. */
   apiServers: output,
-  /** `own FINGERPRINT` of this API server's certificate, `seen FINGERPRINT` for each one behind the load balancer. */
+  /** `own BASE64` for this API server's certificate, `seen BASE64` for each one behind the load balancer. */
   answers: output,
   /** The load balancer's address, if this machine has it; otherwise empty. */
   virtualAddress: output,
-  /** `newest NAME` and `error MESSAGE`, if the master backs up etcd. See `snapshot_state` in `state.sh`. */
+  /** `newest NAME` and `error MESSAGE`, if the master backs up etcd. See `snapshot_state`. */
   snapshots: output,
   /** `USER`, a tab, and `notAfter=DATE` if the certificate is valid, one per line. */
   userKubeconfigs: output,
@@ -71,7 +71,7 @@ const ownSettings = z.object({
   controlPlane: shortOutput,
   /** The documents that hakube has given to kubeadm on this master. */
   given: shortOutput,
-  /** See `last_network` in `state.sh`. */
+  /** See `last_network`. */
   network: shortOutput,
 });
 
@@ -83,7 +83,7 @@ export const stateAnswers = {
   in_effect: ownSettings.extend({
     /** Output of `systemctl show`. */
     units: shortOutput,
-    /** See `describe_files` in `state.sh`. */
+    /** See `describe_files`. */
     files: shortOutput,
     /** `/var/lib/kubelet/config.yaml`. */
     kubelet: shortOutput,
@@ -91,9 +91,9 @@ export const stateAnswers = {
     kubeletFlags: shortOutput,
     /** `KEY VALUE` for each of hakube's kernel settings that has another value, one per line. */
     sysctls: shortOutput,
-    /** `notAfter=DATE` of the certificate that the kubelet shows to API servers. */
+    /** The certificate that the kubelet shows to API servers, in base64. */
     kubeletCertificate: shortOutput,
-    /** See `running_control_plane` in `state.sh`. */
+    /** See `running_control_plane`. */
     running: shortOutput,
     /** `sha256sum` of what the last boot script would write for keepalived. */
     keepalived: shortOutput,
@@ -174,7 +174,7 @@ export const stateAnswers = {
     serviceAccountKey: output,
   }),
   ready: master.pick({ apiServers: true }),
-  /** See `lib/sessions/workloads.sh`. */
+  /** See `lib/sessions/state/workloads.sh`. */
   workloads: z.object({ nodes: output, pods: output, budgets: output, volumes: output }),
 };
 

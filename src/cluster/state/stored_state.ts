@@ -15,13 +15,19 @@ export interface StoredState {
   readonly dnsPod: unknown;
 }
 
+const storedObject = z.object({
+  kind: z.string(),
+  metadata: z.object({ name: z.string() }),
+  data: z.record(z.string(), z.string()).default({}),
+  spec: z.object({ template: z.object({ spec: z.unknown() }) }).optional(),
+});
+
+/** Any other error does not say whether the object exists. */
+const missingObject = z.object({ kind: z.literal("Status"), reason: z.literal("NotFound") });
+
 const objectList = z.object({
-  items: z.array(z.object({
-    kind: z.string(),
-    metadata: z.object({ name: z.string() }),
-    data: z.record(z.string(), z.string()).default({}),
-    spec: z.object({ template: z.object({ spec: z.unknown() }) }).optional(),
-  })),
+  items: z.array(z.union([storedObject, missingObject])).nonempty()
+    .transform((items) => items.filter((item) => "metadata" in item)),
 });
 
 /** @returns undefined when the API server did not answer */

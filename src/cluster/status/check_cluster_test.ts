@@ -4,6 +4,7 @@ import { observedMasters } from "../../../tests/fakes/observed_masters.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { StateAnswer } from "../state/state_protocol.ts";
 import { checkCluster } from "./check_cluster.ts";
+import { certificateEnding } from "../../../tests/fakes/node_certificate.ts";
 
 type Answer = StateAnswer<"status">;
 
@@ -137,7 +138,7 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
   ],
   [
     "a file that is not a certificate",
-    replacing("master", "notAfter=Nov  1 00:00:00 2027 GMT", "", "m1"),
+    replacing("master", certificateEnding("2027-11-01"), "", "m1"),
     ["m1 certificate"],
   ],
   [
@@ -162,12 +163,12 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
   ],
   [
     "a load balancer that forwards to another machine",
-    replacing("master", "seen sha256 Fingerprint=A1", "seen sha256 Fingerprint=FF"),
+    replacing("master", "seen A1", "seen FF"),
     ["load-balancer-stranger", "m1 load-balancer-unseen (note)"],
   ],
   [
     "a load balancer without one of the masters",
-    replacing("master", "seen sha256 Fingerprint=A1\n", ""),
+    replacing("master", "seen A1\n", ""),
     ["m1 load-balancer-unseen (note)"],
   ],
   [
@@ -230,7 +231,7 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     "a webhook that stops pods from being created",
     (answer) => {
       const podRefusals =
-        'Internal error occurred: failed calling webhook "check.example": no answer';
+        JSON.stringify({ message: 'failed calling webhook "check.example": no answer' });
       return { ...answer, cluster: { ...answer.cluster, podRefusals } };
     },
     ["webhook"],
@@ -274,8 +275,8 @@ Deno.test("checkCluster() reports masters that have the virtual IP at the same t
 
 Deno.test("checkCluster() names the command that replaces a certificate or a CA", () => {
   const command = (file: string): string | undefined => {
-    const line = "/etc/etcd/pki/server.crt\tnotAfter=Nov  1 00:00:00 2027";
-    const change = replacing("master", line, `${file}\tnotAfter=Dec 20 00:00:00 2026`, "m1");
+    const line = `/etc/etcd/pki/server.crt\t${certificateEnding("2027-11-01")}`;
+    const change = replacing("master", line, `${file}\t${certificateEnding("2026-12-20")}`, "m1");
     const [finding] = checkCluster(plan, observedMasters(plan, change), now).findings;
     return finding?.message.split("; to renew: ")[1];
   };
@@ -343,14 +344,14 @@ Deno.test("checkCluster() lowers the limits for certificates with a short life, 
     findings(
       replacing(
         "master",
-        "server.crt\tnotAfter=Nov  1 00:00:00 2027",
-        `${file}.crt\tnotAfter=${date} 00:00:00 2026`,
+        `server.crt\t${certificateEnding("2027-11-01")}`,
+        `${file}.crt\t${certificateEnding(date)}`,
         "m1",
       ),
       { definition },
     );
-  assert.deepEqual(endingOn("Dec  5"), []);
-  assert.deepEqual(endingOn("Dec  4"), ["m1 certificate (note)"]);
-  assert.deepEqual(endingOn("Nov 30"), ["m1 certificate"]);
-  assert.deepEqual(endingOn("Dec 20", "ca"), ["m1 certificate"]);
+  assert.deepEqual(endingOn("2026-12-05"), []);
+  assert.deepEqual(endingOn("2026-12-04"), ["m1 certificate (note)"]);
+  assert.deepEqual(endingOn("2026-11-30"), ["m1 certificate"]);
+  assert.deepEqual(endingOn("2026-12-20", "ca"), ["m1 certificate"]);
 });

@@ -1,4 +1,4 @@
-import type { UserKubeconfig } from "../state/cluster_state.ts";
+import type { UserKubeconfig } from "../state/master_state.ts";
 import { note, type ObservedCluster, type StatusFinding } from "./cluster_status.ts";
 
 /** Lists the kubeconfigs that an earlier hakube made for login users. Scripts may need them, so hakube keeps them. */

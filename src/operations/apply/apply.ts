@@ -110,7 +110,8 @@ interface Situation {
 
 async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<Change> {
   const { plan, assets, ports } = cluster;
-  await refreshFacts(cluster);
+  // The facts are those of the login, a moment ago.
+  if (factsOf(cluster.runs).values().some(({ run }) => run !== null)) await refreshFacts(cluster);
   const inEffect = await observeLiveCluster(cluster);
   const corrected = findCorrectedSettings(cluster, inEffect.settings);
   const settings = corrected ?? assets.clusterRecord ?? {};

@@ -1,0 +1,48 @@
+# shellcheck shell=bash
+# Nodes and pods, according to the API server on this master.
+
+kubectl_admin() {
+  kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=8s "--server=$(own_api_server)" "$@"
+}
+
+# Sends requests as the administrator. It starts much faster than kubectl. The key only passes through a pipe.
+curl_admin() { # ARGUMENT...
+  curl --silent --noproxy '*' --user-agent hakube --cacert /etc/kubernetes/pki/ca.crt \
+    --cert <(admin_data certificate) --key <(admin_data key) "$@"
+}
+
+admin_data() { sed -n "s/^ *client-$1-data: //p" /etc/kubernetes/admin.conf | base64 --decode; } # certificate|key
+
+# Prints the URL of this master's API server. It does not depend on the load balancer.
+own_api_server() {
+  sed -n '/^ *- --advertise-address=/ { s///; s/.*:.*/[&]/; s|.*|https://&:6443|p }' /etc/kubernetes/manifests/kube-apiserver.yaml
+}
+
+# Prints one line per node, with fields separated by tabs. Whole documents would be a megabyte for a hundred
+# nodes. The API server checks names and labels. Everything else comes from the node itself, so it is JSON,
+# where a line feed cannot start the line of another node.
+nodes() {
+  kubectl_admin get nodes --output='jsonpath={range .items[*]}{.metadata.name}{"\t"}{.metadata.creationTimestamp}{"\t"}{.spec.unschedulable}{"\t"}{.status.conditions[?(@.type=="Ready")]}{"\t"}{.status.nodeInfo}{"\t"}{.status.addresses}{"\t"}{.spec.taints}{"\t"}{.metadata.annotations}{"\t"}{.metadata.labels.node-restriction\.kubernetes\.io/hakube-reboot}{"\n"}{end}'
+}
+
+# The same for the pods in kube-system.
+pods() {
+  kubectl_admin --namespace=kube-system get pods --output='jsonpath={range .items[*]}{.metadata.name}{"\t"}{.spec.nodeName}{"\t"}{.metadata.labels.component}{"\t"}{.metadata.labels.k8s-app}{"\t"}{.status.containerStatuses[0].restartCount}{"\t"}{.status.conditions[?(@.type=="Ready")]}{"\n"}{end}'
+}
+
+# Prints why the API server would refuse new pods, in a namespace of the cluster and in one of its users. With
+# dryRun it creates none. A webhook has 10 seconds to answer by default.
+pod_refusals() {
+  local namespace pod='{"apiVersion":"v1","kind":"Pod","metadata":{"name":"hakube-status"},"spec":{"containers":[{"name":"none","image":"none"}]}}'
+  local server reply
+  server=$(own_api_server)
+  for namespace in kube-system default; do
+    reply=$(curl_admin --fail-with-body --max-time 12 --header 'Content-Type: application/json' --data "$pod" \
+      "$server/api/v1/namespaces/$namespace/pods?dryRun=All") || echo "$reply" &
+  done
+  wait
+}
+
+cluster() {
+  answer nodes nodes -- pods pods -- podRefusals pod_refusals
+}

@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# The request `in_effect`: the services, files and settings of this node.
+
+in_effect() { # PATTERN...
+  local on_master=(true)
+  if [ -e /etc/kubernetes/admin.conf ]; then on_master=(); fi
+  answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml -- sysctls wrong_sysctls \
+    -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env \
+    -- kubeletCertificate kubelet_certificate \
+    -- running "${on_master[@]}" running_control_plane -- controlPlane "${on_master[@]}" control_plane_manifests \
+    -- manifests "${on_master[@]}" manifest_changes -- keepalived "${on_master[@]}" expected_keepalived \
+    -- given "${on_master[@]}" cat /etc/hakube/kubeadm-init.yaml -- network "${on_master[@]}" last_network \
+    -- services expected_services
+}
+
+unit_states() {
+  TZ=UTC systemctl show --property=Id,LoadState,ActiveState,UnitFileState,StateChangeTimestamp \
+    containerd kubelet etcd keepalived hakube-{api-proxy,api-failover,autoscaling,snapshot.timer}
+}
+
+# Prints the checksum of each file, and then its mode, its owner and when it was written.
+describe_files() { # PATTERN...
+  local file files=()
+  # shellcheck disable=SC2048 # the shell has to expand the patterns
+  for file in $*; do
+    if [ -f "$file" ]; then files+=("$file"); fi
+  done
+  if [ ${#files[@]} = 0 ]; then return; fi
+  sha256sum -- "${files[@]}"
+  stat --dereference --format='%04a %U %Y  %n' -- "${files[@]}"
+}
+
+# Prints each of hakube's kernel settings that has another value, and this value.
+wrong_sysctls() {
+  local key wanted value
+  while IFS=' =' read -r key wanted; do
+    case $key in '#'* | '') continue ;; esac
+    key=${key#-} value=none
+    read -r value <"/proc/sys/${key//.//}"
+    if [ "$value" != "$wanted" ]; then echo "$key $value"; fi
+  done </etc/sysctl.d/90-hakube.conf
+}
+
+# Prints the command line of each program, after the character 0x1e. Other pods may run the same programs, but not in
+# the network of this machine.
+running_control_plane() {
+  local pid
+  for pid in $(pidof kube-apiserver kube-controller-manager kube-scheduler); do
+    if [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ]; then printf '\036' && cat "/proc/$pid/cmdline"; fi
+  done
+}
+
+# Prints the checksum that keepalived's configuration should have. It depends on the interfaces of this machine.
+expected_keepalived() {
+  local script=/var/lib/hakube/script.sh text
+  if [ -e /etc/keepalived/keepalived.conf ] && text=$(bash $script keepalived_configuration); then sha256sum <<<"$text"; fi
+}
+
+# Prints the checksums that the scripts of hakube's services should have.
+expected_services() {
+  local script=/var/lib/hakube/script.sh name text
+  for name in api-failover snapshot autoscaling; do
+    if [ -e /etc/hakube/$name.sh ] && text=$(bash $script "${name#api-}_script"); then sha256sum <<<"$text"; fi
+  done
+}
