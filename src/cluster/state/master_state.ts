@@ -12,7 +12,7 @@ export interface MasterState {
   readonly etcdQuota: number;
   /** `KIND:SHA256 ` for each key that masters share. */
   readonly sharedKeys: string;
-  /** Versions of etcd and containerd; empty when not installed. */
+  /** The version of containerd; empty when not installed. */
   readonly versions: Readonly<Record<string, string>>;
   readonly certificates: readonly NodeCertificate[];
   /** Whether `hakube drill` stopped this master, and the timer that starts it again is still running. */

@@ -98,10 +98,11 @@ class Observer {
   async #readMaster(session: StateSession, nodePlan: NodePlan): Promise<void> {
     const { node } = nodePlan;
     if (this.#isWell === undefined) {
-      const reading = this.#readCluster(session, node);
+      const reading = this.#readNode(session, nodePlan).then(() =>
+        this.#readCluster(session, node)
+      );
       this.#isWell = reading.catch(() => false);
-      await reading;
-      return await this.#readNode(session, nodePlan);
+      return void await reading;
     }
     await this.#readNode(session, nodePlan);
     const own = await session.ask("master", ...apiAddresses(this.plan.definition));

@@ -63,16 +63,19 @@ const cluster = z.object({
 /** A worker may be compromised, and hakube keeps the answers of all nodes. Real ones have a few KiB. */
 const shortOutput = z.string().max(2 ** 18).pipe(output);
 
+/** A worker leaves it out. */
+const masterOutput = shortOutput.prefault("");
+
 /** The settings on a master. All are empty on a worker. */
 const ownSettings = z.object({
   /** Output of `kubeadm upgrade diff`: what kubeadm would change in the manifests of this master. */
-  manifests: shortOutput,
+  manifests: masterOutput,
   /** The manifests of the API server, the controller manager and the scheduler, each after the character 0x1e. */
-  controlPlane: shortOutput,
+  controlPlane: masterOutput,
   /** The documents that hakube has given to kubeadm on this master. */
-  given: shortOutput,
+  given: masterOutput,
   /** See `last_network`. */
-  network: shortOutput,
+  network: masterOutput,
 });
 
 /** The answer to each request. */
@@ -94,9 +97,9 @@ export const stateAnswers = {
     /** The certificate that the kubelet shows to API servers, in base64. */
     kubeletCertificate: shortOutput,
     /** See `running_control_plane`. */
-    running: shortOutput,
+    running: masterOutput,
     /** `sha256sum` of what the last boot script would write for keepalived. */
-    keepalived: shortOutput,
+    keepalived: masterOutput,
     /** The same for the scripts of hakube's services, one per line. */
     services: shortOutput,
   }),

@@ -230,8 +230,9 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
   [
     "a webhook that stops pods from being created",
     (answer) => {
-      const podRefusals =
-        JSON.stringify({ message: 'failed calling webhook "check.example": no answer' });
+      const podRefusals = JSON.stringify({
+        message: 'failed calling webhook "check.example": no answer',
+      });
       return { ...answer, cluster: { ...answer.cluster, podRefusals } };
     },
     ["webhook"],

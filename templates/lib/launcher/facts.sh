@@ -83,9 +83,13 @@ ca_fingerprint() {
 # Prints the expired certificates of etcd and the control plane, which `hakube certs renew` can renew. The
 # kubelet's certificate is part of `joined`.
 expired_certificates() {
-  local file separator=''
-  for file in /etc/etcd/pki/{server,peer}.crt \
-    /etc/kubernetes/pki/{apiserver,apiserver-kubelet-client,apiserver-etcd-client,front-proxy-client}.crt; do
+  local file separator='' files=(/etc/etcd/pki/{server,peer}.crt
+    /etc/kubernetes/pki/{apiserver,apiserver-kubelet-client,apiserver-etcd-client,front-proxy-client}.crt)
+  # Usually one process is enough. Each certificate is trusted as it is, so only its dates count.
+  if [ -f "${files[0]}" ] && cat "${files[@]}" 2>/dev/null | openssl verify -partial_chain -trusted /dev/stdin "${files[@]}" &>/dev/null; then
+    return 0
+  fi
+  for file in "${files[@]}"; do
     # openssl prints this text only for certificates that it can read, so damaged ones do not count.
     if [ -f "$file" ] && [ "$(openssl x509 -in "$file" -noout -checkend 0 2>/dev/null)" = 'Certificate will expire' ]; then
       printf '%s"%s"' "$separator" "$file" && separator=,

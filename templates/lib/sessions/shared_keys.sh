@@ -4,28 +4,33 @@
 # Prints KIND:SHA256 for each key that all masters share. The first one of each kind is in use, and the others are
 # only accepted.
 shared_key_digests() {
-  local pki=/etc/kubernetes/pki
+  local pki=/etc/kubernetes/pki kind entry sum
   if [ ! -f $pki/sa.pub ]; then return 0; fi # a worker, or an empty machine
-  pem_entries $pki/ca.crt | digests kubernetes
-  pem_entries $pki/etcd/ca.crt | digests etcd
-  pem_entries $pki/front-proxy-ca.crt | digests front-proxy
-  pem_entries $pki/sa.pub | digests service-account
-  encryption_keys /etc/kubernetes/encryption/config.yaml | digests encryption
+  while read -r kind entry; do
+    read -r sum _ < <(exec sha256sum < <(printf %s "$entry"))
+    printf '%s:%s ' "$kind" "$sum"
+  done < <(
+    pem_entries kubernetes $pki/ca.crt
+    pem_entries etcd $pki/etcd/ca.crt
+    pem_entries front-proxy $pki/front-proxy-ca.crt
+    pem_entries service-account $pki/sa.pub
+    encryption_keys /etc/kubernetes/encryption/config.yaml
+  )
 }
 
-# Prints the base64 of each certificate or public key on one line.
-pem_entries() { # FILE
-  if [ -f "$1" ]; then awk '/^-----END / { print entry } { entry = entry $1 } /^-----BEGIN / { entry = "" }' "$1"; fi
+# Prints a line for each certificate or public key: the kind, and its base64.
+pem_entries() { # KIND FILE
+  local word entry=''
+  if [ ! -f "$2" ]; then return 0; fi
+  while read -r word _ || [ -n "$word" ]; do
+    case $word in
+      -----BEGIN) entry='' ;;
+      -----END) echo "$1 $entry" ;;
+      *) entry+=$word ;;
+    esac
+  done <"$2"
 }
 
 encryption_keys() { # FILE
-  if [ -f "$1" ]; then sed --quiet 's|^.* secret: "\?\([A-Za-z0-9+/=]*\).*|\1|p' "$1"; fi
-}
-
-digests() { # KIND
-  local entry sum
-  while read -r entry; do
-    sum=$(printf %s "$entry" | sha256sum)
-    printf '%s:%s ' "$1" "${sum%% *}"
-  done
+  if [ -f "$1" ]; then sed --quiet 's|^.* secret: "\?\([A-Za-z0-9+/=]*\).*|encryption \1|p' "$1"; fi
 }

@@ -2,15 +2,14 @@
 # The request `in_effect`: the services, files and settings of this node.
 
 in_effect() { # PATTERN...
-  local on_master=(true)
-  if [ -e /etc/kubernetes/admin.conf ]; then on_master=(); fi
-  answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml -- sysctls wrong_sysctls \
-    -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env \
-    -- kubeletCertificate kubelet_certificate \
-    -- running "${on_master[@]}" running_control_plane -- controlPlane "${on_master[@]}" control_plane_manifests \
-    -- manifests "${on_master[@]}" manifest_changes -- keepalived "${on_master[@]}" expected_keepalived \
-    -- given "${on_master[@]}" cat /etc/hakube/kubeadm-init.yaml -- network "${on_master[@]}" last_network \
-    -- services expected_services
+  local on_master=()
+  if [ -e /etc/kubernetes/admin.conf ]; then
+    on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
+      -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network)
+  fi
+  answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
+    -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
+    -- sysctls wrong_sysctls -- services expected_services "${on_master[@]}"
 }
 
 unit_states() {

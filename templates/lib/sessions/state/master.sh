@@ -12,9 +12,10 @@ etcd_quota() {
   curl --fail --silent --max-time 3 --noproxy '*' http://127.0.0.1:2381/metrics | sed -n 's/^etcd_server_quota_backend_bytes //p'
 }
 
-# Shows why etcd is slow: prints its counters before and after it answers a read.
+# Shows why etcd is slow: prints its counters before and after it answers a read. A quick member prints nothing.
 etcd_waits() {
   local process
+  if own_etcd --command-timeout=500ms get health >/dev/null; then return; fi
   process=$(systemctl show --property=MainPID --value etcd)
   etcd_counters "$process" || return
   own_etcd --command-timeout=8s get health >/dev/null
@@ -36,10 +37,7 @@ etcd_counters() { # PROCESS
     END { if (writes == "") exit 1; printf "%s %s %s %.3f\n", now, disk, writes, processor }'
 }
 
-program_versions() {
-  echo "etcd $(/usr/local/bin/etcd --version | sed -n 's/^etcd Version: //p')"
-  echo "containerd $(containerd --version | awk '{ sub("^v", "", $3); print $3 }')"
-}
+program_versions() { containerd --version | awk '{ sub("^v", "", $3); print "containerd", $3 }'; }
 
 # The recovery timer of an unfinished `hakube drill`.
 pending_restore() { systemctl show --property=ActiveState --value hakube-restore.timer; }
