@@ -149,6 +149,23 @@ const damages: readonly (readonly [RegExp, Damage])[] = [
     to: '"other"',
     repairedBy: "m0 apply_settings",
   }],
+  [/m1: image: mine\/scheduler in \S+ is not what kubeadm would write/, {
+    node: "m1",
+    from: "compared",
+    to: "-    image: mine/scheduler\n+    image: registry.k8s.io/kube-scheduler\ncompared",
+    repairedBy: "m1 apply_settings",
+  }],
+  [/m1: \S+\/apiserver.key is missing, or does not belong to its certificate/, {
+    node: "m1",
+    from: /^\n$/,
+    to: "/etc/kubernetes/pki/apiserver.key\n",
+    repairedBy: "m1 node",
+  }],
+  [/featureGates.Some=false in the ConfigMap kubelet-config is not in the definition/, {
+    from: "podPidsLimit:",
+    to: "featureGates: { Some: false }\\npodPidsLimit:",
+    repairedBy: "m0 apply_settings",
+  }],
   [/CoreDNS lacks the rules/, {
     from: "topologySpreadConstraints",
     to: "other",

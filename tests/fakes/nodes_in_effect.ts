@@ -82,6 +82,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     running: onMaster(running.join("")),
     controlPlane: onMaster(controlPlaneManifests(wanted, history.kubernetesVersion)),
     manifests: onMaster("compared\n"),
+    wrongKeys: onMaster("\n"),
     given: "",
     network: "",
   };

@@ -96,6 +96,11 @@ const damages: readonly (readonly [string, string, RegExp, ...string[]])[] = [
     `${system} patch deployment coredns -p '{"spec":{"template":{"spec":{"topologySpreadConstraints":null}}}}'`,
     /CoreDNS lacks the rules/,
   ],
+  [
+    "m0",
+    "echo damaged >/etc/kubernetes/pki/apiserver.key",
+    /m0: \S+\/apiserver.key is missing, or/,
+  ],
   ["m0", "echo >>/etc/kubernetes/pki/sa.key", /m0: \S+\/sa.key was changed/],
   ["w0", "echo '# mine' >>/etc/containerd/config.toml", /w0: .*config.toml was changed/],
   ["w0", "rm /etc/hakube/api-failover.sh", /w0: .*api-failover.sh is missing/],

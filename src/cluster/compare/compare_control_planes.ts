@@ -19,6 +19,7 @@ import {
   programNames,
 } from "../state/control_plane_flags.ts";
 import type { NodeInEffect } from "../state/node_in_effect.ts";
+import { observedNodes } from "../state/observe_masters.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import type { SettingDifference } from "./difference.ts";
 import {
@@ -42,7 +43,10 @@ export function compareControlPlanes(comparison: Comparison): SettingDifference[
     ...plan.definition.masters.flatMap(({ nodeName }) => {
       const found = observed.nodes.get(nodeName)?.controlPlane;
       if (found === undefined) return [];
-      return compareMaster(found, stored ?? wanted, comparison)
+      return [
+        ...compareMaster(found, stored ?? wanted, comparison),
+        ...replacedLines(found, nodeName, comparison),
+      ]
         .map((difference) => ({ ...difference, node: nodeName }));
     }),
   ];
@@ -105,6 +109,24 @@ function compareMaster(
         .map((setting) => lacking(`${shorten(setting)} is missing${place}`)),
     ].map(own),
   ];
+}
+
+/** Finds another image, or another path of a volume or a probe, than kubeadm would write. */
+function replacedLines(
+  { manifests, controlPlane }: NodeInEffect["controlPlane"],
+  nodeName: string,
+  { plan, observed }: Comparison,
+): SettingDifference[] {
+  // An upgrade replaces the manifests one by one, and the kubelet last.
+  const kubelet = observedNodes(observed.masters).find(({ name }) => name === nodeName)?.version;
+  if (hasPatches(plan) || !controlPlane.includes(`kube-apiserver:v${kubelet}\n`)) return [];
+  const added = changedLines(manifests, "+");
+  return ["image: ", "path: "].filter((key) => added.some((line) => line.startsWith(key)))
+    .flatMap((key) => changedLines(manifests, "-").filter((line) => line.startsWith(key)))
+    .map((line) => ({
+      ...lacking(`${shorten(line)} in /etc/kubernetes/manifests is not what kubeadm would write`),
+      isOwn: true,
+    }));
 }
 
 /** The flags of the definition that have other values. */

@@ -27,6 +27,11 @@ export async function compareNode(
     differences.push(
       ...compareFiles(nodePlan, found, script),
       ...await compareSecrets(nodePlan, found, script, assets),
+      ...found.wrongKeys.map((path): Difference => ({
+        rule: "file",
+        message: `${path} is missing, or does not belong to its certificate`,
+        repair: "boot-script",
+      })),
       ...found.sysctls.map(([key, value]): Difference => ({
         rule: "kernel-setting",
         message: `its kernel setting ${key} was changed to ${value}`,

@@ -11,7 +11,7 @@ import { needsKubeProxy } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { differentFields, isSameValue, withValuesOf } from "../settings/compare_fields.ts";
 import { givenSettings } from "../settings/given_settings.ts";
-import { unknownFields } from "../settings/manual_settings.ts";
+import { unknownFields, unknownSwitches } from "../settings/manual_settings.ts";
 import type { ObservedState } from "../state/observe_cluster.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import { compareControlPlanes } from "./compare_control_planes.ts";
@@ -85,7 +85,11 @@ function compareDocument(
   }
   // Another value for a key of the definition is no additional setting.
   const defined = withValuesOf(stored, wanted[program]);
-  const manual = unknownFields(stored, [defined, ...earlier.map((one) => one[program])]);
+  const unknownTo = (known: readonly unknown[]): string[] => [
+    ...unknownFields(stored, known),
+    ...unknownSwitches(program, stored, known),
+  ];
+  const manual = unknownTo([defined, ...earlier.map((one) => one[program])]);
   return [
     ...differentFields(wanted[program], stored).map(({ path, planned, actual }) =>
       wrongValue(program, plan, place, {
@@ -94,7 +98,7 @@ function compareDocument(
         to: planned as JsonValue,
       })
     ),
-    ...unknownFields(stored, [defined])
+    ...unknownTo([defined])
       .map((field) => unwanted(program, field, place, manual.includes(field))),
   ];
 }

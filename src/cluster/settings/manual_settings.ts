@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ClusterSettings, clusterSettings } from "../../assets/cluster_settings.ts";
 import { earlierFlags } from "../../assets/earlier_releases/defaults.ts";
 import type { JsonObject, JsonValue } from "../../definition/cluster_definition.ts";
+import { valueAt } from "../../definition/json_path.ts";
 import { PreconditionError } from "../../errors.ts";
 import { isObject } from "../../json.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -171,6 +172,26 @@ export function ownSettings(
       return isSetByKubeadm(field, value) || isSameValue(other, value) ? [] : [[key, value]];
     }),
   );
+}
+
+/**
+ * Returns the switches that a person has turned off, and that none of the known documents turns off. `unknownFields()`
+ * cannot tell them from those without a value.
+ */
+export function unknownSwitches(
+  program: "kubelet" | "kubeProxy",
+  actual: unknown,
+  known: readonly unknown[],
+  path: readonly string[] = [],
+): string[] {
+  if (isObject(actual)) {
+    return Object.entries(actual)
+      .flatMap(([key, value]) => unknownSwitches(program, value, known, [...path, key]));
+  }
+  const field = path.join(".");
+  const isChosen = actual === false && field !== "authentication.anonymous.enabled" &&
+    isChosenZero(field, actual, program === "kubelet");
+  return isChosen && !known.some((one) => valueAt(one, path) === false) ? [`${field}=false`] : [];
 }
 
 /** Returns the fields of a document that have a value, but none of the known documents has the same. */

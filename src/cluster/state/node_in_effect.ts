@@ -21,6 +21,8 @@ export interface NodeInEffect {
   readonly keepalivedSha256: string;
   /** The checksums that the scripts of hakube's services should have. */
   readonly servicesSha256: readonly string[];
+  /** Paths of kubeadm's keys that are missing, or do not belong to their certificates. */
+  readonly wrongKeys: readonly string[];
   /** Empty texts on a worker. */
   readonly controlPlane: Pick<
     StateAnswer<"in_effect">,
@@ -80,6 +82,8 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
     kubeletCertificateEnd: certificateEnd(answer.kubeletCertificate),
     keepalivedSha256: /^[0-9a-f]{64}/.exec(answer.keepalived)?.[0] ?? "",
     servicesSha256: answer.services.match(/^[0-9a-f]{64}/gm) ?? [],
+    wrongKeys:
+      answer.wrongKeys.match(/^\/etc\/kubernetes\/pki\/[a-z-]{1,40}\.key$/gm)?.slice(0, 2) ?? [],
     controlPlane: { manifests, controlPlane, given, network, running },
   };
 }

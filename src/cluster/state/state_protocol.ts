@@ -102,6 +102,8 @@ export const stateAnswers = {
     keepalived: masterOutput,
     /** The same for the scripts of hakube's services, one per line. */
     services: shortOutput,
+    /** See `wrong_keys`. */
+    wrongKeys: masterOutput,
   }),
   stored: z.object({
     /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */

@@ -123,17 +123,17 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
   ]],
   [
     "a certificate that expires soon",
-    replacing("master", "Nov  1 00:00:00 2027", "Dec 20 00:00:00 2026", "m1"),
+    replacing("master", certificateEnding("2027-11-01"), certificateEnding("2026-12-20"), "m1"),
     ["m1 certificate"],
   ],
   [
     "an expired certificate",
-    replacing("master", "Nov  1 00:00:00 2027", "Nov 20 00:00:00 2026", "m1"),
+    replacing("master", certificateEnding("2027-11-01"), certificateEnding("2026-11-20"), "m1"),
     ["m1 certificate"],
   ],
   [
     "a certificate that should be renewed",
-    replacing("master", "Nov  1 00:00:00 2027", "Feb  1 00:00:00 2027", "m1"),
+    replacing("master", certificateEnding("2027-11-01"), certificateEnding("2027-02-01"), "m1"),
     ["m1 certificate (note)"],
   ],
   [

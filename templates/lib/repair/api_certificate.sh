@@ -17,6 +17,10 @@ create_api_certificate() {
   copy_pki
   rm -f "$pki_copy/apiserver."{crt,key} # kubeadm does not replace an existing certificate
   kubeadm init phase certs apiserver --config="$pki_copy/kubeadm.yaml"
+  if ! has_matching_key apiserver-kubelet-client; then
+    rm -f "$pki_copy/apiserver-kubelet-client."{crt,key}
+    kubeadm init phase certs apiserver-kubelet-client --config="$pki_copy/kubeadm.yaml"
+  fi
   install_new_certificates
 }
 
@@ -28,8 +32,7 @@ update_cluster_names() {
 # If the machine lost power while its certificate was being replaced, the certificate may not match its key.
 # Then the API server cannot start. Restarting the kubelet makes it retry at once instead of backing off.
 repair_api_certificate() {
-  if openssl x509 -in "$api_certificate.crt" -noout -pubkey |
-    cmp --silent - <(openssl pkey -in "$api_certificate.key" -pubout); then return 0; fi
+  if has_matching_key apiserver; then return 0; fi
   create_api_certificate
   systemctl restart kubelet
 }

@@ -6,6 +6,9 @@ readonly api_certificate=/etc/kubernetes/pki/apiserver
 
 api_certificate_has_all_names() {
   local name missing=() names
+  for name in apiserver{,-kubelet-client}; do
+    has_matching_key $name || die "$name.key does not belong to its certificate"
+  done
   names=$(openssl x509 -in $api_certificate.crt -noout -ext subjectAltName | sed 's/, /\n/g; s/^ *//')
   for name in "${api_names[@]}"; do
     if ! grep --quiet --ignore-case --line-regexp --fixed-strings \
@@ -15,6 +18,10 @@ api_certificate_has_all_names() {
   [[ $(<$api_certificate.crt) = *"$(other_cas)" ]] ||
     die "$api_certificate.crt does not contain the other certificates in $cluster_ca"
   api_certificate_is_served
+}
+
+has_matching_key() { # NAME
+  openssl x509 -in "/etc/kubernetes/pki/$1.crt" -noout -pubkey | cmp --silent - <(openssl pkey -in "/etc/kubernetes/pki/$1.key" -pubout)
 }
 
 api_certificate_is_served() {

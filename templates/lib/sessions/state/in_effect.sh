@@ -5,7 +5,7 @@ in_effect() { # PATTERN...
   local on_master=()
   if [ -e /etc/kubernetes/admin.conf ]; then
     on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
-      -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network)
+      -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys)
   fi
   answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
     -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
@@ -46,6 +46,15 @@ running_control_plane() {
   local pid
   for pid in $(pidof kube-apiserver kube-controller-manager kube-scheduler); do
     if [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ]; then printf '\036' && cat "/proc/$pid/cmdline"; fi
+  done
+}
+
+# Prints the keys from kubeadm that do not belong to their certificates. It writes each key before its certificate.
+wrong_keys() {
+  local pair
+  for pair in /etc/kubernetes/pki/apiserver{,-kubelet-client}; do
+    if [ ! -f $pair.crt ] || { [ -f $pair.key ] && [ ! $pair.key -nt $pair.crt ]; }; then continue; fi
+    openssl x509 -in $pair.crt -noout -pubkey | cmp --silent - <(openssl pkey -in $pair.key -pubout) || echo $pair.key
   done
 }
 
