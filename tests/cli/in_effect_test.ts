@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
+import { healthyAnswer } from "../fakes/observed_masters.ts";
 import { type Damage, SimulatedCluster } from "../fakes/simulated_cluster.ts";
 
 /** `status`, `diff --against nodes` and `apply` see the same differences. The nodes are simulated. */
@@ -214,6 +215,21 @@ Deno.test("apply fails if a difference is still there after all stages", async (
     stderr,
     /still differs from its definition\n.*m1: apiServer.extraArgs.profiling has true/,
   );
+});
+
+Deno.test("apply changes no setting while etcd has no quorum", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit(kubelet({ maxPods: 150 }));
+  const { etcd, master } = healthyAnswer(cluster.plan, "m0");
+  const status = {
+    etcd: { ...etcd, health: "[]", statuses: "[]", listening: "" },
+    master: { ...master, apiServers: "" },
+    cluster: { nodes: "", pods: "", podRefusals: "" },
+  };
+  Object.assign(cluster.answers, { status, master: status.master });
+  const { code, stderr } = await cluster.hakube("apply");
+  assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []], stderr);
+  assert.match(stderr, /etcd has no quorum/);
 });
 
 Deno.test("settings of the kubelets that fail on the first worker are undone, and reach no other node", async () => {

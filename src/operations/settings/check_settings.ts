@@ -4,6 +4,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertAllReady } from "../../cluster/preconditions.ts";
 import { affectedNodes, describeDifference, inSettings } from "../../cluster/compare/difference.ts";
 import type { ClusterInEffect } from "../../cluster/observe_live_cluster.ts";
+import { computeQuorum } from "../../cluster/quorum.ts";
 import { lostSettingsError } from "../../cluster/settings/manual_settings.ts";
 import { correctedSettings, hasPatches } from "../../cluster/settings/settings_in_effect.ts";
 import {
@@ -45,12 +46,11 @@ export function assertSettingsCanChange(
 ): void {
   const { definition } = plan;
   const excused = new Set(affectedNodes(inSettings(differences).filter(({ isOwn }) => isOwn)));
-  // If these are all masters, no API server may be left to report on the other nodes.
-  if (
-    readyMasters.length === 0 && definition.masters.some(({ nodeName }) => excused.has(nodeName))
-  ) {
-    return;
-  }
+  // If these are all masters, no API server may be left to report on the other nodes. But no setting costs etcd its quorum.
+  const hasQuorum = state.etcdMembers !== undefined &&
+    computeQuorum(state.etcdMembers).state === "ok";
+  const isExcused = definition.masters.some(({ nodeName }) => excused.has(nodeName));
+  if (readyMasters.length === 0 && isExcused && hasQuorum) return;
   const selected = new Set(nodes);
   const own = state.nodes.filter(({ node }) => selected.has(node.nodeName)).map((one) =>
     excused.has(one.node.nodeName) && one.inCluster
