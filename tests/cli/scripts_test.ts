@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
+import { withoutScripts } from "../fakes/received_files.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
 import { documentsIn } from "../json_documents.ts";
 
@@ -24,9 +25,7 @@ function unknownCode({ files, received }: SimulatedCluster): string[] {
   const texts = [...files.files.keys()].filter((path) => path.startsWith(`${scripts}/`))
     .map((path) => files.text(path));
   assert.ok(received.length > 0);
-  return [...new Set(received)]
-    .map((code) => texts.reduce((rest, text) => rest.replace(text, ""), code))
-    .filter((rest) => rest !== "");
+  return withoutScripts(received, texts);
 }
 
 Deno.test("each byte of code that nodes get in the life of a cluster is in the assets", async () => {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { ConnectionError } from "../../src/errors.ts";
 import { Readable } from "node:stream";
-import { extract } from "tar-stream";
 import { Buffer } from "node:buffer";
 import { OutdatedAssetsError } from "../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../src/assets/cluster_record.ts";
@@ -32,6 +31,7 @@ import {
 import { FixedClock } from "./fixed_clock.ts";
 import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
+import { isBundledData, untar } from "./received_files.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { healthyAnswer } from "./observed_masters.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
@@ -282,9 +282,7 @@ export class SimulatedCluster {
     const { phase, force, days, leaving, first } = JSON.parse(bundle.get("run.json") ?? "");
     this.runs.push(`${name} ${phase}`);
     for (const [path, text] of bundle) {
-      if (!/^(?:secrets\/|values\/|files\/|(?:run|parameters)\.json$)/.test(path)) {
-        this.received.push(text);
-      }
+      if (!isBundledData(path)) this.received.push(text);
     }
     if (this.runs.at(-1) === this.failing) return false;
     // The command itself may have rendered it.
@@ -515,12 +513,7 @@ const snapshotProgram: Program = {
 };
 
 async function unpack(bundle: Uint8Array): Promise<Map<string, string>> {
-  const files = new Map<string, string>();
-  for await (const entry of Readable.from([bundle]).pipe(extract())) {
-    const chunks = await Array.fromAsync(entry as AsyncIterable<Uint8Array>);
-    files.set(entry.header.name, Buffer.concat(chunks).toString());
-  }
-  return files;
+  return new Map([...await untar(bundle)].map(([path, bytes]) => [path, bytes.toString()]));
 }
 
 function channelTo({ greeting, answer }: Program, received: string[]): SshChannel {

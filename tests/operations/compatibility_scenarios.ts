@@ -17,6 +17,7 @@ import {
   untilDeploymentRuns,
   untilVerified,
 } from "./inherited_cluster.ts";
+import { ReceivedCode } from "./received_code.ts";
 import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
@@ -52,7 +53,7 @@ export const compatibilityScenarios: readonly Scenario[] = [
     what:
       "The previous release of hakube installs a cluster and takes a snapshot. The current code " +
       "applies its settings, upgrades Kubernetes by a minor release, replaces the key that encrypts " +
-      "Secrets, replaces a master, and restores the snapshot",
+      "Secrets, replaces a master, and restores the snapshot. All code that nodes get is in the assets",
     build: [installed, upgraded],
     run: lifeCycle,
   },
@@ -76,12 +77,18 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
     () => installWithRelease(admin, previousWith(installed)),
   );
   await assertWorksWithoutRender(admin);
+  const received = new ReceivedCode(`${admin.directory}/assets`, inheritedNodes);
+  await received.record();
   await step("apply", () => renderAndApply(admin));
+  await received.assertInAssets();
   await assertRecordedFlags(admin);
   await step("upgrade", () => upgrade(admin));
+  await received.assertInAssets();
   await step("key replaced", () => hakube("rotate", "encryption-key", "cluster.json", "--yes"));
+  await received.assertInAssets();
   await step("master replaced", async () => {
     await lab("wipe", "m0");
+    await received.record();
     await hakube("known-hosts", "forget", "cluster.json", "m0");
     await hakube("install", "cluster.json", "m0", "--accept-new-host-keys");
   });
@@ -97,6 +104,7 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
   await assertRecordedFlags(admin);
   await assertWorkloadSurvived(admin);
   await untilVerified(admin);
+  await received.assertInAssets();
 }
 
 async function upgrade(admin: Administrator): Promise<void> {
