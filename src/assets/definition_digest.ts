@@ -1,5 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import type {
+  AddonSource,
+  ClusterDefinition,
+  NodeDefinition,
+} from "../definition/cluster_definition.ts";
 import { completeDefinition } from "../definition/complete_definition.ts";
 import type { DefinitionInput, NodeInput } from "../definition/definition_schema.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
@@ -7,7 +11,7 @@ import { hookKinds } from "../definition/hook_references.ts";
 import { writtenDefinition } from "../definition/written_definition.ts";
 import { isObject } from "../json.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
-import { jsonDigest } from "./digest.ts";
+import { jsonDigest, sha256 } from "./digest.ts";
 import { isEarlierDigest } from "./earlier_releases/digests.ts";
 import type { Manifest } from "./manifest.ts";
 import { versionsOf } from "./versions.ts";
@@ -23,7 +27,7 @@ export function isRenderedFrom(
 }
 
 /**
- * SHA-256 of what the user wrote: the values that are not defaults, and the texts of hooks and CAs. So a hakube with
+ * SHA-256 of what the user wrote: the values that are not defaults, and the content of hooks, CAs and add-ons. So a hakube with
  * more keys or other default versions has the same digest. Comments, spaces and the order of keys make no difference.
  *
  * The manifest has the versions in their own field. `ignorePreflight` does not affect the assets.
@@ -34,6 +38,7 @@ export function definitionDigest(definition: ClusterDefinition): string {
     releases: releaseCatalog,
     hookText: () => undefined,
     fileText: () => undefined,
+    localChart: () => ({}),
     localPath: (path) => path,
   });
   const written = writtenDefinition({ ...definition, ignorePreflight: [] });
@@ -69,7 +74,7 @@ function difference(value: unknown, standard: unknown): unknown {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-function fileTexts({ hooks, trustedCAs, mirrors, snapshots }: ClusterDefinition): object {
+function fileTexts({ hooks, trustedCAs, mirrors, snapshots, addons }: ClusterDefinition): object {
   const { manifests, images, ...single } = mirrors;
   const mirrorCAs = [single, manifests, images].flatMap((group) => Object.entries(group))
     .map(([name, mirror]) => [`mirrors.${name}`, mirror?.ca]);
@@ -78,5 +83,12 @@ function fileTexts({ hooks, trustedCAs, mirrors, snapshots }: ClusterDefinition)
     ...trustedCAs.map(({ pem }, index) => [`trustedCAs.${index}`, pem]),
     ...mirrorCAs,
     ["snapshots", snapshots?.s3.ca],
+    ...addons.map(({ name, source }) => [`addons.${name}`, localContent(source)]),
   ]);
+}
+
+function localContent(source: AddonSource): unknown {
+  if (source.from === "manifest-file") return source.text;
+  if (source.from !== "chart-files") return undefined;
+  return [...source.files].map(([path, bytes]) => [path, sha256(bytes)]);
 }

@@ -1,4 +1,5 @@
 import { DefinitionError, type Problem } from "../errors.ts";
+import { checkAddons } from "./checks/check_addons.ts";
 import { checkAddresses } from "./checks/check_addresses.ts";
 import { checkCertificates } from "./checks/check_certificates.ts";
 import { checkCloud } from "./checks/check_cloud.ts";
@@ -156,6 +157,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkCertificates(draft),
     ...checkDirectories(draft),
     ...checkHooks(draft, facts),
+    ...checkAddons(draft, facts),
     ...checkCloud(draft, facts),
     ...checkNetworkProvider(draft, facts),
     ...checkLoadBalancer(draft),

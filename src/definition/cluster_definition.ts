@@ -27,6 +27,8 @@ export interface ClusterDefinition {
   readonly masters: readonly NodeDefinition[];
   readonly workers: readonly NodeDefinition[];
   readonly hooks: Hooks;
+  /** In the order in which they are installed. */
+  readonly addons: readonly Addon[];
   readonly loadBalancer: LoadBalancer;
   readonly mirrors: Mirrors;
   /** undefined: nodes connect directly. */
@@ -148,6 +150,31 @@ export interface Hooks {
   readonly postinstall: Hook | undefined;
 }
 
+/** A chart or a manifest that hakube keeps in the cluster. */
+export interface Addon {
+  readonly name: string;
+  readonly kind: "chart" | "manifest";
+  readonly source: AddonSource;
+  readonly namespace: string;
+  /** Empty for a manifest. */
+  readonly values: JsonObject;
+  /** Path as written. `apply` reads it, `render` does not. */
+  readonly secretFile: string | undefined;
+  /** undefined: the definition does not say which images it needs. */
+  readonly images: readonly string[] | undefined;
+  readonly once: boolean;
+  readonly timeoutSeconds: number;
+}
+
+export type AddonSource =
+  | { readonly from: "url"; readonly url: string; readonly sha256: string }
+  | { readonly from: "objects"; readonly objects: readonly JsonObject[] }
+  | { readonly from: "manifest-file"; readonly reference: string; readonly text: string }
+  | { readonly from: "chart-files"; readonly reference: string; readonly files: ChartFiles };
+
+/** The files of a chart's directory by their path in it, or an archive under the empty path. */
+export type ChartFiles = ReadonlyMap<string, Uint8Array>;
+
 export interface Mirror {
   /** Without a trailing slash. */
   readonly url: string;
@@ -165,9 +192,9 @@ export interface Mirrors {
   readonly kubernetesPackages: Mirror | undefined;
   readonly containerdPackages: Mirror | undefined;
   readonly etcdReleases: Mirror | undefined;
-  /** Helm renders the manifest of networks that are published as a chart. */
+  /** Helm installs add-ons, and renders the manifest of networks that are published as a chart. */
   readonly helmReleases: Mirror | undefined;
-  /** By name of the manifest, for example `flannel`. */
+  /** By name of the pod network or the add-on, for example `flannel`. */
   readonly manifests: Readonly<Record<string, Mirror>>;
   /** By registry, for example `registry.k8s.io`. */
   readonly images: Readonly<Record<string, Mirror>>;

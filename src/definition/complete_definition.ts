@@ -1,4 +1,5 @@
 import { sortKeys } from "../json.ts";
+import { completeAddon } from "./addons.ts";
 import { extractCertificates } from "./certificates.ts";
 import type {
   ClusterDefinition,
@@ -32,7 +33,10 @@ import { defaultsOf } from "./keys/key.ts";
 import { snapshotsSchema } from "./keys/nested_keys.ts";
 import { minorVersion } from "./version.ts";
 
-type CompletionFacts = Pick<DefinitionFacts, "releases" | "hookText" | "fileText" | "localPath">;
+type CompletionFacts = Pick<
+  DefinitionFacts,
+  "releases" | "hookText" | "fileText" | "localChart" | "localPath"
+>;
 
 /** Applies the defaults to a definition that has passed all checks. */
 export function completeDefinition(
@@ -58,6 +62,7 @@ export function completeDefinition(
     masters: input.masters.map((node) => completeNode("master", node, input, facts)),
     workers: (input.workers ?? []).map((node) => completeNode("worker", node, input, facts)),
     hooks: completeHooks(input, facts),
+    addons: (input.addons ?? []).map((addon) => completeAddon(addon, facts)),
     loadBalancer: completeLoadBalancer(input),
     mirrors: completeMirrors(input.mirrors ?? {}, facts),
     proxy: completeProxy(input),

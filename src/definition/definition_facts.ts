@@ -1,4 +1,4 @@
-import type { ClusterDefinition } from "./cluster_definition.ts";
+import type { ChartFiles, ClusterDefinition } from "./cluster_definition.ts";
 import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 import type { KnownReleases } from "./known_releases.ts";
@@ -35,7 +35,9 @@ export interface DefinitionFacts {
    * @returns undefined if there is no such file
    */
   fileText(reference: string): string | undefined;
-  /** Whether a hook or a CA file has no text because it is too large to read. */
+  /** Returns a chart that `chartReferences` listed. */
+  localChart(reference: string): LocalChart;
+  /** Whether a hook or another file has no text because it is too large to read. */
   isTooLarge(reference: string): boolean;
   /**
    * Returns true if a file that `secretFileReferences` listed exists. Its content is not read.
@@ -44,6 +46,13 @@ export interface DefinitionFacts {
   hasSecretFile(reference: string): boolean;
   /** Returns the path of a file on this machine. Paths in `~/` are returned as they are. */
   localPath(reference: string): string;
+}
+
+/** A chart on this machine. It has neither field if it does not exist. */
+export interface LocalChart {
+  readonly files?: ChartFiles;
+  /** Why hakube does not read it: the end of the sentence `chart "x" ...`. */
+  readonly problem?: string;
 }
 
 /** A pod network that comes with hakube. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { addonSchema } from "./keys/addon_keys.ts";
 import { object, optional, required } from "./keys/key.ts";
 import { mirrorsSchema } from "./keys/mirror_keys.ts";
 import * as nested from "./keys/nested_keys.ts";
@@ -156,6 +157,12 @@ const autoscaling = optional(nested.autoscalingSchema, {
   example: { namePrefix: "auto-" },
 });
 
+const addons = optional(z.array(addonSchema), {
+  meaning: "Helm charts and manifests that hakube installs in this order, and keeps up to date. " +
+    "See [addons.md](../addons.md).",
+  example: [{ name: "web", manifest: "./web.yaml" }],
+});
+
 const hooks = optional(nested.hooksSchema, {
   meaning: "Bash scripts that run on the nodes. Write the name of a bundled hook, or a path " +
     'with a "/", relative to the definition. See [hooks.md](../reference/hooks.md).',
@@ -211,6 +218,7 @@ export const sections = {
   "SSH": loginKeys,
   "Operating system": systemKeys,
   "Security": securityKeys,
+  "Add-ons": { addons },
   "Backup": { snapshots },
   "Autoscaling": { autoscaling },
   "Directories in the assets": directoryKeys,

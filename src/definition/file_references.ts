@@ -1,7 +1,7 @@
 import type { ParsedDefinition } from "./parse_definition.ts";
 
 /**
- * Lists the CA files whose text {@link DefinitionFacts} must provide. Accepts any input and skips
+ * Lists the CA files and manifests whose text {@link DefinitionFacts} must provide. Accepts any input and skips
  * invalid references, which `checkDefinition` reports.
  */
 export function fileReferences({ value }: ParsedDefinition): string[] {
@@ -10,21 +10,33 @@ export function fileReferences({ value }: ParsedDefinition): string[] {
     ...(Array.isArray(trusted) ? trusted : []),
     ...mirrorsIn(value).map((mirror) => mirror["ca"]),
     s3In(value)["ca"],
+    ...addonsIn(value).map((addon) => addon["manifest"]),
   ].filter(isReference);
 }
 
-/** Lists the files with secrets, which only `hakube install` reads: credentials and the cloud configuration. */
+/** Lists the paths of charts. */
+export function chartReferences({ value }: ParsedDefinition): string[] {
+  return addonsIn(value).map((addon) => addon["chart"]).filter(isReference);
+}
+
+/** Lists the files with secrets, which only `hakube install` reads: credentials, the cloud configuration, and those of add-ons. */
 export function secretFileReferences({ value }: ParsedDefinition): string[] {
   return [
     ...mirrorsIn(value).map((mirror) => mirror["credentialsFile"]),
     s3In(value)["credentialsFile"],
     record(record(value)["hooks"])["cloudProviderConfig"],
+    ...addonsIn(value).map((addon) => addon["secretFile"]),
   ].filter(isReference);
 }
 
 function mirrorsIn(value: unknown): Record<string, unknown>[] {
   const { manifests, images, ...others } = record(record(value)["mirrors"]);
   return [others, record(manifests), record(images)].flatMap(Object.values).map(record);
+}
+
+function addonsIn(value: unknown): Record<string, unknown>[] {
+  const { addons } = record(value);
+  return Array.isArray(addons) ? addons.map(record) : [];
 }
 
 function s3In(value: unknown): Record<string, unknown> {

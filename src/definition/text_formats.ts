@@ -182,6 +182,34 @@ const siteTextFormats = {
   },
 } as const;
 
+/** Formats for the keys of add-ons. */
+const addonTextFormats = {
+  "addon-name": {
+    // Helm allows no longer name for a release.
+    pattern: new RegExp(`^(?=.{1,53}$)${label}$`),
+    expected: 'a name of at most 53 lowercase letters, digits and "-"',
+    advice: [lowercaseAdvice, underscoreAdvice],
+  },
+  "namespace": {
+    pattern: new RegExp(`^${label}$`),
+    expected: "the name of a namespace",
+    advice: [lowercaseAdvice, underscoreAdvice],
+  },
+  "image": {
+    pattern: new RegExp(
+      `^(?=.{1,400}$)(?=[^/]*[.:])${subdomain}(?::${port})?(?:/[a-z0-9][a-z0-9._-]*)+` +
+        ":\\w[\\w.-]{0,127}(?:@sha256:[0-9a-f]{64})?$",
+    ),
+    expected: 'an image with registry and tag, such as "docker.io/library/nginx:1.29.0"',
+    advice: [
+      schemeAdvice,
+      [/^[^/]+$/, 'for an official image of Docker Hub, start with "docker.io/library/"'],
+      [/^[^/.:]+\//, 'for an image of Docker Hub, start with "docker.io/"'],
+      [/\/[^/:@]+(?:@.*)?$/, 'add the tag, for example ":latest"'],
+    ],
+  },
+} as const;
+
 const nameFormat = {
   pattern: new RegExp(`^(?=.{1,63}$)${subdomain}$`),
   expected: "a lowercase DNS name of at most 63 characters",
@@ -361,6 +389,7 @@ export const textFormats = {
     expected: "the name of a cloud provider",
   },
   ...siteTextFormats,
+  ...addonTextFormats,
   "preflight-check": {
     pattern: /^[A-Za-z0-9][A-Za-z0-9_-]{0,199}$/,
     expected: 'a kubeadm preflight check such as "NumCPU"',

@@ -26,6 +26,7 @@ export function definitionFacts(overrides: Partial<DefinitionFacts> = {}): Defin
     hookText: (reference) =>
       !isHookPath(reference) || reference.endsWith(".sh") ? "echo done\n" : undefined,
     fileText: () => undefined,
+    localChart: () => ({}),
     isTooLarge: () => false,
     hasSecretFile: () => true,
     localPath: (reference) => reference,

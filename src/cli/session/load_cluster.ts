@@ -7,7 +7,11 @@ import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import { checkDefinition, type CheckedDefinition } from "../../definition/check_definition.ts";
 import { definitionDefaults } from "../../definition/definition_defaults.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
-import { fileReferences, secretFileReferences } from "../../definition/file_references.ts";
+import {
+  chartReferences,
+  fileReferences,
+  secretFileReferences,
+} from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { maxFileSize } from "../../definition/limits.ts";
@@ -26,6 +30,7 @@ import type { CliContext, CommandContext, ReadInput } from "../cli_context.ts";
 import { type ClusterFlags, definitionDirectory } from "../options.ts";
 import { definitionName, reportProblems } from "../output/error_report.ts";
 import { decodeText } from "./decode_text.ts";
+import { readLocalCharts } from "./local_charts.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -66,7 +71,7 @@ export async function loadRendered(
   };
 }
 
-export type ReadableFiles = Pick<Files, "read" | "stat">;
+export type ReadableFiles = Pick<Files, "read" | "stat" | "list">;
 
 interface ReadingPorts {
   readonly files: ReadableFiles;
@@ -133,6 +138,7 @@ export async function checkDefinitionText(
   const parsed = parseDefinition(text, file);
   const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
   const texts = await readTexts([...hooks, ...fileReferences(parsed)], directory, files);
+  const charts = await readLocalCharts(chartReferences(parsed), directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
   return checkDefinition(parsed, {
@@ -146,6 +152,7 @@ export async function checkDefinitionText(
     preflightChecks: checkIds,
     hookText: (reference) => texts.get(reference),
     fileText: (reference) => texts.get(reference),
+    localChart: (reference) => charts.get(reference) ?? {},
     isTooLarge: (reference) => texts.has(reference) && texts.get(reference) === undefined,
     hasSecretFile: (reference) => !missingSecrets.has(reference),
     localPath: (reference) =>

@@ -51,6 +51,10 @@ function sentFiles(definition: ClusterDefinition): SentFile[] {
     ),
     ...(config === undefined ? [] : [["hooks.cloudProviderConfig", config] satisfies SentFile]),
     ...credentialsFiles(definition).map((reference): SentFile => ["credentialsFile", reference]),
+    ...definition.addons.flatMap(({ name, source, secretFile }) =>
+      ["reference" in source ? source.reference : [], secretFile ?? []].flat()
+        .map((reference): SentFile => [`add-on ${name}`, reference])
+    ),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { isObject } from "../../json.ts";
 import { extractCertificates } from "../certificates.ts";
 import { type DefinitionDraft, draftMirrors, type LocatedMirror } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
@@ -12,7 +13,7 @@ export function checkMirrors(draft: DefinitionDraft, facts: DefinitionFacts): Fi
   return [
     ...draftMirrors(draft).flatMap((located) => checkMirror(located, facts)),
     ...draftMirrors(draft).flatMap(checkRegistryPath),
-    ...checkManifestNames(draft, Object.keys(facts.networks)),
+    ...checkManifestNames(draft, [...Object.keys(facts.networks), ...downloadedAddons(draft)]),
     ...checkPackageCAs(draft, facts),
   ];
 }
@@ -74,11 +75,17 @@ function hostname(url: string | undefined): string | undefined {
 }
 
 /** Programs disagree about the meaning of `.` and `..` in a URL. */
-function checkUrl(path: JsonPath, url: string): Finding[] {
+export function checkUrl(path: JsonPath, url: string): Finding[] {
   const hasDots = url.split("/").some((part) => part === "." || part === "..");
   if (URL.canParse(url) && !hasDots) return [];
   const hint = hasDots ? 'remove "." and ".." from the path' : undefined;
   return [errorAt(path, "url", `${quote(url)} is not a valid URL`, hint)];
+}
+
+function downloadedAddons({ addons = [] }: DefinitionDraft): string[] {
+  return addons.flatMap(({ name, chart, manifest } = {}) =>
+    isObject(chart ?? manifest) ? name ?? [] : []
+  );
 }
 
 function checkManifestNames(draft: DefinitionDraft, manifests: readonly string[]): Finding[] {

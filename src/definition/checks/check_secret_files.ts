@@ -27,6 +27,9 @@ export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts)
       ? []
       : checkFile(["snapshots", "s3", "credentialsFile"], credentials, facts)),
     ...(isFile ? checkFile(["hooks", "cloudProviderConfig"], config, facts) : []),
+    ...(draft.addons ?? []).flatMap(({ secretFile: file } = {}, index) =>
+      file === undefined ? [] : checkFile(["addons", index, "secretFile"], file, facts)
+    ),
   ];
 }
 

@@ -73,12 +73,12 @@ export const mirrorsSchema = object({
     "https://mirror.example/etcd",
   ),
   helmReleases: archives(
-    "Helm archives, only needed for `cilium`. Nodes use `URL/helm-vVERSION-linux-ARCH.tar.gz`.",
+    "Helm archives, for `cilium` and for charts. Nodes use `URL/helm-vVERSION-linux-ARCH.tar.gz`.",
     "https://mirror.example/helm",
   ),
   manifests: optional(z.record(text("manifest-name"), manifest), {
-    meaning: "URLs of the network provider's files: the manifest of `flannel`, `calico` or " +
-      "`weave`, or the chart of `cilium`.",
+    meaning: "URLs of charts and manifests, by the name of an add-on or of the pod network: " +
+      "`flannel`, `calico`, `weave` or `cilium`.",
     example: { flannel: manifestUrl },
   }),
   images: optional(z.record(text("registry"), mirror("https://images.example:5000", {})), {

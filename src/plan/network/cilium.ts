@@ -1,4 +1,5 @@
 import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { helm } from "../helm.ts";
 import { toYaml } from "../yaml_documents.ts";
 import { kustomization, type NetworkProvider, vxlanOverhead } from "./network_provider.ts";
 
@@ -7,7 +8,7 @@ import { kustomization, type NetworkProvider, vxlanOverhead } from "./network_pr
  * access to the cluster.
  *
  * The supported Kubernetes releases are from Cilium 1.20, "Kubernetes Compatibility". Several other projects that
- * download the same files pin the same checksums for the chart and for Helm.
+ * download the same file pin the same checksum for the chart.
  */
 export const cilium: NetworkProvider = {
   name: "cilium",
@@ -24,13 +25,7 @@ export const cilium: NetworkProvider = {
     ],
   }],
   file: "cilium.tgz",
-  helm: {
-    version: "3.22.0",
-    sha256: {
-      amd64: "1e4ab49e429626cf6c6958d914248b78c9730803c2751b87627e171dc800e7bb",
-      arm64: "f14e804dfee240f55525b667488fe9adca349e63e00c9af634c0beb1421ac310",
-    },
-  },
+  helm,
   registries: ["quay.io"],
   // VXLAN, and the health checks between nodes.
   ports: [{ port: "udp/8472", process: "" }, { port: "tcp/4240", process: "cilium-agent" }],

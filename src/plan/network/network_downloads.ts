@@ -1,6 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { type ArchiveSha256, archiveSha256 } from "../package_sources.ts";
-import { defaultUrls } from "../release_catalog.ts";
+import { type HelmDownload, helmSource } from "../helm.ts";
 import type { NetworkProvider } from "./network_provider.ts";
 import { findNetworkProvider, networkRelease } from "./network_providers.ts";
 
@@ -8,13 +7,6 @@ import { findNetworkProvider, networkRelease } from "./network_providers.ts";
 export interface NetworkFile {
   readonly url: string;
   readonly sha256: string;
-}
-
-export interface HelmDownload {
-  /** The archive is `<url>/helm-vVERSION-linux-ARCHITECTURE.tar.gz`. */
-  readonly url: string;
-  readonly version: string;
-  readonly sha256: ArchiveSha256;
 }
 
 /**
@@ -45,12 +37,5 @@ export function earlierNetworkFiles(
 
 /** Helm, which renders the chart of a pod network. @returns undefined if there is no chart */
 export function helmDownload(definition: ClusterDefinition): HelmDownload | undefined {
-  const helm = findNetworkProvider(definition)?.helm;
-  if (helm === undefined) return undefined;
-  const mirror = definition.mirrors.helmReleases;
-  return {
-    url: mirror?.url ?? defaultUrls.helmReleases,
-    version: helm.version,
-    sha256: archiveSha256(mirror, helm.sha256),
-  };
+  return findNetworkProvider(definition)?.helm && helmSource(definition);
 }

@@ -1,4 +1,5 @@
 import type { ClusterDefinition, Mirror, Mirrors } from "../../definition/cluster_definition.ts";
+import { addonHelm } from "../addons/addon_downloads.ts";
 import { helmDownload } from "../network/network_downloads.ts";
 import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
 import { defaultUrls } from "../release_catalog.ts";
@@ -8,17 +9,18 @@ export function originalMirrors(definition: ClusterDefinition): Mirrors {
   const { mirrors, kubernetesVersion } = definition;
   const original = (key: keyof typeof defaultUrls): Mirror => moved(mirrors[key], defaultUrls[key]);
   const provider = findNetworkProvider(definition);
+  const manifest = (name: string, url: string) => [name, moved(mirrors.manifests[name], url)];
   return {
     kubernetesPackages: original("kubernetesPackages"),
     containerdPackages: original("containerdPackages"),
     etcdReleases: original("etcdReleases"),
-    helmReleases: helmDownload(definition) && original("helmReleases"),
-    manifests: provider === undefined ? {} : {
-      [provider.name]: moved(
-        mirrors.manifests[provider.name],
-        networkRelease(provider, kubernetesVersion).url,
+    helmReleases: (helmDownload(definition) ?? addonHelm(definition)) && original("helmReleases"),
+    manifests: Object.fromEntries([
+      ...provider ? [manifest(provider.name, networkRelease(provider, kubernetesVersion).url)] : [],
+      ...definition.addons.flatMap(({ name, source }) =>
+        source.from === "url" ? [manifest(name, source.url)] : []
       ),
-    },
+    ]),
     images: {},
   };
 }

@@ -5,6 +5,7 @@ import {
   type PackageManager,
 } from "../../definition/cluster_definition.ts";
 import { hookKinds } from "../../definition/hook_references.ts";
+import { addonHelm } from "../addons/addon_downloads.ts";
 import { cloudImages } from "../cloud/cloud_files.ts";
 import { registryApi } from "../containerd_config.ts";
 import type { Architecture } from "../etcd_checksums.ts";
@@ -13,6 +14,7 @@ import { findNetworkProvider, networkRelease } from "../network/network_provider
 import { etcdDownload, packageSources } from "../package_sources.ts";
 import type { ClusterPlan } from "../plan.ts";
 import { defaultUrls } from "../release_catalog.ts";
+import { addonFiles, addonImages, unknownAddonImages } from "./addon_sources.ts";
 import { kubernetesImages } from "./kubernetes_images.ts";
 import {
   containerdPackages,
@@ -94,12 +96,18 @@ export function repositories(
   ];
 }
 
-/** The images that nodes pull, without duplicates: for Kubernetes, the pod network and the cloud. */
+/** The images that nodes pull, without duplicates: for Kubernetes, the pod network, the cloud and the add-ons. */
 export function imageNames(plan: Pick<ClusterPlan, "definition" | "release">): string[] {
   const { definition } = plan;
   const { pause, others } = kubernetesImages(plan, "master");
   return [
-    ...new Set([pause, ...others, ...networkImages(definition), ...cloudImages(definition)]),
+    ...new Set([
+      pause,
+      ...others,
+      ...networkImages(definition),
+      ...cloudImages(definition),
+      ...addonImages(definition),
+    ]),
   ];
 }
 
@@ -122,6 +130,7 @@ function unknownSources(definition: ClusterDefinition): string[] {
       return hook?.source === "file" ? [`downloads by hooks.${kind} (${hook.reference})`] : [];
     }),
     ...imagesOfCustomManifest(definition),
+    ...unknownAddonImages(definition),
   ];
 }
 
@@ -202,6 +211,7 @@ export function downloads(definition: ClusterDefinition): Download[] {
     ...etcdArchives(definition),
     ...networkFiles(definition),
     ...helmArchives(definition),
+    ...addonFiles(definition),
   ];
 }
 
@@ -236,7 +246,7 @@ function networkFiles(definition: ClusterDefinition): Download[] {
 }
 
 function helmArchives(definition: ClusterDefinition): Download[] {
-  const helm = helmDownload(definition);
+  const helm = helmDownload(definition) ?? addonHelm(definition);
   if (helm === undefined) return [];
   return archives(helm.sha256, (architecture) => {
     const file = `helm-v${helm.version}-linux-${architecture}.tar.gz`;

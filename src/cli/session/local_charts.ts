@@ -1,0 +1,59 @@
+import { join, resolve } from "node:path";
+import { archivePath } from "../../definition/addons.ts";
+import type { LocalChart } from "../../definition/definition_facts.ts";
+import { formatLimit, maxFileSize } from "../../definition/limits.ts";
+import { quote } from "../../definition/quote.ts";
+import type { Files } from "../../ports.ts";
+
+type ChartReader = Pick<Files, "read" | "stat" | "list">;
+
+/** A larger directory is probably not a chart. */
+const maxFiles = 2000;
+
+/**
+ * Reads the charts that a definition names by their path.
+ * @param directory of the definition
+ */
+export async function readLocalCharts(
+  references: readonly string[],
+  directory: string,
+  files: ChartReader,
+): Promise<Map<string, LocalChart>> {
+  const charts = new Map<string, LocalChart>();
+  for (const reference of new Set(references)) {
+    if (reference.includes("\0")) continue;
+    charts.set(reference, await readChart(resolve(directory, reference), files));
+  }
+  return charts;
+}
+
+async function readChart(root: string, files: ChartReader): Promise<LocalChart> {
+  const found = new Map<string, Uint8Array>();
+  const paths = [archivePath];
+  let size = 0;
+  for (const path of paths) {
+    const kind = (await files.stat(join(root, path)))?.kind;
+    if (kind === undefined) return {};
+    if (/[\p{Cc}\\]/u.test(path)) return { problem: `has a file with the name ${quote(path)}` };
+    if (kind === "directory") {
+      const names = (await files.list(join(root, path))).filter(isPartOfChart);
+      paths.push(...names.map((name) => join(path, name)));
+      if (paths.length > maxFiles) return { problem: `has more than ${maxFiles} files` };
+      continue;
+    }
+    // A link in another person's chart could send any of the user's files to a master.
+    if (kind !== "file") {
+      return { problem: path === archivePath ? "is a link" : `has a link: ${quote(path)}` };
+    }
+    const bytes = await files.read(join(root, path), maxFileSize) ?? new Uint8Array();
+    size += bytes.length;
+    if (size > maxFileSize) return { problem: `is larger than ${formatLimit(maxFileSize)}` };
+    found.set(path, bytes);
+  }
+  return { files: found };
+}
+
+/** Leaves out `.git`, `.env` and the files of editors. */
+function isPartOfChart(name: string): boolean {
+  return !name.startsWith(".") || name === ".helmignore";
+}

@@ -1,0 +1,47 @@
+import { sortKeys } from "../json.ts";
+import type { Addon, AddonSource, JsonObject } from "./cluster_definition.ts";
+import type { DefinitionFacts } from "./definition_facts.ts";
+import { durationHours } from "./duration.ts";
+import { type AddonInput, addonSchema } from "./keys/addon_keys.ts";
+import { defaultsOf } from "./keys/key.ts";
+
+/** The path of an archive among the files of a chart. */
+export const archivePath = "";
+
+type Facts = Pick<DefinitionFacts, "fileText" | "localChart">;
+
+/** Applies the defaults to an add-on that has passed all checks. */
+export function completeAddon(input: AddonInput, facts: Facts): Addon {
+  const defaults = defaultsOf(addonSchema);
+  return {
+    name: input.name,
+    kind: input.chart === undefined ? "manifest" : "chart",
+    source: completeSource(input, facts),
+    namespace: input.namespace ?? defaults.namespace,
+    // The parser returns only JSON values. The order of their keys must not cause an upgrade.
+    values: sortKeys((input.values ?? {}) as JsonObject),
+    secretFile: input.secretFile,
+    images: input.images,
+    once: input.once ?? defaults.once,
+    timeoutSeconds: timeoutSeconds(input.timeout ?? defaults.timeout),
+  };
+}
+
+/** The seconds in a duration such as `5m`. */
+export function timeoutSeconds(duration: string): number {
+  return Math.round(durationHours(duration) * 3600);
+}
+
+function completeSource({ name, chart, manifest }: AddonInput, facts: Facts): AddonSource {
+  const source = chart ?? manifest ?? [];
+  if (Array.isArray(source)) return { from: "objects", objects: sortKeys(source as JsonObject[]) };
+  if (typeof source !== "string") {
+    return { from: "url", url: source.url, sha256: source.sha256.toLowerCase() };
+  }
+  if (chart === undefined) {
+    return { from: "manifest-file", reference: source, text: facts.fileText(source) ?? "" };
+  }
+  const { files } = facts.localChart(source);
+  if (files === undefined) throw new Error(`no files for the chart of ${name}`);
+  return { from: "chart-files", reference: source, files };
+}

@@ -1,0 +1,132 @@
+import { archivePath, timeoutSeconds } from "../addons.ts";
+import type { DefinitionDraft } from "../definition_draft.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
+import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
+import { type JsonPath, valueAt } from "../json_path.ts";
+import { formatLimit, maxFileSize } from "../limits.ts";
+import { quote } from "../quote.ts";
+import { checkUrl } from "./check_mirrors.ts";
+import { pathHint } from "./path_hint.ts";
+
+type AddonDraft = NonNullable<NonNullable<DefinitionDraft["addons"]>[number]>;
+
+/** Checks `addons`. Only a master can tell whether a chart renders, and whether the cluster accepts an object. */
+export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+  const network = bundledHookName(draft.hooks?.networkProvider ?? defaultNetworkProvider);
+  const names = new Set<string>();
+  return (draft.addons ?? []).flatMap((addon, index) => {
+    if (addon === undefined) return [];
+    const path = ["addons", index];
+    return [
+      ...checkName([...path, "name"], addon.name, names, network),
+      ...checkKeys(path, addon),
+      ...checkChart([...path, "chart"], addon.chart, facts),
+      ...checkManifest([...path, "manifest"], addon.manifest, facts),
+      ...checkTimeout([...path, "timeout"], addon.timeout),
+    ];
+  });
+}
+
+/** @param names of the earlier add-ons; gets this one too */
+function checkName(
+  path: JsonPath,
+  name: string | undefined,
+  names: Set<string>,
+  network: string,
+): Finding[] {
+  if (name === undefined) return [];
+  if (names.has(name)) {
+    const message = `another add-on is named ${quote(name)} too`;
+    return [errorAt(path, "duplicate-addon", message, "give each add-on its own name")];
+  }
+  names.add(name);
+  if (name !== network) return [];
+  const message = `${quote(name)} is the pod network, which hakube installs already`;
+  return [errorAt(path, "addon-is-network", message, "remove the add-on, or rename it")];
+}
+
+function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
+  const [hasChart, hasManifest] = ["chart", "manifest"].map((key) => Object.hasOwn(addon, key));
+  const subject = addon.name === undefined ? "an add-on" : `add-on ${quote(addon.name)}`;
+  if (hasChart === hasManifest) {
+    const [message, hint] = hasChart
+      ? [`${subject} has both "chart" and "manifest"`, "make two add-ons of it"]
+      : [`${subject} needs "chart" or "manifest"`, "write the path of a file, or url and sha256"];
+    return [errorAt(path, "addon-source", message, hint)];
+  }
+  if (hasChart || addon.values === undefined) return [];
+  const message = `${subject} is a manifest, but only charts have values`;
+  return [errorAtKey([...path, "values"], "values-without-chart", message, "remove values")];
+}
+
+function checkChart(path: JsonPath, chart: AddonDraft["chart"], facts: DefinitionFacts): Finding[] {
+  if (typeof chart !== "string") return checkDownload(path, chart?.url);
+  const { files, problem } = facts.localChart(chart);
+  const error = (text: string, hint: string | undefined): Finding[] => [
+    errorAt(path, "addon-file", `chart ${quote(chart)} ${text}`, hint),
+  ];
+  if (problem !== undefined) return error(problem, "name an archive instead: helm package");
+  if (files === undefined) return error("does not exist", sourceHint(chart));
+  const archive = files.get(archivePath);
+  if (archive === undefined) {
+    return files.has("Chart.yaml") ? [] : error("has no Chart.yaml", "name the chart's directory");
+  }
+  const isGzip = archive[0] === 0x1f && archive[1] === 0x8b;
+  return isGzip ? [] : error("is not an archive", "name a .tgz file, or the chart's directory");
+}
+
+function checkManifest(
+  path: JsonPath,
+  manifest: AddonDraft["manifest"],
+  facts: DefinitionFacts,
+): Finding[] {
+  if (manifest === undefined) return [];
+  if (typeof manifest === "string") return checkManifestFile(path, manifest, facts);
+  if (!("length" in manifest)) return checkDownload(path, manifest.url);
+  if (manifest.length === 0) {
+    return [errorAt(path, "addon-object", "manifest has no objects", "remove the add-on")];
+  }
+  return manifest.flatMap((object, index) => {
+    const missing = ["apiVersion", "kind", "metadata.name"]
+      .find((key) => typeof valueAt(object, key.split(".")) !== "string");
+    if (missing === undefined) return [];
+    const hint = "each entry of the list is one Kubernetes object";
+    return [errorAt([...path, index], "addon-object", `the object has no ${missing}`, hint)];
+  });
+}
+
+function checkManifestFile(path: JsonPath, file: string, facts: DefinitionFacts): Finding[] {
+  const text = facts.fileText(file);
+  const error = (problem: string, hint: string | undefined): Finding[] => [
+    errorAt(path, "addon-file", `manifest ${quote(file)} ${problem}`, hint),
+  ];
+  if (facts.isTooLarge(file)) {
+    return error(`is larger than ${formatLimit(maxFileSize)}`, "write url and sha256 instead");
+  }
+  if (text === undefined) return error("is not a file", sourceHint(file));
+  if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
+  if (/[\0\ufffd]/.test(text)) return error("is not text", 'for an archive, use the key "chart"');
+  const hasSecret = text.split(/^---/m)
+    .some((part) => /^kind: *Secret\b/m.test(part) && /^(?:data|stringData):\s+\w/m.test(part));
+  if (!hasSecret) return [];
+  const message = `manifest ${quote(file)} has a Secret, but hakube diff and inspect show it`;
+  return [warningAt(path, "addon-secret", message, "move the Secret into secretFile")];
+}
+
+function checkDownload(path: JsonPath, url: string | undefined): Finding[] {
+  return url === undefined ? [] : checkUrl([...path, "url"], url);
+}
+
+function sourceHint(reference: string): string | undefined {
+  if (/^https?:/.test(reference)) return 'write { "url": "URL", "sha256": "CHECKSUM" }';
+  if (!/^oci:|^[\w-]+\/[\w-]+$/.test(reference)) return pathHint(reference);
+  return "to use a chart of a repository, download it with helm pull, and name the file";
+}
+
+function checkTimeout(path: JsonPath, timeout: string | undefined): Finding[] {
+  if (timeout === undefined) return [];
+  const seconds = timeoutSeconds(timeout);
+  if (seconds >= 10 && seconds <= 7200) return [];
+  return [errorAt(path, "out-of-range", `timeout ${quote(timeout)} is not from 10s to 2h`)];
+}
