@@ -91,7 +91,7 @@ Deno.test("the masters give new machines certificates for certificateValidityPer
   const autoscaling = { namePrefix: "auto-" };
   const files = await installedSite({ overrides: { kubeadm, masters, autoscaling } });
   const script = new TextDecoder().decode(await files.read("/site/assets/scripts/m0.sh"));
-  assert.ok(script.includes(" serverAuth 730 "));
+  assert.match(script, /^validity_days=730$/m);
 });
 
 Deno.test("render renews the certificates in the assets if their validity becomes longer", async () => {

@@ -104,20 +104,25 @@ export function sharedValues(plan: ClusterPlan, node: NodeDefinition): ValueGrou
   const { definition } = plan;
   const { kubernetesVersion, containerdVersion, etcdVersion } = definition;
   const isMaster = node.role === "master";
-  const images = kubernetesImages(plan, node.role);
+  // Lines that all nodes have are the same for all, so that `diff` shows a new version once.
+  const images = kubernetesImages(plan, "worker");
+  const ownImages = kubernetesImages(plan, node.role).others;
   const fixed = {
     kubernetes_version: kubernetesVersion,
     containerd_version: containerdVersion,
-    ...(isMaster && { etcd_version: etcdVersion }),
   };
-  const endpoint = { control_plane_endpoint: formatEndpoint(definition.masterLoadBalancerAddress) };
+  const endpoint = {
+    control_plane_endpoint: formatEndpoint(definition.masterLoadBalancerAddress),
+  };
   return [
     { comment: ["Versions, and the address of the API"], values: fixed, isReadonly: true },
+    ...(isMaster ? [{ comment: [], values: { etcd_version: etcdVersion }, isReadonly: true }] : []),
     { comment: [], values: endpoint, isReadonly: true },
     clusterValues(definition, node),
     repositoryValues(definition, node),
     group("Images to pull in advance. The kubelet pulls missing ones itself.", {
       pause_image: images.pause,
+      master_images: ownImages.filter((image) => !images.others.includes(image)),
       other_images: images.others,
     }),
     ...(isMaster ? [...controlPlaneValues(definition), ...networkValues(definition)] : []),

@@ -16,7 +16,7 @@ pull_images() {
 # Errors here do not matter: the kubelet or kubeadm pulls the image again and reports the reason.
 pull_in_background() {
   local image
-  for image in "${other_images[@]}"; do pull_image "$image" || true; done
+  for image in "${master_images[@]}" "${other_images[@]}"; do pull_image "$image" || true; done
 }
 
 pull_image() { "${through_proxy[@]}" ctr --namespace k8s.io images pull --hosts-dir /etc/containerd/certs.d "$1"; }

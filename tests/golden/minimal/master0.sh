@@ -63,7 +63,8 @@ api_names=(127.0.0.1 10.20.0.10)
 cluster_names_patch='{"apiServer":{"certSANs":["127.0.0.1","10.20.0.10","10.20.0.11","10.20.0.12"]}}'
 
 # Versions, and the address of the API
-readonly kubernetes_version=1.37.3 containerd_version=2.3.6 etcd_version=3.6.14
+readonly kubernetes_version=1.37.3 containerd_version=2.3.6
+readonly etcd_version=3.6.14
 readonly control_plane_endpoint=127.0.0.1:7443
 
 # The cluster. A certificate is renewed if it ends within renewal_days.
@@ -91,10 +92,11 @@ containerd_curl=()
 
 # Images to pull in advance. The kubelet pulls missing ones itself.
 pause_image=registry.k8s.io/pause:3.10.2
-other_images=(
+master_images=(
   registry.k8s.io/kube-apiserver:v1.37.3 registry.k8s.io/kube-controller-manager:v1.37.3
-  registry.k8s.io/kube-scheduler:v1.37.3 registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6
+  registry.k8s.io/kube-scheduler:v1.37.3
 )
+other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
 
 # etcd and the control plane
 etcd_releases=https://github.com/etcd-io/etcd/releases/download

@@ -69,6 +69,7 @@ containerd_curl=()
 
 # Images to pull in advance. The kubelet pulls missing ones itself.
 pause_image=registry.k8s.io/pause:3.10.2
+master_images=()
 other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
 
 # The functions below that run a script of the cluster definition
