@@ -7,7 +7,7 @@ readonly api_certificate=/etc/kubernetes/pki/apiserver
 api_certificate_has_all_names() {
   local name missing=() names
   for name in apiserver{,-kubelet-client}; do
-    has_matching_key $name || die "$name.key does not belong to its certificate"
+    has_matching_key "$name" || die "$name.key does not belong to its certificate"
   done
   names=$(openssl x509 -in $api_certificate.crt -noout -ext subjectAltName | sed 's/, /\n/g; s/^ *//')
   for name in "${api_names[@]}"; do

@@ -53,8 +53,8 @@ running_control_plane() {
 wrong_keys() {
   local pair
   for pair in /etc/kubernetes/pki/apiserver{,-kubelet-client}; do
-    if [ ! -f $pair.crt ] || { [ -f $pair.key ] && [ ! $pair.key -nt $pair.crt ]; }; then continue; fi
-    openssl x509 -in $pair.crt -noout -pubkey | cmp --silent - <(openssl pkey -in $pair.key -pubout) || echo $pair.key
+    if [ ! -f "$pair.crt" ] || { [ -f "$pair.key" ] && [ ! "$pair.key" -nt "$pair.crt" ]; }; then continue; fi
+    openssl x509 -in "$pair.crt" -noout -pubkey | cmp --silent - <(openssl pkey -in "$pair.key" -pubout) || echo "$pair.key"
   done
 }
 
