@@ -5,6 +5,7 @@ import type { Files, Ports } from "../ports.ts";
 import { assetInventory, fileConcurrency, secretMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lacksPrivateKeys, readAssetsState } from "./assets_state.ts";
+import { sha256 } from "./digest.ts";
 import { removedNodes } from "./orphans.ts";
 import { OverlayFiles } from "./overlay_files.ts";
 import {
@@ -21,6 +22,8 @@ import { sshKeyComment } from "./shared_secrets.ts";
 /** A file that a render would write. */
 export interface PreviewedFile extends WrittenFile {
   readonly isSecret: boolean;
+  /** Whether it is a script that someone has changed since its render. */
+  readonly isEdited: boolean;
   /** The current and the new text, if people can read the file. */
   readonly texts: { readonly before: string; readonly after: string } | undefined;
 }
@@ -80,12 +83,13 @@ export async function previewRender(
       // Certificates and public keys are not secret, but people cannot read them either.
       const isText = file?.kind === "script" || file?.kind === "shared" ||
         path === assetPaths.gitignore;
+      const before = isText ? await read(ports.files, path) : undefined;
+      const rendered = path === assetPaths.gitignore ? undefined : state.manifest?.files[path];
       return {
         ...written,
         isSecret: file?.mode === secretMode,
-        texts: isText
-          ? lazyTexts(await read(ports.files, path), await read(overlay, path), newText)
-          : undefined,
+        isEdited: before !== undefined && rendered !== undefined && sha256(before) !== rendered,
+        texts: isText ? lazyTexts(before, await read(overlay, path), newText) : undefined,
       };
     }),
   };

@@ -3,7 +3,8 @@
 
 main() {
   if [ "${1-}" = --operation ]; then
-    hakube_operation=${2:?name a file in $library/operations, without .sh}
+    [ $# -gt 1 ] || die "--operation needs the name of a file in $library/operations, without .sh"
+    hakube_operation=$2
     shift 2
   elif [ "${1-}" = run ] && [[ ! $(decision phase) =~ ^(node|cluster)$ ]]; then
     hakube_operation=$(decision phase)
@@ -21,7 +22,9 @@ print_help() {
 Installs $node_name as a $role of the cluster $cluster_name. \`hakube install\` runs this script as root.
 
   bash $script
-      lists the steps, and changes nothing
+      lists the steps, and changes nothing. The columns: kind, name, time limit in seconds, probe and action
+  bash $script list_steps cluster
+      lists the steps that one master runs after all nodes
   bash $script FUNCTION [ARGUMENT...]
       runs one function of the script or its library on this machine, for example the probe host_is_prepared
   bash $script --operation NAME [FUNCTION [ARGUMENT...]]

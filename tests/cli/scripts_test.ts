@@ -74,6 +74,22 @@ Deno.test("operations refuse an edited library, and run it with --allow-edited",
   for (const name of edited) assert.ok(cluster.received.join("").includes(`# my ${name}\n`), name);
 });
 
+Deno.test("inspect names the edited scripts, whose edits it does not show", async () => {
+  const cluster = await SimulatedCluster.install();
+  assert.doesNotMatch((await cluster.hakube("inspect", "--summary")).stdout, /Edits/);
+  append(cluster, "lib/operations/clean.sh", "# mine\n");
+  const { stdout } = await cluster.hakube("inspect", "--summary");
+  assert.match(stdout, /Edits in \S*lib\/operations\/clean\.sh/);
+});
+
+Deno.test("the assets have the user data of workers that join by themselves, without secrets", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit({ autoscaling: { namePrefix: "auto-" } });
+  const copy = cluster.files.text(`${scripts}/cluster/user_data.sh`);
+  assert.match(copy, /hakube-join\.service[^]*node_steps\(\)/);
+  assert.doesNotMatch(copy, /BEGIN|-data: \w/);
+});
+
 Deno.test("an edited or missing library stops no backup, and does not run", async () => {
   const cluster = await SimulatedCluster.install();
   append(cluster, "lib/launcher/run.sh", "# mine\n");

@@ -15,6 +15,7 @@ async function joinedMaster(damage: string): Promise<ScriptedNode> {
   await master.write("/etc/ssl/openssl.cnf", await Deno.readTextFile("/etc/ssl/openssl.cnf"));
   const created = await master.node.shell(`set -e; cd ${pki}
     openssl req -x509 -newkey ed25519 -noenc -subj /CN=old -keyout apiserver.key -out apiserver.crt
+    cp apiserver.key apiserver-kubelet-client.key; cp apiserver.crt apiserver-kubelet-client.crt
     ${damage}`);
   assert.equal(created.code, 0, created.stderr);
   await master.addProgram("kubectl", "echo node-role.kubernetes.io/control-plane");
@@ -23,7 +24,7 @@ async function joinedMaster(damage: string): Promise<ScriptedNode> {
   await master.addProgram(
     "kubeadm",
     `directory=$(sed -n 's/^certificatesDir: //p' "\${5#--config=}")
-    [ ! -e $directory/apiserver.key ] || exit 1; echo "kubeadm $4" >>/run/done; touch $directory/apiserver.{crt,key}`,
+    [ ! -e $directory/$4.key ] || exit 1; echo "kubeadm $4" >>/run/done; touch $directory/$4.{crt,key}`,
   );
   return master;
 }
@@ -47,6 +48,15 @@ Deno.test("a master that lost its API server certificate in a power cut gets a n
       );
     });
   }
+});
+
+Deno.test("a master whose key for kubelets is damaged gets a new one", async () => {
+  await using master = await joinedMaster("echo damaged >apiserver-kubelet-client.key");
+  const probe = await master.call("api_certificate_has_all_names");
+  assert.match(probe.stderr, /apiserver-kubelet-client.key does not belong to its certificate/);
+  assert.equal((await master.call("create_api_certificate")).code, 0);
+  const { stdout } = await master.node.shell("cat /run/done");
+  assert.equal(stdout, "kubeadm apiserver\nkubeadm apiserver-kubelet-client\n");
 });
 
 Deno.test("a master keeps an existing API server certificate", async () => {

@@ -34,6 +34,8 @@ export interface Inspection {
   readonly secrets: readonly InspectedSecret[];
   /** Number of files that the next render would write; 0 if the assets are up to date. */
   readonly filesToRender: number;
+  /** Paths of the scripts that someone has changed since their render. */
+  readonly editedFiles: readonly string[];
   readonly directory: string;
   /** The library and the values for operations, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
@@ -106,6 +108,7 @@ export async function inspectCluster(
       nodes: byAsset.get(path) ?? [],
     })).filter(isSelected),
     filesToRender: render.changes.length,
+    editedFiles: render.changes.filter(({ isEdited }) => isEdited).map(({ path }) => path),
     directory: render.report.directory,
     sharedFiles: render.sharedFiles,
     script: render.script,

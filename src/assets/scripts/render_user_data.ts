@@ -25,12 +25,13 @@ export interface UserDataSecrets {
 /**
  * Renders the user data for cloud-init with which a machine joins by itself. Clouds accept little, so it leaves out
  * everything that the machine does not run.
+ * @param credential undefined: the copy in the assets
  * @param isCompressed whether to compress all but the user's hooks. That halves the text, but it grows after gzip.
  */
 export function renderUserData(
   plan: ClusterPlan,
   templates: Templates,
-  { expires, files }: UserDataSecrets,
+  credential: UserDataSecrets | undefined,
   isCompressed = false,
 ): string {
   const { node, secrets, files: planned } = planNewWorker(plan.definition);
@@ -49,9 +50,9 @@ export function renderUserData(
     plain: textOf(true) + (isCompressed ? "" : code),
     compressed: isCompressed ? gzipSync(code, { level: 9 }).toString("base64") : "",
     bundleDirectory,
-    expires,
+    expires: credential?.expires,
     hakubeVersion,
-    secretFiles: [...files],
+    secretFiles: [...credential?.files ?? []],
   });
 }
 

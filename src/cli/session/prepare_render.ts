@@ -1,7 +1,6 @@
 import { previewRender, type RenderPreview } from "../../assets/preview_render.ts";
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
-import { scriptRenderer } from "../../assets/render_script.ts";
-import { readTemplates } from "../../assets/templates.ts";
+import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -40,7 +39,7 @@ export async function prepareRender(
   const target = { definition, path, assetsDir };
   const outsideFiles = await confirmOutsideFiles(target, allowOutsideFiles ?? false, context);
   const plan = planCluster(definition);
-  const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
+  const renderScript = await assetScripts(plan, ports.files);
   return {
     plan,
     preview: () => previewRender(plan, renderScript, assetsDir, ports),

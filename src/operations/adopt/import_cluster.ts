@@ -7,8 +7,8 @@ import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { type ClusterKeys, importClusterKeys } from "../../assets/import_cluster.ts";
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
-import { scriptRenderer } from "../../assets/render_script.ts";
-import { readStateScript, readTemplates } from "../../assets/templates.ts";
+import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
+import { readStateScript } from "../../assets/templates.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/state/state_protocol.ts";
@@ -120,7 +120,7 @@ async function completeAssets(
   cluster: RunningCluster,
   { assetsDir: directory, ports, startedBy }: ImportRequest,
 ): Promise<void> {
-  const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
+  const renderScript = await assetScripts(plan, ports.files);
   await renderAssets(plan, renderScript, directory, ports, { ...keepSecrets, prune: true });
   const { manifest } = await readAssetsState(ports.files, directory);
   await writeClusterRecord(ports, directory, {

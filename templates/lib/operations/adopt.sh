@@ -2,6 +2,8 @@
 # Takes over a master, which kubeadm created. etcd keeps its data, but runs as a service of this machine instead of
 # in a pod.
 
+is_master || die "$hakube_operation is only for masters"
+
 use operations/parts/running.sh
 use operations/parts/restart.sh
 

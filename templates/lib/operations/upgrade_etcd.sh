@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Upgrades etcd on a master to the version and the settings of the definition.
 
+is_master || die "$hakube_operation is only for masters"
+
 use operations/parts/running.sh
 use operations/parts/restart.sh
 

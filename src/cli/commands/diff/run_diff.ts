@@ -1,7 +1,6 @@
 import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
-import { scriptRenderer } from "../../../assets/render_script.ts";
-import { readTemplates } from "../../../assets/templates.ts";
+import { assetScripts } from "../../../assets/scripts/asset_scripts.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
 import {
   describeDifference,
@@ -60,7 +59,7 @@ export async function runDiff(
   const plan = await loadPlan(path, options, context, "next");
   const nodes = selectNodes(plan, names);
 
-  const renderScript = scriptRenderer(plan, await readTemplates(ports.files));
+  const renderScript = await assetScripts(plan, ports.files);
   const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
 
   const differences = options.against === "nodes"

@@ -12,7 +12,8 @@ import { type ChangeRow, changeRows } from "./machine_changes.ts";
 import { describeNetworks, settingsFacts } from "./settings_facts.ts";
 
 /** The main facts about a cluster, as pairs of label and text. */
-export function clusterFacts({ plan, filesToRender, directory }: Inspection): [string, string][] {
+export function clusterFacts(inspection: Inspection): [string, string][] {
+  const { plan, filesToRender, directory } = inspection;
   const { definition } = plan;
   const { masters, workers, masterLoadBalancerAddress: address, loadBalancer } = definition;
   const provider = findNetworkProvider(definition);
@@ -47,6 +48,16 @@ export function clusterFacts({ plan, filesToRender, directory }: Inspection): [s
           formatCount(filesToRender, "file")
         } missing or out of date (run hakube render)`,
     ],
+    ...editedNote(inspection).map((line): [string, string] => ["edited", line]),
+  ];
+}
+
+/** Says that `--allow-edited` would run other code than is shown. @returns no line if no script was edited */
+export function editedNote({ editedFiles }: Inspection): string[] {
+  if (editedFiles.length === 0) return [];
+  return [
+    `Edits in ${listNames(editedFiles, 3)} are not shown here, and a render discards them. ` +
+    "To see them: hakube diff",
   ];
 }
 

@@ -20,6 +20,8 @@ class Drawing {
   readonly #canvas: Canvas;
   /** Each node has its own load balancer. One box for all would look like a single point of failure. */
   readonly #isLocal: boolean;
+  /** The height at which the last row of nodes reaches the right margin. */
+  #lastFlow: number | undefined;
 
   constructor(readonly definition: ClusterDefinition, readonly width: number) {
     this.#canvas = new Canvas(width);
@@ -55,14 +57,9 @@ class Drawing {
     };
     this.#canvas.box(admin, "this machine", "assets, CA keys");
     if (this.#isLocal) {
-      // Only a line, on which the connections of all load balancers meet.
-      this.#canvas.nameAndNote(
-        api,
-        `${formatEndpoint(address)} on each node`,
-        "its haproxy uses any ready API server",
-      );
-      const line = { ...api, x: this.width / 2, y: api.y + api.height, width: 0, height: 0 };
-      return { admin, api: line, bottom: line.y };
+      const name = `${formatEndpoint(address)} on each node`;
+      this.#canvas.nameAndNote(api, name, "its haproxy uses any ready API server");
+      return { admin, api, bottom: api.y + api.height };
     }
     const kind = loadBalancer.type === "keepalived" ? "virtual IP (keepalived)" : "load balancer";
     this.#canvas.box(api, formatEndpoint(address), kind);
@@ -76,7 +73,12 @@ class Drawing {
     const cells = this.#canvas.cells(masters.length, top + 34, sizes);
     const bottom = (cells.at(-1)?.y ?? top) + sizes.height + peersGap;
     this.#canvas.group(top, bottom, formatCount(masters.length, "master"));
-    this.#drawFlow(api, top, cells);
+    if (this.#isLocal) {
+      for (const { x, y, width } of cells) {
+        this.#canvas.line("flow inner", `M${x + width / 2} ${y + 80} v6`);
+      }
+      this.#drawLocalFlow(cells, 98);
+    } else this.#drawFlow(api, top, cells);
     masters.forEach((node, index) => {
       const cell = cells[index];
       if (cell === undefined) return;
@@ -107,6 +109,21 @@ class Drawing {
       const half = (from.y + y) / 2;
       const d = `M${from.x} ${from.y} C${from.x} ${half} ${x} ${half} ${x} ${y}`;
       this.#canvas.line("flow", d);
+    }
+  }
+
+  /**
+   * Connects the haproxy of each worker, and the API server of each master, to the right margin.
+   * @param offset of these labels from the top of their cell
+   */
+  #drawLocalFlow(cells: readonly Rect[], offset: number): void {
+    for (const [row, [first]] of Map.groupBy(cells, ({ y }) => y)) {
+      if (first === undefined) continue;
+      const right = this.width - this.#canvas.lane / 2;
+      const y = row + offset;
+      const up = this.#lastFlow === undefined ? "" : ` V${this.#lastFlow}`;
+      this.#canvas.line("flow inner", `M${first.x + first.width / 2} ${y} H${right}${up}`);
+      this.#lastFlow = y;
     }
   }
 
@@ -147,6 +164,7 @@ class Drawing {
       this.#canvas.nameAndNote({ ...cell, height: 54 }, node.nodeName, node.privateIP);
       if (this.#isLocal) this.#canvas.pill(cell, cell.y + 56, "haproxy", "pill");
     });
+    if (this.#isLocal) this.#drawLocalFlow(cells.slice(0, shown), 68);
     return bottom;
   }
 
@@ -167,7 +185,7 @@ class Drawing {
     const room = this.width < 600 ? 170 : 230;
     const way = fit(describeRoute(this.definition), room, letterWidths.note);
     this.#canvas.text(x + 7, mastersTop - 8, way, "note", "start");
-    if (!hasWorkers) return;
+    if (!hasWorkers || this.#isLocal) return;
     const right = this.width - this.#canvas.lane / 2;
     const middle = api.y + api.height / 2;
     const d = `M${this.width - this.#canvas.lane} ${workersTop + 17} H${right} V${middle} H${

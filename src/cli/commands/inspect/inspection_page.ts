@@ -16,6 +16,7 @@ import {
   changeSummary,
   clusterFacts,
   decisions,
+  editedNote,
   formatDuration,
   groupSecretSource,
   groupTitle,
@@ -43,6 +44,7 @@ export async function inspectionPage(
     // The page has its own line about the assets.
     facts: clusterFacts(inspection).filter(([name]) => name !== "assets"),
     toRender: inspection.filesToRender,
+    edited: editedNote(inspection),
     // The wide drawing would be unreadable on a phone.
     pictures: [
       { look: "wide", ...clusterPicture(definition, 1000) },
@@ -152,8 +154,8 @@ const folders = [
   ],
   [
     "cluster/",
-    "Values for operations",
-    "The only file in this section that belongs to this cluster.",
+    "Files of this cluster",
+    "The values for operations, and the user data if workers join by themselves.",
   ],
   [
     "lib/launcher/",
@@ -187,7 +189,8 @@ function libraryData({ sharedFiles, plan: { definition } }: Inspection): object[
 
 /** Of the comment at the start of a file. */
 function firstSentence(text: string): string {
-  const comment = /^(?:# .*\n)+/.exec(text)?.[0].replace(/^# shellcheck.*\n/, "") ?? "";
+  const comment =
+    /^(?:# .*\n)+/.exec(text.replace(/^#!.*\n/, ""))?.[0].replace(/^# shellcheck.*\n/, "") ?? "";
   return comment.replaceAll(/^# |\n# |\n/g, " ").split(/\. /, 1)[0]?.trim() ?? "";
 }
 

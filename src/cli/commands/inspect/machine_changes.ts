@@ -1,4 +1,5 @@
 import { basename, dirname } from "node:path/posix";
+import { hasNetwork } from "../../../assets/scripts/library.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
 import { nodePaths } from "../../../plan/node_paths.ts";
@@ -69,6 +70,7 @@ function kernelSettings(definition: ClusterDefinition, { files }: NodePlan): str
   return [
     ...linesOf(nodePaths.kernelModules).map((name) => `module ${name}`),
     ...keepsSwap(definition) ? [] : ["swap off"],
+    ...definition.loadBalancer.type === "local" ? ["nftables rules while a master is down"] : [],
     ...linesOf(nodePaths.sysctls, nodePaths.limits).map((line) => line.replaceAll(/^-| /g, "")),
   ];
 }
@@ -80,6 +82,8 @@ function writtenPaths(definition: ClusterDefinition, { node, files, secrets }: N
   const others: [boolean, ...string[]][] = [
     [true, `/etc/hakube/${node.packageManager}/`, "/etc/kubernetes/", "/var/lib/kubelet/"],
     [true, "/var/lib/hakube/", "/var/log/hakube/", "~/.ssh/authorized_keys"],
+    [true, "/etc/cni/net.d/", "/opt/cni/bin/", "/var/lib/containerd/"],
+    [isMaster && hasNetwork(definition), "/etc/hakube/network/"],
     [!keepsSwap(definition), "/etc/fstab"],
     [loadBalancer.type === "local", nodePaths.apiFailoverScript],
     [runsKeepalived(definition, node), "/etc/keepalived/"],

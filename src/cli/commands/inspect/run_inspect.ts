@@ -7,8 +7,7 @@ import {
 import { nodeGroups } from "../../../assets/inspection/node_groups.ts";
 import { readPageTemplate } from "../../../assets/page_template.ts";
 import { previewRender } from "../../../assets/preview_render.ts";
-import { scriptRenderer } from "../../../assets/render_script.ts";
-import { readTemplates } from "../../../assets/templates.ts";
+import { assetScripts } from "../../../assets/scripts/asset_scripts.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import type { DocumentFields } from "../../../json_document.ts";
 import { getNodePlan } from "../../../plan/plan.ts";
@@ -43,7 +42,7 @@ export async function runInspect(
   const plan = await loadPlan(path, options, context, "next");
   const nodes = selectNodes(plan, names);
 
-  const renderer = scriptRenderer(plan, await readTemplates(ports.files));
+  const renderer = await assetScripts(plan, ports.files);
   const preview = await previewRender(plan, renderer, options.assetsDir, ports);
   const inspection = await inspectCluster(plan, nodes, preview, ports);
 
