@@ -93,6 +93,7 @@ async function otherFiles(
   const manifests = answer.controlPlane.split("\x1e").slice(1);
   const onMaster = [
     { path: "/etc/kubernetes/admin.conf", content: "" },
+    { path: `${nodePaths.kubernetesPKI}/apiserver.key`, content: pair },
     { path: `${nodePaths.kubernetesPKI}/apiserver.crt`, content: certificate },
     ...controlPlanePrograms.map((program, index) => ({
       path: `/etc/kubernetes/manifests/${programNames[program]}.yaml`,

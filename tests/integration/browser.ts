@@ -119,7 +119,8 @@ export class Browser implements AsyncDisposable {
     }
     const { result } = await call("Runtime.evaluate", { expression, returnByValue: true });
     const format = view.forPublication ? { format: "webp", quality: 70 } : { format: "png" };
-    const options = { ...format, captureBeyondViewport: true };
+    // In print, all code is open, and the page is too long for one picture.
+    const options = { ...format, captureBeyondViewport: !view.isPrinted };
     const { data } = await call("Page.captureScreenshot", options);
     this.#listeners.delete(listen);
     await this.#call("Target.closeTarget", { targetId });
