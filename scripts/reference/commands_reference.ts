@@ -3,7 +3,7 @@ import type { CliContext, CommandContext } from "../../src/cli/cli_context.ts";
 import { buildProgram } from "../../src/cli/program.ts";
 import { type SafeText } from "../../src/safe_text.ts";
 import { generatedNote, table } from "./markdown.ts";
-import { findSharedOptions, optionsOf, shortenHelp } from "./shared_options.ts";
+import { definitionMeaning, findSharedOptions, optionsOf, shortenHelp } from "./shared_options.ts";
 
 /** Width of the help texts, independent of the terminal. */
 const helpWidth = 100;
@@ -23,6 +23,7 @@ export function commandsReference(): string {
     help: helpOf(command),
   }));
   const shared = findSharedOptions(commands.map(({ help }) => help), global);
+  const definition = commands.map(({ help }) => definitionMeaning(help)).find(Boolean);
   return [
     "# Commands",
     generatedNote("src/cli/"),
@@ -31,12 +32,15 @@ export function commandsReference(): string {
     "[cluster definition](definition.md).",
     fenced(helpOf(program)),
     "## Shared options",
+    `Unless a command describes it, the argument \`definition\` is the ${definition}.`,
     "Commands accept the options above, unless they have their own with the same name. " +
     "Each command below lists which of these options it also has:",
     table(["option", "meaning"], shared.map(({ flags, meaning }) => [`\`${flags}\``, meaning])),
     ...commands.flatMap(({ title, help }) => {
       const { text, sharedNames } = shortenHelp(help, global, shared);
-      const names = sharedNames.map((name) => `\`${name}\``).join(", ");
+      const names = sharedNames.length === shared.length
+        ? "[all](#shared-options)"
+        : sharedNames.map((name) => `\`${name}\``).join(", ");
       return [title, fenced(text), ...names === "" ? [] : [`Shared options: ${names}`]];
     }),
   ].join("\n\n") + "\n";

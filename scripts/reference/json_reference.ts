@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
 import { changingCommands } from "../../src/cli/progress/run_documents.ts";
 import { allDocuments } from "./json_documents.ts";
 import type { JsonDocument } from "../../src/json_document.ts";
+import { type Field, fieldsOf } from "./json_fields.ts";
 import { documentSchemas, type JsonSchema } from "./json_schema.ts";
 import { generatedNote, table } from "./markdown.ts";
 import { olderNamesSection } from "./older_names_reference.ts";
@@ -8,9 +10,23 @@ import { olderNamesSection } from "./older_names_reference.ts";
 /** Fields that are described once for all documents. */
 const common = ["apiVersion", "kind", "time", "runId", "event"];
 
+/** A field that at least this many documents and events have, with the same text, is described only once. */
+const minUsers = 3;
+
+const head = ["field", "type", "meaning"];
+
+/** What the page has already described. */
+interface Described {
+  readonly shared: readonly Field[];
+  /** A link to each nested object, by its fields as JSON. */
+  readonly objects: Map<string, string>;
+}
+
 /** Creates `docs/reference/json.md`, which describes the output of `--json`. */
 export function jsonReference(): string {
   const schemas = documentSchemas();
+  const shared = sharedFields(Object.values(schemas).flatMap((schema) => schema.oneOf ?? [schema]));
+  const described = { shared, objects: new Map<string, string>() };
   return [
     "# JSON",
     generatedNote("src/cli/"),
@@ -20,7 +36,7 @@ export function jsonReference(): string {
     "Ignore fields that you do not know: `hakube/v1` never removes fields, but can get new ones. " +
     "[json.schema.json](json.schema.json) describes the same documents as JSON Schema. " +
     "Renamed fields are printed under their [older names](#older-names) too.",
-    table(["field", "type", "meaning"], [
+    table(head, [
       ["`apiVersion`", '`"hakube/v1"`', "Version of the format. Part of every document."],
       [
         "`kind`",
@@ -39,72 +55,78 @@ export function jsonReference(): string {
       ],
       ["`event`", "string", "In events: the type of the event."],
     ]),
-    ...allDocuments.flatMap((document) => sectionOf(document, schemas[document.kind] ?? {})),
+    "## Shared fields",
+    "Each document below lists which of these fields it also has:",
+    table(head, rowsOf(shared, "", "Shared fields", described)),
+    ...allDocuments.flatMap((one) => sectionOf(one, schemas[one.kind] ?? {}, described)),
     ...olderNamesSection(),
   ].join("\n\n") + "\n";
 }
 
-function sectionOf({ kind, commands, meaning }: JsonDocument, schema: JsonSchema): string[] {
+function ownFields(schema: JsonSchema): Field[] {
+  return fieldsOf(schema).filter(({ name }) => !common.includes(name));
+}
+
+function isAmong(fields: readonly Field[], field: Field): boolean {
+  return fields.some((other) => isDeepStrictEqual(other, field));
+}
+
+/** Documents refer to these fields by name, so each name is used only once. */
+function sharedFields(schemas: readonly JsonSchema[]): Field[] {
+  const users = schemas.map(ownFields);
+  return users.flat()
+    .filter((field) => users.filter((fields) => isAmong(fields, field)).length >= minUsers)
+    .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index);
+}
+
+function sectionOf(
+  { kind, commands, meaning }: JsonDocument,
+  schema: JsonSchema,
+  described: Described,
+): string[] {
   const by = commands.map((name) => {
     if (name === changingCommands) return "every command that runs scripts on nodes";
     return name === "*" ? "every command" : `\`hakube ${name}\``;
   });
-  const head = [`## ${kind}`, `Printed by ${by.join(", ")}. ${meaning}`];
-  if (schema.oneOf === undefined) return [...head, ...fieldTable(schema)];
-  return [...head, ...schema.oneOf.flatMap(eventSection)];
+  const events = schema.oneOf?.flatMap((event) => [
+    `### ${event.properties?.["event"]?.const}`,
+    event.description ?? "",
+    ...fieldBlocks(event, kind, described),
+  ]);
+  return [
+    `## ${kind}`,
+    `Printed by ${by.join(", ")}. ${meaning}`,
+    ...events ?? fieldBlocks(schema, kind, described),
+  ];
 }
 
-function eventSection(schema: JsonSchema): string[] {
-  const name = schema.properties?.["event"]?.const;
-  return [`### ${name}`, schema.description ?? "", ...fieldTable(schema)];
+function fieldBlocks(schema: JsonSchema, kind: string, described: Described): string[] {
+  const { shared = [], own = [] } = Object.groupBy(
+    ownFields(schema),
+    (field) => isAmong(described.shared, field) ? "shared" : "own",
+  );
+  const names = shared.map(({ name }) => `\`${name}\``).join(", ");
+  return [
+    ...own.length === 0 ? [] : [table(head, rowsOf(own, "", kind, described))],
+    ...names === "" ? [] : [`[Shared fields](#shared-fields): ${names}`],
+  ];
 }
 
-function fieldTable(schema: JsonSchema): string[] {
-  const rows = fieldRows(schema, "").filter(([path = ""]) => !common.includes(plain(path)));
-  return rows.length === 0 ? [] : [table(["field", "type", "meaning"], rows)];
-}
-
-function plain(path: string): string {
-  return path.replaceAll("`", "");
-}
-
-function fieldRows({ properties = {}, required = [] }: JsonSchema, prefix: string): string[][] {
-  return Object.entries(properties).flatMap(([name, field]) => {
-    const path = prefix + name;
-    const type = typeOf(field) + (required.includes(name) ? "" : ", or absent");
-    const meaning = field.description ?? "";
-    if (field.deprecated) return [[`\`${path}\``, type, `Deprecated. ${meaning}`]];
-    return [[`\`${path}\``, type, meaning], ...innerRows(field, path)];
+/** An object with the same fields as an earlier one gets a link to it, instead of rows. */
+function rowsOf(
+  fields: readonly Field[],
+  parent: string,
+  heading: string,
+  described: Described,
+): string[][] {
+  return fields.flatMap(({ name, type, meaning, prefix, inner }) => {
+    const row = [`\`${parent}${name}\``, type];
+    if (inner.length === 0) return [[...row, meaning]];
+    const key = JSON.stringify(inner);
+    const earlier = described.objects.get(key);
+    if (earlier !== undefined) return [[...row, `${meaning} Fields: as ${earlier}.`]];
+    const anchor = heading.toLowerCase().replaceAll(" ", "-");
+    described.objects.set(key, `\`${parent}${prefix}\` in [${heading}](#${anchor})`);
+    return [[...row, meaning], ...rowsOf(inner, `${parent}${prefix}.`, heading, described)];
   });
-}
-
-/** Returns the fields of an object, of the objects in a list, or of an object whose keys are names. */
-function innerRows(field: JsonSchema, path: string): string[][] {
-  const { additionalProperties: values } = field;
-  if (field.items !== undefined) return innerRows(field.items, `${path}[]`);
-  if (typeof values === "object") return innerRows(values, `${path}.<name>`);
-  const shapes = field.oneOf ?? field.anyOf ?? [];
-  return [...fieldRows(field, `${path}.`), ...shapes.flatMap((shape) => innerRows(shape, path))];
-}
-
-const typeNames: Readonly<Record<string, string>> = {
-  array: "list",
-  boolean: "boolean",
-  integer: "integer",
-  null: "null",
-  number: "number",
-  object: "object",
-  string: "string",
-};
-
-function typeOf(schema: JsonSchema & { readonly format?: string }): string {
-  if (schema.const !== undefined) return `\`${JSON.stringify(schema.const)}\``;
-  if (schema.enum !== undefined) {
-    return schema.enum.map((value) => `\`${JSON.stringify(value)}\``).join(", ");
-  }
-  const shapes = schema.oneOf ?? schema.anyOf;
-  if (shapes !== undefined) return [...new Set(shapes.map(typeOf))].join(" or ");
-  if (schema.format === "date-time") return "time";
-  if (schema.items !== undefined) return `list of: ${typeOf(schema.items)}`;
-  return typeNames[schema.type ?? ""] ?? "anything";
 }

@@ -12,6 +12,15 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), line(head.map(() => "---")), ...rows.map(line)].join("\n");
 }
 
+/** Joins the rows that differ only in their first cell. The result stands where the last of them stood. */
+export function joinEqualRows(rows: readonly (readonly string[])[]): string[][] {
+  const groups = Map.groupBy(rows.toReversed(), ([, ...rest]) => JSON.stringify(rest));
+  return [...groups.values()].toReversed().map((group) => [
+    group.map(([first]) => first).toReversed().join(", "),
+    ...group[0]?.slice(1) ?? [],
+  ]);
+}
+
 /** Formats a page of `docs/reference/`. */
 export function markdownPage({ title, source, blocks }: ReferencePage): string {
   return [`# ${title}`, generatedNote(source), ...blocks.map(markdownBlock)].join("\n\n") + "\n";
@@ -26,7 +35,8 @@ function markdownBlock(block: Block): string {
     case "code":
       return ["```" + block.language, ...block.lines, "```"].join("\n");
     case "table":
-    case "entries":
       return table(block.head, block.rows);
+    case "entries":
+      return table(block.head, joinEqualRows(block.rows));
   }
 }

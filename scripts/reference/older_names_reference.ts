@@ -1,5 +1,5 @@
 import { olderNames, olderRelease } from "../../src/cli/output/older_names.ts";
-import { table } from "./markdown.ts";
+import { joinEqualRows, table } from "./markdown.ts";
 import { olderSetting } from "./older_schemas.ts";
 
 /** Creates the section of `docs/reference/json.md` that lists the deprecated names. */
@@ -10,28 +10,32 @@ export function olderNamesSection(): string[] {
     "deprecated: they keep working, but use the current names in new programs.",
     "### Deprecated fields",
     "hakube always prints these fields under both names, with the same content.",
-    table(["kind", "field", "deprecated name"], fieldRows()),
+    table(["kind", "field (deprecated name)"], fieldRows()),
     "### Deprecated kinds and values",
     `A field can have only one value. If your program expects the older one, set \`${olderSetting}\`. ` +
-    "hakube then prints the last column instead of the current value. A value that is newer than " +
+    "hakube then prints it. A value that is newer than " +
     "that release becomes the one that the release printed in the same case.",
-    table(["kind", "field", "current value", `with \`${olderSetting}\``], valueRows()),
+    table(["field", "current value (older value)"], valueRows()),
   ];
 }
 
 function fieldRows(): string[][] {
-  return Object.entries(olderNames).flatMap(([kind, { fields = {} }]) =>
-    Object.entries(fields).map(([path, older]) => [kind, `\`${path}\``, `\`${older}\``])
+  return Object.entries(olderNames).flatMap(([kind, { fields }]) =>
+    fields === undefined ? [] : [[kind, listRenames(fields)]]
   );
 }
 
 function valueRows(): string[][] {
-  return Object.entries(olderNames).flatMap(([kind, older]) => {
-    const values = { ...(older.kind && { kind: { [kind]: older.kind } }), ...older.values };
-    return Object.entries(values).flatMap(([path, renames]) =>
-      Object.entries(renames).map((
-        [now, was],
-      ) => [kind, `\`${path}\``, `\`"${now}"\``, `\`"${was}"\``])
-    );
-  });
+  return joinEqualRows(
+    Object.entries(olderNames).flatMap(([kind, older]) => {
+      const values = { ...(older.kind && { kind: { [kind]: older.kind } }), ...older.values };
+      return Object.entries(values).map((
+        [path, renames],
+      ) => [`\`${path}\` in ${kind}`, listRenames(renames)]);
+    }),
+  );
+}
+
+function listRenames(renames: Readonly<Record<string, string>>): string {
+  return Object.entries(renames).map(([now, was]) => `\`${now}\` (\`${was}\`)`).join(", ");
 }

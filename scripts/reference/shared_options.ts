@@ -4,6 +4,10 @@ const minCommands = 10;
 /** An option in a help text: its first line, and the more deeply indented ones that continue it. */
 const optionEntry = /^ {2}-.*(?:\n {4,}\S.*)*\n?/gm;
 
+/** The argument that most commands have, with its usual text. */
+const definitionEntry =
+  /^ {2}definition +cluster definition, or - for standard input\s+\(default:[^)]*\)\n/m;
+
 /** An option, as the help describes it. */
 export interface HelpOption {
   /** For example `-f, --file <definition>`. */
@@ -37,7 +41,16 @@ export function findSharedOptions(
   );
 }
 
-/** Removes the global options from a help text, and replaces the shared ones with a list of their names. */
+/** Returns what a help text says about the argument `definition`, if that is the usual text. */
+export function definitionMeaning(help: string): string | undefined {
+  const entry = definitionEntry.exec(help)?.[0];
+  return entry === undefined ? undefined : parseOption(entry).meaning;
+}
+
+/**
+ * Removes the global options and the usual definition from a help text, and replaces the shared options with a list
+ * of their names.
+ */
 export function shortenHelp(
   help: string,
   global: readonly HelpOption[],
@@ -48,7 +61,8 @@ export function shortenHelp(
       optionEntry,
       (entry) => isAmong([...global, ...shared], parseOption(entry)) ? "" : entry,
     )
-    .replaceAll(/^(?:\w+ o|O)ptions:\n\n/gm, "");
+    .replace(definitionEntry, "")
+    .replaceAll(/^(?:(?:\w+ o|O)ptions|Arguments):\n\n/gm, "");
   const sharedNames = optionsOf(help).filter((option) => isAmong(shared, option))
     .map(({ flags }) => /--[\w-]+/.exec(flags)?.[0] ?? flags);
   return { text, sharedNames };
