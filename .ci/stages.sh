@@ -4,6 +4,7 @@
 exec </dev/null
 export CI=true DEBIAN_FRONTEND=noninteractive
 deno=(npx --yes deno@2.9.6)
+deno_test=("${deno[@]}" test --quiet -P=tests)
 passed=0 failed=0 times=() errors=()
 logs=$(mktemp --directory)
 

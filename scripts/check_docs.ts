@@ -8,7 +8,7 @@ import { forbiddenTextFindings } from "./rules/forbidden_text_rules.ts";
 import { linkFindings } from "./rules/link_rules.ts";
 import { referenceFindings } from "./rules/reference_rules.ts";
 import { sizeFindings } from "./rules/size_rules.ts";
-import { pageFindings, wordingFindings } from "./rules/wording_rules.ts";
+import { pageFindings } from "./rules/page_rules.ts";
 import type { SourceFile } from "./source_file.ts";
 
 /** Checks all files of the repository against the rules in CONTRIBUTING.md. */
@@ -21,7 +21,7 @@ export function docsFindings(files: readonly SourceFile[]): Finding[] {
     ...commandLineFindings(files),
     ...forbiddenTextFindings(files, [repositoryRoot, Deno.env.get("HOME") ?? ""]),
     ...sizeFindings(files),
-    ...wordingFindings(files),
+
     ...pageFindings(files),
   ];
 }

@@ -9,7 +9,7 @@ import { forbiddenTextFindings } from "./rules/forbidden_text_rules.ts";
 import { linkFindings } from "./rules/link_rules.ts";
 import { referenceFindings } from "./rules/reference_rules.ts";
 import { sizeFindings } from "./rules/size_rules.ts";
-import { pageFindings, wordingFindings } from "./rules/wording_rules.ts";
+import { pageFindings } from "./rules/page_rules.ts";
 
 /** Formats findings as `path:line [rule]`. */
 function places(findings: readonly Finding[]): string[] {
@@ -156,6 +156,19 @@ Deno.test("commandLineFindings() accepts valid commands, explained exceptions an
   assert.deepEqual(commandLineFindings([tasks, old, { path: "a.md", text }]), []);
 });
 
+Deno.test("commandLineFindings() finds programs and tests that do not exist", () => {
+  const text = [
+    "`deno test -P=tests tests/vm` and `deno run -P=tests tests/vm/a.ts --write`",
+    "`deno test -P=tests tests/v`",
+    "`deno run -P=release --allow-write scripts/gone.ts`",
+  ].join("\n");
+  const findings = commandLineFindings([{ path: "tests/vm/a.ts", text: "" }, {
+    path: "a.md",
+    text,
+  }]);
+  assert.deepEqual(places(findings), ["a.md:2 [command-lines]", "a.md:3 [command-lines]"]);
+});
+
 Deno.test("commandLineFindings() accepts a missing definition, but no other missing argument", () => {
   const lines = ["etcd recover m0", "etcd recover", "etcd recover a.yaml", "assets import"];
   const text = ["```sh", ...lines.map((line) => `hakube ${line}`), "```"].join("\n");
@@ -236,29 +249,6 @@ Deno.test("sizeFindings() ignores functions at the limit, and other folders", ()
   );
 });
 
-const unclear: readonly (readonly [found: string, sentence: string])[] = [
-  ["anew", "Write the file anew."],
-  ["mended", "The node is mended."],
-  ["cluster that lives", "Upgrade a cluster that lives."],
-  ["bears the", "It bears the loss of one master."],
-  ["goes on", "The run goes on."],
-  ["an authority", "Create an authority for etcd."],
-  ["Whoever", "Whoever has the key can log in."],
-  ["is told", "The user is told about it."],
-  ["tells what", "It tells what changed."],
-  ["a line a node", "It prints a line a node."],
-  ["of its own", "Each node gets a key of its own."],
-  ["beside", "It is beside the binary."],
-  ["by now", "It has stopped by now."],
-  ["for VirtualBox alone", "This is for VirtualBox alone."],
-  ["the ancestor", "It reads definitions of the ancestor."],
-  ["shall", "It shall stop."],
-  ["for it", "Wait, for it is slow."],
-  ["is unfit", "The cluster is unfit."],
-  ["login key", "Choose a login key."],
-  ["site without internet", "Install a site without internet."],
-];
-
 Deno.test("pageFindings() finds messages that name a page of the documentation", () => {
   const text = '// see docs/a.md\nconst hint = "see docs/a.md#b";\n';
   const files = ["src/a.ts", "src/a_test.ts", "templates/a.sh"].map((path) => ({ path, text }));
@@ -266,31 +256,4 @@ Deno.test("pageFindings() finds messages that name a page of the documentation",
     "src/a.ts:2 [page-in-message]",
     "templates/a.sh:2 [page-in-message]",
   ]);
-});
-
-Deno.test("wordingFindings() finds unclear phrases", () => {
-  for (const [found, sentence] of unclear) {
-    const findings = wordingFindings([{ path: "a.md", text: `One line.\n${sentence}\n` }]);
-    assert.deepEqual(places(findings), ["a.md:2 [wording]"], sentence);
-    assert.ok(findings[0]?.message.startsWith(`"${found}": `), findings[0]?.message);
-  }
-});
-
-Deno.test("wordingFindings() accepts normal English", () => {
-  const text = [
-    "We recommend that you amend the file, and renew the certificate.",
-    "A certificate authority (CA) signs it. The -authority option and $authorities are code.",
-    "Run it as the user nobody:nogroup, or with `script_user nobody nogroup`.",
-    "hakube tells you the path. It tells Kubernetes about zones.",
-    "Give the path of your own script. It has about 50 lines of its own code.",
-    "Meanwhile, hakube measures the time.",
-    "The secret alone is enough to join. The files alone prove nothing.",
-    "The node has no ancestors in the tree. Today is a good day.",
-    "It fits into 80 columns, for example. Use --login-key and sshLoginKey.",
-    "Wait for it to finish, for at most 10 seconds. Besides, it continues.",
-    "Live data lives in memory. One file per line, one line per node.",
-  ].join("\n");
-  assert.deepEqual(wordingFindings([{ path: "a.md", text }]), []);
-  const [[, sentence]] = unclear as [(typeof unclear)[0]];
-  assert.deepEqual(wordingFindings([{ path: "licenses/packages.txt", text: sentence }]), []);
 });

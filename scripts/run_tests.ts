@@ -7,8 +7,8 @@ import { collectNeeds, selectTests, skippedLines } from "./test_run/select_tests
 import { failureLines, progressLine, summarize, type TestResult } from "./test_run/test_result.ts";
 import { formatTimes, slowestFirst } from "./test_run/test_times.ts";
 
-/** Tests that need a cluster, machines or much time. They have separate tasks. */
-const separateTasks = /^tests\/(demo|e2e|infra|machines|package|vm)\//;
+/** Tests that need a cluster, machines or much time. CONTRIBUTING.md lists their commands. */
+const separateTests = /^tests\/(demo|e2e|infra|machines|package|vm)\//;
 
 /**
  * Runs all other tests. It installs missing programs if possible, and skips tests that still lack something.
@@ -18,7 +18,7 @@ const separateTasks = /^tests\/(demo|e2e|infra|machines|package|vm)\//;
  */
 async function runTests(prefixes: readonly string[], complete: boolean): Promise<number> {
   const files = (await repositoryFiles()).map(({ path }) => path)
-    .filter((path) => path.endsWith("_test.ts") && !separateTasks.test(path))
+    .filter((path) => path.endsWith("_test.ts") && !separateTests.test(path))
     .filter((path) => prefixes.length === 0 || prefixes.some((one) => path.startsWith(one)));
   if (files.length === 0) {
     printLine(`error: the path of no test file starts with ${prefixes.join(" or ")}`);

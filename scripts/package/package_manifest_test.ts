@@ -8,7 +8,7 @@ Deno.test("packageManifest() returns the text of package.json", async () => {
   assert.equal(
     await Deno.readTextFile(`${repositoryRoot}package.json`),
     packageManifest(await npmPackages()),
-    "package.json is out of date; run: deno task package",
+    "package.json is out of date; run: deno run -P=release scripts/package/write_manifest.ts",
   );
 });
 

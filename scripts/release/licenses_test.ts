@@ -7,7 +7,11 @@ import { packageLicense } from "./package_license.ts";
 
 Deno.test("licenses/packages.txt is up to date", async () => {
   const written = await Deno.readTextFile(`${repositoryRoot}licenses/packages.txt`);
-  assert.equal(written, licensesText(await licensedPackages()), "run: deno task licenses");
+  assert.equal(
+    written,
+    licensesText(await licensedPackages()),
+    "run: deno run -P=release scripts/release/write_licenses.ts",
+  );
 });
 
 Deno.test("every package has a license that allows distribution in a binary", async () => {

@@ -32,7 +32,7 @@ export function versionProblems(
   );
   assertThat(
     npm === program,
-    `the version in package.json is ${npm}, but in src/version.ts it is ${program}; run: deno task package`,
+    `the version in package.json is ${npm}, but in src/version.ts it is ${program}; run: deno run -P=release scripts/package/write_manifest.ts`,
   );
   if (tag === undefined) return problems;
   assertThat(

@@ -48,7 +48,7 @@ const flannelModule = {
   anyMinor: true,
 };
 
-/** All versions that `deno task releases` can update. */
+/** All versions that `releases.ts` can update. */
 export const pins: readonly Pin[] = [
   ...releases.map(({ minor }) => ({
     ...kubernetes,

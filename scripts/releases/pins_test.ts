@@ -39,7 +39,7 @@ Deno.test("updateFiles() changes one row, and examples that name the old version
   assert.throws(() => readValue("minor", place), /not found: minor: "1.37" … patch: "/);
 });
 
-Deno.test("deno task releases says how to install Go if it is missing", async () => {
+Deno.test("releases.ts says how to install Go if it is missing", async () => {
   const path = await Deno.makeTempDir();
   try {
     const which = await new Deno.Command("sh", { args: ["-c", "command -v git"] }).output();

@@ -36,7 +36,11 @@ async function printReleases(): Promise<number> {
     createTwoFilesPatch(`a/${path}`, `b/${path}`, textOf(files, path), text)
   );
   await new Blob(patches).stream().pipeTo(Deno.stdout.writable);
-  if (values.length > 0) printLine("To change these values, run: deno task releases | git apply");
+  if (values.length > 0) {
+    printLine(
+      "To change these values, run: deno run -P=tests scripts/releases/releases.ts | git apply",
+    );
+  }
   const steps = (await Promise.all([newMinorRelease(), ...manualVersions.map(manualStep)])).flat();
   for (const step of steps) printLine(`\n${step}`);
   printLine(`\n${containerdAdvice}\n`);

@@ -42,7 +42,7 @@ for (const directory of Deno.args) found.push(await readNames(directory));
 await Deno.writeTextFile(
   path,
   [
-    "// Written by `deno task names`.",
+    "// Written by `scripts/releases/write_names.ts`.",
     "",
     "/** Flags, admission plugins and feature gates, by the releases of Kubernetes that have them. */",
     "export const namesTable = {",

@@ -20,7 +20,7 @@ import type { SourceFile } from "../source_file.ts";
 const changelog = "CHANGELOG.md";
 
 /**
- * Checks the command lines in Markdown. hakube's own parser must accept them, and tasks must exist.
+ * Checks the command lines in Markdown. hakube's own parser must accept them, and tasks and programs must exist.
  * `tests/cli/documented_commands_test.ts` runs all blocks, except those with a reason not to.
  */
 export function commandLineFindings(files: readonly SourceFile[]): Finding[] {
@@ -36,6 +36,7 @@ export function commandLineFindings(files: readonly SourceFile[]): Finding[] {
           hasCommands(fence) ? commandProblems(fence, facts) : outputProblems(fence, facts)
         ),
         ...proseProblems(text, facts),
+        ...programProblems(text, facts),
       ].map(({ line, message }) => ({ path, line, rule: "command-lines", message }))
     );
 }
@@ -123,5 +124,17 @@ function proseProblems(text: string, { parser, tasks }: Facts): BlockProblem[] {
       const line = text.slice(0, index).split("\n").length;
       return problem === undefined ? [] : [{ line, message: `"${name}": ${problem}` }];
     },
+  );
+}
+
+/** Checks that the files and folders exist that `deno run` and `deno test` get. */
+function programProblems(text: string, { paths }: Facts): BlockProblem[] {
+  const commands = text.matchAll(
+    /\bdeno\s+(?:run|test)(?:\s+-\S+)*\s+((?:scripts|tests)\/[\w./]*\w)/g,
+  );
+  return [...commands].flatMap(({ index, 1: program = "" }) =>
+    [...paths].some((path) => path === program || path.startsWith(`${program}/`))
+      ? []
+      : [{ line: text.slice(0, index).split("\n").length, message: `${program} does not exist` }]
   );
 }

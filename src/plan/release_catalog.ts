@@ -37,7 +37,7 @@ const etcd36 = "3.6.14";
 const kubeadmApi = "v1beta4";
 
 /**
- * The release catalog, oldest first. `deno task releases` finds new releases.
+ * The release catalog, oldest first. `scripts/releases/releases.ts` finds new releases.
  *
  * Sources:
  * - newest patch, pause and CoreDNS: the Go module k8s.io/kubernetes, with kubeadm's `constants.go`

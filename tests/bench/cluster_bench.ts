@@ -7,9 +7,9 @@ import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
 
 /**
- * `deno task bench:cluster [RUNS] [--only hakube]` measures how long it takes to install a cluster with three masters
- * and two workers. It compares `hakube render` and `install` with a manual installation over ssh
- * (`by_hand/install.sh`). The two take turns, each time on fresh machines in the lab. Finally, it prints the timelines of
+ * `deno run -P=tests tests/bench/cluster_bench.ts [RUNS] [--only hakube]` measures how long it takes to install a
+ * cluster with three masters and two workers. It compares `hakube render` and `install` with a manual installation over
+ * ssh (`by_hand/install.sh`). The two take turns, each time on fresh machines in the lab. Finally, it prints the timelines of
  * hakube's fastest and slowest run. The default is 3 runs. Needs root, and a lab that is already built.
  *
  * The time starts when the machines accept SSH. Both clusters have the same nodes, etcd, load balancer, pod network

@@ -17,9 +17,11 @@ import { describeMachine } from "./bench_machine.ts";
 import { markdownTable } from "./bench_tables.ts";
 
 /**
- * `deno task bench:scale [NODES...]` shows what each node costs a master. Hollow nodes join a cluster in the lab in steps,
- * until a step fails or this machine has no more memory. They are kubelets that only pretend to run pods (kubemark of
- * Kubernetes), and the health checks of their load balancers. They run on the machine w0.
+ * `deno run -P=tests tests/bench/scale_bench.ts [NODES...]` shows what each node costs a master.
+ *
+ * Hollow nodes join a cluster in the lab in steps, until a step fails or this machine has no more memory. They are
+ * kubelets that only pretend to run pods (kubemark of Kubernetes), and the health checks of their load balancers. They
+ * run on the machine w0.
  *
  * All of them use a single master, as if the others had failed. Needs root on Linux, and a host with nothing else to do.
  */

@@ -6,7 +6,7 @@ import { hostState, leftBehind } from "../machines/host_state.ts";
 import { outputOf, type ProgramResult, runProgram } from "../run_program.ts";
 
 /**
- * Runs the README's first command like a new user: as root on Linux, without a terminal, on a host with swap. Packages come only from the
+ * Runs the README's demo like a new user: as root on Linux, without a terminal, on a host with swap. Packages come only from the
  * local mirror, which is built if it does not exist.
  */
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { audit } from "../../scripts/audit/audit.ts";
 import { repositoryRoot } from "../../scripts/repository_files.ts";
 
-/** Runs `deno task audit` with a local registry instead of the public one. */
+/** Runs `scripts/audit/audit.ts` with a local registry instead of the public one. */
 async function auditWith(
   registry: string,
 ): Promise<{ readonly code: number; readonly text: string }> {

@@ -9,6 +9,10 @@ Deno.test("hakube knows the flags, feature gates and admission plugins of the la
   for (const kind of nameKinds) {
     const known = [...releasesByName(kind)].filter(([, releases]) => releases.includes(release))
       .map(([name]) => name);
-    assert.deepEqual(new Set(known), new Set(names[kind]), `${kind}: run deno task names`);
+    assert.deepEqual(
+      new Set(known),
+      new Set(names[kind]),
+      `${kind}: run deno run -P=tests scripts/releases/write_names.ts`,
+    );
   }
 });

@@ -10,9 +10,10 @@ import { type SoakStep, soakSteps } from "./soak_steps.ts";
 import { assertNothingLost } from "./steady_client.ts";
 
 /**
- * `deno task test:soak [STEP...] [--minutes=N] [--seed=N] [--write] [--keep]`: a cluster is used for some time, while it is
- * changed or has a fault every few minutes. Without names, all steps run in random order. `--write` adds the result of
- * each step to the record and to `docs/test-results.md`. `--keep` does not delete the machines after a failure.
+ * `deno run -P=tests tests/operations/run_soak.ts [STEP...] [--minutes=N] [--seed=N] [--write] [--keep]`: a cluster is
+ * used for some time, while it is changed or has a fault every few minutes. Without names, all steps run in random
+ * order. `--write` adds the result of each step to the record and to `docs/test-results.md`.
+ * `--keep` does not delete the machines after a failure.
  */
 
 const recordFile = fileURLToPath(new URL("soak_record.json", import.meta.url));
@@ -34,7 +35,11 @@ if (steps.length < positionals.length || !(Number(values.minutes) > 0)) {
   throw new Error(`expected --minutes=NUMBER, and steps from this list: ${known}`);
 }
 
-const repeat = ["deno task test:soak", ...positionals, `--minutes=${values.minutes}`];
+const repeat = [
+  "deno run -P=tests tests/operations/run_soak.ts",
+  ...positionals,
+  `--minutes=${values.minutes}`,
+];
 await print(`to repeat: ${repeat.join(" ")} --seed=${values.seed}`);
 const cluster = await SoakCluster.create();
 let passed = 0;

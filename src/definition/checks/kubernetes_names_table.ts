@@ -1,4 +1,4 @@
-// Written by `deno task names`.
+// Written by `scripts/releases/write_names.ts`.
 
 /** Flags, admission plugins and feature gates, by the releases of Kubernetes that have them. */
 export const namesTable = {

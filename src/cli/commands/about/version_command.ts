@@ -23,7 +23,7 @@ interface VersionOptions extends GlobalOptions {
   readonly licenses?: true | undefined;
 }
 
-/** The Deno runtime, the crates it is built from, and the npm packages (`deno task licenses` writes the last one). */
+/** The Deno runtime, the crates it is built from, and the npm packages (`write_licenses.ts` writes the last one). */
 const licenseFiles = ["runtime.txt", "crates.txt", "packages.txt"];
 
 async function showVersion(
