@@ -6,10 +6,8 @@ export interface Fault {
   readonly id: string;
   /** What goes wrong. */
   readonly what: string;
-  /** What the user sees. */
+  /** What happens then, and whether anything is lost. */
   readonly seen: string;
-  /** What the user loses. */
-  readonly lost: string;
   /** Causes the fault, and throws if the result is not as expected. */
   readonly inject: (chance: Chance) => Promise<void>;
 }

@@ -5,8 +5,8 @@ import { integrationFaults, untestedFaults } from "./integration_faults.ts";
 import { labFaults } from "./lab_faults.ts";
 
 /** The table row of a fault, without its result. */
-export function faultRow({ what, seen, lost }: Pick<Fault, "what" | "seen" | "lost">): string {
-  return `| ${what} | ${seen} | ${lost} |`;
+export function faultRow({ what, seen }: Pick<Fault, "what" | "seen">): string {
+  return `| ${what} | ${seen} |`;
 }
 
 /**
@@ -20,8 +20,8 @@ export function faultSection(results: readonly LabResult[], before: string): str
     return tableRows(before).find(([first]) => first === what)?.at(-1) ?? "not run";
   };
   return [
-    "| fault | what you see | what you lose | test |",
-    "| --- | --- | --- | --- |",
+    "| fault | result | test |",
+    "| --- | --- | --- |",
     ...labFaults.map((fault) => `${faultRow(fault)} ${outcome(fault)} |`),
     ...integrationFaults.map((fault) => `${faultRow(fault)} [${fault.id}](../${fault.file}) |`),
     "",

@@ -7,8 +7,7 @@ export const installerFaults: readonly Fault[] = [
   {
     id: "installer-killed",
     what: "hakube is killed ten times at random moments, and started again each time",
-    seen: "The next `install` reattaches to nodes that are still running, and starts the others",
-    lost: "Nothing",
+    seen: "`install` reattaches to running nodes, and starts the others",
     inject: async (chance) => {
       await using site = await LabSite.create();
       for (let time = 0; time < 10; time++) await installAndKillAfter(site, chance.between(1, 9));
@@ -19,8 +18,7 @@ export const installerFaults: readonly Fault[] = [
   {
     id: "installer-killed-and-power-cut",
     what: "hakube is killed five times, then a master loses power",
-    seen: "The last `install` finishes all nodes, and restarts the run on that master",
-    lost: "Nothing",
+    seen: "`install` restarts the run there, and finishes all nodes",
     inject: async (chance) => {
       await using site = await LabSite.create();
       const [master = "m1"] = chance.choose(["m0", "m1", "m2"], 1);
@@ -34,8 +32,7 @@ export const installerFaults: readonly Fault[] = [
   {
     id: "two-administrators",
     what: "Two administrators install the same cluster at the same time",
-    seen: "Both see the whole installation. The second one attaches to the runs of the first",
-    lost: "Nothing. Every step runs only once",
+    seen: "The second one attaches. Every step runs once",
     inject: async () => {
       await using site = await LabSite.create();
       const both = [site.install(["--log-dir", "ann"]), site.install(["--log-dir", "bob"])];

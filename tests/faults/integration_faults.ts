@@ -1,7 +1,7 @@
 import type { Fault } from "./fault.ts";
 
 /** A fault that an integration test covers. */
-export interface IntegrationFault extends Pick<Fault, "id" | "what" | "seen" | "lost"> {
+export interface IntegrationFault extends Pick<Fault, "id" | "what" | "seen"> {
   /** Path from the repository's root. */
   readonly file: string;
   /** Name of the Deno test. */
@@ -18,64 +18,56 @@ export const integrationFaults: readonly IntegrationFault[] = [
   {
     id: "connection breaks",
     what: "The connection breaks in the middle of an output line",
-    seen: "hakube reports the lost connection and reconnects. It shows and logs every line once",
-    lost: "Nothing",
+    seen: "hakube shows and logs every line once",
     file: install,
     test: "install reconnects after a lost connection, and reports each line once",
   },
   {
     id: "deadline passes",
     what: "hakube cannot reconnect to a node within `--reconnect-timeout`",
-    seen: "Exit code 8, with the command to reattach",
-    lost: "Nothing. The node continues by itself",
+    seen: "Exit code 8. The node continues",
     file: install,
     test: "install gives up a node it cannot reconnect to in time, and reattaches later",
   },
   {
     id: "restart",
     what: "A node restarts during a step",
-    seen: "The node is shown as restarted. Completed steps are `ok`",
-    lost: "Nothing. The interrupted step starts again",
+    seen: "Only the interrupted step starts again",
     file: install,
     test: "install sends the bundle again after a node restarts, and completed steps are ok",
   },
   {
     id: "bundle cut off",
-    what: "The connection breaks while hakube sends the bundle (script and secrets)",
-    seen: "hakube reconnects and sends it again",
-    lost: "Nothing. The node deletes the incomplete bundle",
+    what: "The connection breaks while hakube sends the bundle",
+    seen: "The node deletes the part, and gets it again",
     file: launcher,
     test: "a launcher that loses the connection during the upload leaves no files",
   },
   {
     id: "another script",
-    what: "A different script is already running on one of the nodes",
-    seen: "Exit code 7, with the name of the person who started it, and the time",
-    lost: "Nothing. hakube changes no node",
+    what: "Another script is running on a node",
+    seen: "Exit code 7. hakube changes no node",
     file: install,
     test: "install starts nothing while another script runs on a node",
   },
   {
     id: "full disk, node",
-    what: "A node's disk is full, so that it cannot write logs",
-    seen: "The failed step, and that the disk is full",
-    lost: "Output that did not fit on the disk",
+    what: "A node's disk is too full for logs",
+    seen: "hakube names the step and the cause. **Output is lost**",
     file: ends,
     test: "a run whose output fills the disk still reports its result and the reason",
   },
   {
     id: "full disk, here",
-    what: "The disk of your own machine is full, so that hakube cannot write logs",
-    seen: "The installation continues. At the end, hakube lists the incomplete logs",
-    lost: "Part of your local logs. `hakube logs` gets them from the node",
+    what: "Your own disk is too full for logs",
+    seen: "hakube continues, and lists incomplete logs. `hakube logs` gets them from the node",
     file: output,
     test: "install continues when the disk for its logs is full",
   },
   {
     id: "90 MB",
     what: "A script prints 90 MB of output",
-    seen: "The complete output is in the log. Memory use stays low",
-    lost: "Nothing",
+    seen: "The log is complete, and memory use stays low",
     file: output,
     test: "install logs 90 MB of output completely, with little memory",
   },
@@ -91,11 +83,10 @@ export const untestedFaults: readonly { readonly what: string; readonly why: str
   },
   {
     what: "High network latency",
-    why: "The test machine's kernel does not support `netem`. Packet loss is tested",
+    why: "The host's kernel has no `netem`",
   },
   {
     what: "Data that was not yet written to disk when the power failed",
-    why:
-      "The tests simulate a power cut by killing all processes, so the page cache survives. The host's kernel also closes their connections",
+    why: "A simulated power cut leaves the page cache intact",
   },
 ];

@@ -19,8 +19,7 @@ export const machineFaults: readonly Fault[] = [
   ...["m0", "m1", "w0"].map((machine): Fault => ({
     id: `power-cut-of-${machine}`,
     what: `${labels[machine]} loses power in every step, and starts again each time`,
-    seen: "The node is shown as disconnected, then as restarted. Completed steps are `ok`",
-    lost: "Nothing. The interrupted step starts again",
+    seen: "Only the interrupted step starts again",
     inject: async () => {
       await using site = await LabSite.create();
       const cuts = new PowerCuts(machine, 20);
@@ -33,8 +32,7 @@ export const machineFaults: readonly Fault[] = [
   {
     id: "power-cut-in-kubeadm-init",
     what: "The first master loses power during `kubeadm init`",
-    seen: "The node is shown as restarted. hakube cleans up and runs `kubeadm init` again",
-    lost: "Nothing. The interrupted step starts again",
+    seen: "hakube cleans up and runs it again",
     inject: async () => {
       await using site = await LabSite.create();
       // At this point, the control plane's files exist, but the cluster is not yet marked as initialized.
@@ -53,8 +51,7 @@ export const machineFaults: readonly Fault[] = [
   {
     id: "disk-full-on-a-node",
     what: "A worker's disk is full while it pulls images",
-    seen: "Exit code 6, with the failed step and its last output. All other nodes are finished",
-    lost: "Nothing. Free some space and run `install` again, and it continues with that step",
+    seen: "Exit code 6. The others finish, and the next `install` continues",
     inject: async () => {
       await using site = await LabSite.create();
       const small =
@@ -74,8 +71,7 @@ export const machineFaults: readonly Fault[] = [
   {
     id: "node-switched-off",
     what: "A worker is switched off",
-    seen: "Exit code 5, with the unreachable node. All other nodes are finished",
-    lost: "Nothing. Switch the node on and run `install` again",
+    seen: "Exit code 5. The others finish",
     inject: async () => {
       await using site = await LabSite.create();
       await lab("kill", "w1");

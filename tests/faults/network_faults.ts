@@ -20,8 +20,7 @@ export const networkFaults: readonly Fault[] = [
   {
     id: "connection-cut-in-every-step",
     what: "The SSH connection breaks in every step on every node",
-    seen: "hakube reports the lost connection and reconnects. The node continues in the meantime",
-    lost: "Nothing",
+    seen: "hakube reconnects, while the node continues",
     inject: async () => {
       await using site = await LabSite.create();
       const cut = onceFor(async ({ node = "" }) => void await killSessions(node, "KILL"));
@@ -36,8 +35,7 @@ export const networkFaults: readonly Fault[] = [
   {
     id: "sshd-stops-answering",
     what: "A master's SSH server stops responding, but the connection stays open",
-    seen: "After one minute, hakube reports the lost connection and reconnects",
-    lost: "Nothing",
+    seen: "hakube reconnects after one minute",
     inject: async (chance) => {
       await using site = await LabSite.create();
       const [silent = "m1"] = chance.choose(["m0", "m1", "m2"], 1);
@@ -59,7 +57,6 @@ export const networkFaults: readonly Fault[] = [
     id: "packet-loss",
     what: "5 % packet loss on all machines",
     seen: "The installation takes longer",
-    lost: "Nothing",
     inject: async () => {
       await using site = await LabSite.create();
       await onEach(Object.keys(machines), losePackets);
@@ -71,8 +68,7 @@ export const networkFaults: readonly Fault[] = [
     id: "cable-pulled",
     what:
       "A master is disconnected from the network until the connection times out, then connected again",
-    seen: "hakube reports the lost connection, shows when it will try again, and reconnects",
-    lost: "Nothing",
+    seen: "hakube reconnects",
     inject: async (chance) => {
       await using site = await LabSite.create();
       const [master = "m1"] = chance.choose(["m0", "m1", "m2"], 1);
@@ -96,8 +92,7 @@ export const networkFaults: readonly Fault[] = [
   {
     id: "host-key-changed",
     what: "A worker's SSH host key changes during the installation",
-    seen: "Exit code 5 at once, with both fingerprints and the command to accept the new key",
-    lost: "Nothing. The node continues, and `install` reattaches once you accept the key",
+    seen: "Exit code 5. `install` reattaches once you accept the key",
     inject: async () => {
       await using site = await LabSite.create();
       const newHostKey = "rm /etc/ssh/ssh_host_ed25519_key* && ssh-keygen -q -t ed25519 -N '' " +

@@ -22,21 +22,20 @@ export async function writeScenarioPage(): Promise<void> {
 }
 
 /**
- * Returns a table with one row per scenario, and names those that have failed.
+ * Returns a table with one row per scenario, and the cause of each failed run.
  * @param record the last runs of each scenario, oldest first
  */
 export function scenarioSection(record: readonly RecordedRun[]): string {
   const runsOf = ({ id }: Scenario) => record.filter(({ scenario }) => scenario === id);
-  const failing = labScenarios.filter((scenario) => runsOf(scenario).some(({ ok }) => !ok));
-  const names = failing.map(({ id }) => `\`${id}\``).join(", ");
+  const failures = labScenarios.flatMap((scenario) => runsOf(scenario).filter(({ ok }) => !ok))
+    .map(({ scenario, failure = "**Limit:** the cause is not known." }) =>
+      `- \`${scenario}\`. ${failure}`
+    );
   return [
-    ...failing.length === 0 ? [] : [
-      `**Limit: these scenarios do not pass in every run, and the cause is not known:** ${names}.`,
-      "",
-    ],
     "| scenario | passed | API | other results |",
     "| --- | --- | --- | --- |",
     ...labScenarios.map((scenario) => row(scenario, runsOf(scenario))),
+    ...failures.length === 0 ? [] : ["", "Why runs failed:", "", ...new Set(failures)],
   ].join("\n");
 }
 

@@ -32,8 +32,15 @@ Deno.test("scenarioSection() has one column for the results of the API client", 
 
 Deno.test("scenarioSection() states failed runs as a limit, and ignores their metrics", () => {
   const section = scenarioSection([run(20), { ...run(5, false), metrics: { back: 5 } }]);
-  assert.match(section, new RegExp(`^\\*\\*Limit: .* \`${id}\`\\.$`, "m"));
+  assert.ok(section.endsWith(`\n- \`${id}\`. **Limit:** the cause is not known.`), section);
   assert.match(section, /\| \*\*1 of 2\*\* \| {2}\| back: 20 s; requests: 1 of 20;/);
+});
+
+Deno.test("scenarioSection() names a known cause once, and does not use it for another run", () => {
+  const explained = { ...run(5, false), failure: "Fixed: a typo." };
+  const list = scenarioSection([explained, explained, run(6, false)]).split("\n").slice(-3);
+  const unknown = `- \`${id}\`. **Limit:** the cause is not known.`;
+  assert.deepEqual(list, ["", `- \`${id}\`. Fixed: a typo.`, unknown]);
 });
 
 Deno.test("scenarioSection() shows the metrics of failed runs if no run passed", () => {

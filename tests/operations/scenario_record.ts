@@ -7,6 +7,8 @@ export interface RecordedRun {
   /** ISO 8601 date without a time. */
   readonly date: string;
   readonly ok: boolean;
+  /** The cause of a failure, and whether it is fixed or a limit. Add it by hand, in Markdown. */
+  readonly failure?: string;
   /** Duration. */
   readonly seconds: number;
   readonly metrics: Readonly<Record<string, Metric>>;
