@@ -41,7 +41,9 @@ export function commandsReference(): string {
       const names = sharedNames.length === shared.length
         ? "[all](#shared-options)"
         : sharedNames.map((name) => `\`${name}\``).join(", ");
-      return [title, fenced(text), ...names === "" ? [] : [`Shared options: ${names}`]];
+      // Subcommands have their own sections.
+      const own = text.replace(/^Commands:\n(?: .*\n)+\n/m, "");
+      return [title, fenced(own), ...names === "" ? [] : [`Shared options: ${names}`]];
     }),
   ].join("\n\n") + "\n";
 }

@@ -13,7 +13,7 @@ export interface Field {
 /** Returns the fields of an object, each with the fields inside it. */
 export function fieldsOf({ properties = {}, required = [] }: JsonSchema): Field[] {
   return Object.entries(properties).map(([name, schema]) => {
-    const type = typeOf(schema) + (required.includes(name) ? "" : ", or absent");
+    const type = (required.includes(name) ? "" : "optional ") + typeOf(schema);
     const meaning = schema.description ?? "";
     return schema.deprecated
       ? { name, type, meaning: `Deprecated. ${meaning}`, prefix: name, inner: [] }
@@ -47,6 +47,9 @@ function typeOf(schema: JsonSchema & { readonly format?: string }): string {
   const shapes = schema.oneOf ?? schema.anyOf;
   if (shapes !== undefined) return [...new Set(shapes.map(typeOf))].join(" or ");
   if (schema.format === "date-time") return "time";
-  if (schema.items !== undefined) return `list of: ${typeOf(schema.items)}`;
+  if (schema.items !== undefined) {
+    const entry = typeOf(schema.items);
+    return entry.includes(" ") ? `list of: ${entry}` : `${entry}[]`;
+  }
   return typeNames[schema.type ?? ""] ?? "anything";
 }

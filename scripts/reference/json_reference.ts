@@ -56,6 +56,7 @@ export function jsonReference(): string {
       ["`event`", "string", "In events: the type of the event."],
     ]),
     "## Shared fields",
+    "`string[]` is a list of strings, and an optional field can be absent. " +
     "Each document below lists which of these fields it also has:",
     table(head, rowsOf(shared, "", "Shared fields", described)),
     ...allDocuments.flatMap((one) => sectionOf(one, schemas[one.kind] ?? {}, described)),

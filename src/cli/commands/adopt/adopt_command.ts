@@ -7,7 +7,7 @@ export function addAdoptCommand(program: Program, context: CommandContext): void
   operationCommand(program, "adopt", "cluster definition")
     .summary("take over a running cluster that kubeadm created")
     .description(
-      "Take over a running cluster that kubeadm created, with etcd on its masters. This is new, and " +
+      "Take over a running cluster that kubeadm created, with etcd on its masters. This is " +
         "only partly tested.\n\n" +
         "The definition needs only the address of one master, and how to log in. hakube adds all " +
         "nodes and settings to this file, and copies the keys of the cluster's CAs to the assets. " +
