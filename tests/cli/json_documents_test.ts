@@ -192,5 +192,5 @@ Deno.test("every field of every document has a description", async () => {
   );
   const rows = page.split("\n").filter((line) => line.startsWith("| `"));
   ok(rows.length > 50);
-  deepEqual(rows.filter((row) => row.endsWith("|  |") || row.includes("anything")), []);
+  deepEqual(rows.filter((row) => row.includes("|  ") || row.includes("anything")), []);
 });
