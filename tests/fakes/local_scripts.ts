@@ -19,7 +19,7 @@ export function withLocalLibrary(script: string): string {
   const line = /^library=\$here\/lib .*$(?![^]*^library=\$here)/m;
   assert.match(script, line);
   const local = `library=${quoteForShell(libraryDirectory)} operation_values=/dev/null
-eval() { builtin eval "$@"; }`;
+if [[ " $* " == *" eval "* ]]; then eval() { unset -f eval; eval "$@"; }; fi`;
   return script.replace(line, () => local);
 }
 
