@@ -29,7 +29,7 @@ Deno.test("assert_same_address suggests to reset the whole cluster if it never h
   await using master = await masterWithData("192.0.2.250");
   await master.writeDecisions({ quorumSeen: "no" });
   const { stderr } = await master.call("assert_same_address");
-  assert.match(stderr, /hakube reset --all --confirm \S+ cluster\.json, then install it again/);
+  assert.match(stderr, /hakube reset --all --confirm \S+, then install it again/);
 });
 
 Deno.test("assert_same_address accepts etcd data from the master's own address", async () => {

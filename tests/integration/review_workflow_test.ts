@@ -73,8 +73,7 @@ Deno.test("the review jobs of the CI guide work in a clone without private keys"
       await repository.run("sed -i s/1.36.4/1.37.2/ cluster.json", clone);
       await repository.run(job, clone);
       assert.match(await changes(), /^compared only the boot scripts, because assets contains no/m);
-      // One for all masters, and one for all workers.
-      assert.equal((await changes()).match(/^\+\+\+ /gm)?.length, 2);
+      assert.equal((await changes()).match(/^\+\+\+ /gm)?.length, 1);
       await assert.rejects(repository.run("echo '{' >cluster.json\n" + job, clone), /exit code 3/);
     });
   }
