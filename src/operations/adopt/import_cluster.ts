@@ -8,7 +8,7 @@ import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { type ClusterKeys, importClusterKeys } from "../../assets/import_cluster.ts";
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
-import { readStateScript } from "../../assets/templates.ts";
+import { readStateScript, readTemplates } from "../../assets/templates.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/state/state_protocol.ts";
