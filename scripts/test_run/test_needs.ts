@@ -100,6 +100,7 @@ const apiServer = [
 
 /** The needs of each test file. Files that are not listed need only Deno. */
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
+  "tests/integration/addon_manifests_test.ts": [...apiServer, "curl", "socat"],
   "tests/integration/administrator_test.ts": [...node],
   "tests/integration/adopt_review_test.ts": ["kubeadm", "containerd"],
   "tests/integration/age_test.ts": ["age", "script"],

@@ -44,6 +44,8 @@ const clusterRecordSchema = z.looseObject({
   encryption: z.enum(["accepted", "used"]).optional(),
   /** What has to be updated in the data of a restore, because the cluster has changed since the snapshot. */
   repairs: z.array(z.string()).optional(),
+  /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
+  hasHadAddons: z.literal(true).optional(),
 });
 
 /** `cluster.json`: records that a cluster was created from these assets, when (ISO 8601), and its etcd cluster ID. */
@@ -234,6 +236,18 @@ export async function recordRepairs(
     repairs: repairs.length === 0 ? undefined : [...repairs],
     ...(stored === undefined ? {} : { unfinished: [...record.unfinished ?? [], stored] }),
   }));
+}
+
+/** Records that the cluster may have add-ons from now on. */
+export async function recordAddons(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+): Promise<void> {
+  await amendRecord(
+    ports,
+    directory,
+    ({ hasHadAddons }) => hasHadAddons ? undefined : { hasHadAddons: true },
+  );
 }
 
 /** The highest revision of etcd that a restore has reached; undefined if there was none. */

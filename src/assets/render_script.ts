@@ -7,6 +7,7 @@ import { removedNodesPolicy } from "../plan/removed_nodes.ts";
 import { verifyDocuments, verifyNamespaceDocument } from "../plan/verify_documents.ts";
 import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { addonFiles } from "./scripts/addon_files.ts";
 import { groupsText, type ValueGroup } from "./scripts/assignments.ts";
 import { bootParts, hasCloud, hasNetwork, libraryDigest } from "./scripts/library.ts";
 import { nodeValues, operationValues, sharedValues } from "./scripts/script_values.ts";
@@ -15,7 +16,7 @@ import type { Templates } from "./templates.ts";
 /** Renders the scripts of a plan. The same arguments give the same bytes. */
 export interface ScriptRenderer {
   bootScript(nodePlan: NodePlan, loginPublicKey: string): string;
-  /** The library and the values for operations, by their path next to the boot scripts. */
+  /** The library, the values for operations, and the add-ons, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
 }
 
@@ -61,6 +62,7 @@ export function scriptRenderer(
     sharedFiles: new Map([
       ...[...templates.library].map(([part, text]) => [`lib/${part}`, text] as const),
       [operationValuesFile, operations],
+      ...addonFiles(plan.definition),
     ]),
   };
 }

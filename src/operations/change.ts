@@ -23,6 +23,8 @@ export interface Operation {
   readonly rescues?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
   readonly installsKeys?: boolean;
+  /** Only then does it need the secret files of add-ons. */
+  readonly appliesAddons?: boolean;
   /** The user needs no warning about certificates that expire. */
   readonly renewsCertificates?: boolean;
   /** Whether the nodes from {@link prepare} may belong to another cluster. */

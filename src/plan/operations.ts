@@ -22,6 +22,7 @@ const masterSecrets = (secret: PlannedSecret): boolean =>
  */
 const operations = {
   adopt: (secret) => secret.installAs !== undefined || mirrorLogins(secret),
+  addons: mirrorLogins,
   leave: noSecrets,
   stop_control_plane: noSecrets,
   remove_member: noSecrets,

@@ -70,6 +70,8 @@ export type SecretSource =
   | { readonly kind: "node-certificate"; readonly node: NodeDefinition }
   /** The user's configuration file for the cloud provider. */
   | { readonly kind: "cloud-config" }
+  /** The user's secret file for an add-on. */
+  | { readonly kind: "addon-file"; readonly addon: string }
   /** The configuration of curl for the bucket with the snapshots. */
   | { readonly kind: "s3-configuration"; readonly credentialsFile: string }
   /** The login for a mirror from the user's credentials file, in the format of curl, apt, dnf or containerd. */

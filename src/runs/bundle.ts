@@ -10,6 +10,7 @@ import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
+import { addonSecretsDirectory, secretValues } from "../plan/addons/addon_secrets.ts";
 import { hostsToml } from "../plan/containerd_config.ts";
 import {
   assetPaths,
@@ -94,6 +95,8 @@ export interface UserSecrets {
   readonly credentials: ReadonlyMap<string, Credentials>;
   /** The cloud provider's configuration, if the definition names one. */
   readonly cloudConfig?: Uint8Array | undefined;
+  /** The secret files of add-ons, by name of the add-on. */
+  readonly addonFiles?: ReadonlyMap<string, Uint8Array> | undefined;
 }
 
 export interface SecretSources extends UserSecrets {
@@ -150,8 +153,9 @@ async function secretBytes(
     case "node-certificate":
       return encode(await issueNodeCertificate(assets, plan.definition, source.node, ports));
     case "cloud-config":
-      if (sources.cloudConfig === undefined) throw new Error("cloudProviderConfig was not read");
-      return sources.cloudConfig;
+      return wasRead(sources.cloudConfig, "cloudProviderConfig");
+    case "addon-file":
+      return wasRead(sources.addonFiles?.get(source.addon), `the secretFile of ${source.addon}`);
     case "s3-configuration":
       return encode(s3Configuration(plan.definition, findCredentials(source, sources)));
     case "curl-login":
@@ -160,12 +164,20 @@ async function secretBytes(
       return encode(dnfLogin(findCredentials(source, sources)));
     case "apt-login":
       return encode(aptLoginEntry(source.url, findCredentials(source, sources)));
-    case "registry-login": {
-      const mirror = plan.definition.mirrors.images[source.registry];
-      if (mirror === undefined) throw new Error(`no mirror of ${source.registry}`);
-      return encode(hostsToml(source.registry, mirror, findCredentials(source, sources)));
-    }
+    case "registry-login":
+      return encode(registryLogin(plan, source.registry, findCredentials(source, sources)));
   }
+}
+
+function registryLogin({ definition }: ClusterPlan, registry: string, login: Credentials): string {
+  const mirror = definition.mirrors.images[registry];
+  if (mirror === undefined) throw new Error(`no mirror of ${registry}`);
+  return hostsToml(registry, mirror, login);
+}
+
+function wasRead(bytes: Uint8Array | undefined, what: string): Uint8Array {
+  if (bytes === undefined) throw new Error(`${what} was not read`);
+  return bytes;
 }
 
 function findCredentials(
@@ -240,7 +252,9 @@ export function createSecretMask(
   const decoder = new TextDecoder();
   const files = [...secrets.values()].map((bytes) => decoder.decode(bytes));
   const passwords = [...credentials.values()].map(({ password }) => password);
-  return new SecretMask(files, passwords);
+  const values = [...secrets].filter(([path]) => path.startsWith(addonSecretsDirectory))
+    .flatMap(([, bytes]) => secretValues(decoder.decode(bytes)));
+  return new SecretMask(files, [...passwords, ...values]);
 }
 
 /** Returns the lines of a secret that are long enough, the keys in them, and its base64. */

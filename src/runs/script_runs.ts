@@ -3,6 +3,7 @@ import type { RunnableScripts } from "../assets/scripts/runnable_scripts.ts";
 import { semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
+import { addonSecrets } from "../plan/addons/addon_secrets.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
@@ -164,7 +165,10 @@ export class ScriptRuns implements AsyncDisposable {
       name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
       code: () => scripts.operation(operation, nodeName, inputs, plan),
-      secrets: operationSecrets(operation, nodePlan),
+      secrets: [
+        ...operationSecrets(operation, nodePlan),
+        ...operation === "addons" ? addonSecrets(plan.definition) : [],
+      ],
       onFact,
     });
   }

@@ -1,4 +1,9 @@
-import type { ClusterDefinition, NodeDefinition } from "../../src/definition/cluster_definition.ts";
+import { completeAddon } from "../../src/definition/addons.ts";
+import type {
+  Addon,
+  ClusterDefinition,
+  NodeDefinition,
+} from "../../src/definition/cluster_definition.ts";
 import { completeDefinition } from "../../src/definition/complete_definition.ts";
 import { definitionFacts } from "./definition_facts.ts";
 
@@ -74,4 +79,13 @@ export function resolvedNode(
     schedulable: false,
     ...overrides,
   };
+}
+
+/**
+ * An add-on with every default applied: the chart `web` from a URL.
+ * @param overrides top-level keys to replace
+ */
+export function resolvedAddon(overrides: Partial<Addon> = {}): Addon {
+  const chart = { url: "https://charts.example/web-1.2.3.tgz", sha256: "ab".repeat(32) };
+  return { ...completeAddon({ name: "web", chart }, definitionFacts()), ...overrides };
 }

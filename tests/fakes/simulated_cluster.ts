@@ -332,6 +332,7 @@ export class SimulatedCluster {
       if (command.endsWith(" hakube-launcher")) return await this.#launcher(name);
       if (command.endsWith(" hakube-state")) return this.#state(name);
       if (command.endsWith(" hakube-preflight")) return this.#preflight(name);
+      if (command.endsWith(" hakube-addons")) return this.#addons();
       assert.match(command, / hakube-snapshot$/);
       return snapshotProgram;
     };
@@ -384,6 +385,14 @@ export class SimulatedCluster {
     const answer = (bytes: Uint8Array) =>
       Promise.resolve({ pieces: [answers[requestIn(bytes)] ?? assert.fail(requestIn(bytes))] });
     return { greeting: { hakube: "preflight", protocol: 1 }, answer };
+  }
+
+  #addons(): Program {
+    const pieces = [this.answers["addons"] ?? { records: "", objects: "" }];
+    return {
+      greeting: { hakube: "addons", protocol: 1 },
+      answer: () => Promise.resolve({ pieces }),
+    };
   }
 
   async #launcher(name: string): Promise<Program> {

@@ -1,4 +1,5 @@
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { helmDownload } from "../../plan/network/network_downloads.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import { coreDNSPatch, keepsSwap } from "../../plan/node_settings.ts";
 import type { Files } from "../../ports.ts";
@@ -51,6 +52,7 @@ export const programParts = {
       .map((name) => `sessions/state/${name}.sh`),
     "sessions/state.sh",
   ],
+  addons: ["shared/addon_objects.sh", "sessions/addons.sh"],
   snapshot: ["sessions/snapshot.sh"],
   availability_probe: ["sessions/availability_probe.sh"],
   authorize_key: ["sessions/authorize_key.sh"],
@@ -129,6 +131,7 @@ function masterParts(definition: ClusterDefinition): (string | false)[] {
     "steps/api_certificate steps/administrator",
     hasNetwork(definition) && `steps/network steps/network_${network}`,
     hasCloud(hooks) && "steps/cloud",
+    helmDownload(definition) !== undefined && "shared/helm",
     snapshots !== undefined && "steps/snapshots services/scheduled_snapshot",
     autoscaling !== undefined && "steps/autoscaling services/autoscaling",
     [...masters, ...workers].some(({ labels }) => Object.keys(labels).length > 0) && "steps/labels",

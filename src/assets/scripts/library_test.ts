@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
 import { otherDefinitions } from "../../../tests/fakes/other_definitions.ts";
-import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { resolvedAddon, resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
 import { planSample, sampleNames } from "../../../tests/golden/rendered_samples.ts";
 import { operationNames } from "../../plan/operations.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { operationValuesFile, scriptRenderer } from "../render_script.ts";
 import { readTemplates } from "../templates.ts";
+import { addonFiles } from "./addon_files.ts";
 import { bootParts, partsOfScript, partText, programParts, usedParts } from "./library.ts";
 import { calledFunctions, onlyCode, type ShellPiece, shellPieces } from "./shell_functions.ts";
 
@@ -38,6 +39,9 @@ const workerOperations = [
   ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services"],
 ];
 
+const addonValues = addonFiles(resolvedDefinition({ addons: [resolvedAddon()] }))
+  .get("cluster/addons/web/settings.sh") ?? "";
+
 function runsOf(plan: ClusterPlan): Run[] {
   const hasOperations = withOperations.includes(plan);
   const renderer = scriptRenderer(plan, templates);
@@ -56,9 +60,9 @@ function runsOf(plan: ClusterPlan): Run[] {
       ]);
       for (const part of parts) usedParts(partText(library, part)).forEach((one) => parts.add(one));
       const loaded = [...parts].filter((part) => !part.startsWith("services/"));
-      const own = [script, isBoot ? "" : values].map((text) =>
-        onlyCode(text.replaceAll(/<<'(END_OF_FILE_*)'\n[^]*?^\1\n/gm, "\n"))
-      );
+      const own = [script, isBoot ? "" : values, phase === "addons" ? addonValues : ""].map((
+        text,
+      ) => onlyCode(text.replaceAll(/<<'(END_OF_FILE_*)'\n[^]*?^\1\n/gm, "\n")));
       const texts = [...own, ...loaded.map((part) => code.get(part) ?? "")];
       return {
         title: `${phase} on ${nodePlan.node.nodeName}`,
@@ -156,7 +160,11 @@ Deno.test("a list of steps has only commands that list_steps replaces, and names
     const lines = functions.get(`${run.phase}_steps`)?.trim().split("\n").slice(1, -1);
     assert.ok(lines, run.title);
     for (const line of lines) {
-      assert.match(line, /^ +(?:(?:step|hook|wait_step|check|report|trap|if) |fi$)/, run.title);
+      assert.match(
+        line,
+        /^ +(?:(?:step|hook|wait_step|check|report|trap|if|for|addon=\S+ step) |fi$|done$)/,
+        run.title,
+      );
       const called = /^ {2}(?:step|hook|wait_step|check) +\S+ +\d+ +(.*)/.exec(line)?.[1];
       if (called === undefined || run.phase === "load_balancer") continue;
       for (const name of called.split(/ +/)) {
@@ -169,7 +177,14 @@ Deno.test("a list of steps has only commands that list_steps replaces, and names
 /** Functions and values that the library uses only if the definition has the feature. */
 const optional = new Set([
   ...["package_files", "package_secrets", "containerd_secrets", "ca_files", "cloud_files"],
-  ...["cloud_manager", "virtual_address", "helm_releases", "helm_curl", "helm_sha256"],
+  ...[
+    "cloud_manager",
+    "virtual_address",
+    "download_helm",
+    "helm_releases",
+    "helm_curl",
+    "helm_sha256",
+  ],
   ...["network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
   ...["start_load_balancer", "configure_load_balancer"],
   ...["known_masters_are_reported", "report_known_masters"],
@@ -187,6 +202,7 @@ Deno.test("boot scripts, and operations on masters, have all functions and value
     const set = new Set([
       ...matches(text, /\b(\w+)\+?=/g),
       ...matches(text, /\{\{range ([^:}]+) :=/g), // variables of a template for kubectl
+      ...matches(text, /\$(\w+) :=/g),
       ...matches(text, /\b(?:local|for|read|mapfile|declare -A|printf -v) ([\w -]+)/g),
     ]);
     const unset = matches(text, /\$\{?[#!]?([a-z_]\w+)\b(?!:?[-+S])/g).filter((name) =>

@@ -6,6 +6,7 @@ import { sha256 } from "../digest.ts";
 import type { Manifest } from "../manifest.ts";
 import { operationValuesFile, type ScriptRenderer, scriptRenderer } from "../render_script.ts";
 import type { Templates } from "../templates.ts";
+import { addonFiles } from "./addon_files.ts";
 import {
   type Library,
   libraryDigest,
@@ -84,14 +85,15 @@ export class RunnableScripts {
       ? await this.#scriptOf(nodeName)
       : scriptRenderer(plan, this.templates).bootScript(getNodePlan(plan, nodeName), "");
     const replaced = isDefined ? replacements(this.plan, plan, nodeName) : [];
-    const parameters = { operation, inputs, replaced: sha256(JSON.stringify(replaced)) };
+    const data = [...replaced, ...operation === "addons" ? await this.#addons() : []];
+    const parameters = { operation, inputs, replaced: sha256(JSON.stringify(data)) };
     return {
       script,
       companions: new Map([
         ...await this.#libraryOf(script, [`operations/${operation}.sh`], this.source),
         [operationValuesFile, await this.#read(operationValuesFile, this.source)],
         [parametersFile, `${JSON.stringify(parameters)}\n`],
-        ...replaced,
+        ...data,
       ]),
     };
   }
@@ -99,6 +101,14 @@ export class RunnableScripts {
   /** The text of a program for an SSH session. */
   async program(name: ProgramName): Promise<string> {
     return programText(name, await this.#readParts(programParts[name], this.source));
+  }
+
+  async #addons(): Promise<[path: string, text: string][]> {
+    const files: [string, string][] = [];
+    for (const path of addonFiles(this.plan.definition).keys()) {
+      files.push([path, await this.#read(path, this.source)]);
+    }
+    return files;
   }
 
   async #scriptOf(nodeName: string): Promise<string> {

@@ -10,7 +10,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
         "Then it repairs services and files, installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
-        "boot scripts, and renews certificates after half of their life.\n\n" +
+        "boot scripts, renews certificates after half of their life, and applies add-ons.\n\n" +
         "If the definition has changed since the last render, the plan starts with the changed scripts. " +
         "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +
         "The cluster stays in use. If the command is interrupted, run it again to continue.",
@@ -23,6 +23,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .addOption(ignorePreflightOption())
     .option("--remove-nodes", "remove nodes from the cluster that are not in the definition")
     .option("--remove-settings", "remove settings that were added to the cluster by hand")
+    .option("--remove-addons", "remove add-ons from the cluster that are not in the definition")
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))
@@ -33,6 +34,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
         return apply({
           removesNodes: options.removeNodes ?? false,
           removesSettings: options.removeSettings ?? false,
+          removesAddons: options.removeAddons ?? false,
           maxUnavailable: options.maxUnavailable,
           drainSeconds: options.drainTimeout,
           ignored: parseIgnoredChecks(options.ignorePreflight),

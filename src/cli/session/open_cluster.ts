@@ -13,7 +13,7 @@ import type { ChangeView } from "../progress/change_view.ts";
 import type { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { checkSharedKeys } from "./check_shared_keys.ts";
 import type { PrepareLogin } from "./prepare_login.ts";
-import { readUserSecrets } from "./user_secrets.ts";
+import { readAddonFiles, readUserSecrets } from "./user_secrets.ts";
 
 /** What a login needs to know about its command. */
 export interface ClusterLogin {
@@ -41,7 +41,10 @@ export async function openCluster(
 ): Promise<LiveCluster> {
   const { path, operation, options, view, interrupts } = login;
   const { definition } = loaded.plan;
-  const userSecrets = await readUserSecrets(definition, path, context);
+  const userSecrets = {
+    ...await readUserSecrets(definition, path, context),
+    ...operation.appliesAddons && { addonFiles: await readAddonFiles(definition, path, context) },
+  };
   const { add, connectorOf } = nodeConnectors(loaded, login);
   await add([...definition.masters, ...nodes]);
   const runs = await openRuns({ ...loaded, nodes, userSecrets }, connectorOf, login, context);

@@ -1,6 +1,7 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { quote } from "../../definition/quote.ts";
 import { UsageError } from "../../errors.ts";
+import { parseSecretFile } from "../../plan/addons/addon_secrets.ts";
 import { type Credentials, downloadMirrors } from "../../plan/site/mirror_access.ts";
 import type { Files } from "../../ports.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
@@ -25,6 +26,32 @@ export async function readUserSecrets(
     credentials: await readCredentials(definition, path, context, onMissing),
     cloudConfig: await readCloudConfig(definition, path, place),
   };
+}
+
+/**
+ * Reads the secret files of add-ons.
+ * @returns them by name of the add-on
+ * @throws UsageError when a file is missing or not valid, or when other users can read it
+ */
+export async function readAddonFiles(
+  { addons }: ClusterDefinition,
+  path: string,
+  context: CliContext,
+): Promise<Map<string, Uint8Array>> {
+  const found = new Map<string, Uint8Array>();
+  for (const { name, secretFile } of addons) {
+    if (secretFile === undefined) continue;
+    const file = relativeToDefinition(path, secretFile, homeDirectory(context));
+    const key = `secretFile of the add-on ${name}`;
+    const bytes = await readSecretFile(context.ports.files, file, key, maxConfigSize);
+    if (parseSecretFile(new TextDecoder().decode(bytes)) === undefined) {
+      throw new UsageError(`${key}: "${file}" does not contain keys and values in YAML`, [
+        "write values for a chart into it, or Kubernetes objects for a manifest",
+      ]);
+    }
+    found.set(name, bytes);
+  }
+  return found;
 }
 
 type OnMissing = (file: string) => void;

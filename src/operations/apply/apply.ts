@@ -17,6 +17,7 @@ import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
 import { unreachableOutcome } from "../../runs/node_outcome.ts";
+import { addonsField, planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import type { DrainLimits } from "../drain_limits.ts";
@@ -68,6 +69,7 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
     "Whether certificates will be renewed: after half of their life, and in every upgrade.",
   ),
   ...drainForecastFields,
+  ...addonsField,
   ...scriptsField,
 });
 
@@ -76,6 +78,8 @@ export interface ApplyRequest extends DrainLimits, PreflightChoices {
   readonly removesNodes: boolean;
   /** Whether settings that a person has added to the cluster are removed. */
   readonly removesSettings: boolean;
+  /** Whether add-ons that are not in the definition leave the cluster. */
+  readonly removesAddons?: boolean;
 }
 
 /** Changes a running cluster to match its definition, with the stages of other operations. It also installs a new one. */
@@ -129,12 +133,14 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   const stages: Stage[] = [];
   for (const part of parts) stages.push(...await stagesOf(part, situation));
   const release = stages.length === 0 ? noRelease : await planAddressRelease(cluster);
+  const addons = await planAddons(cluster, inEffect.readyMasters, request.removesAddons ?? false);
   const preflight = await checkBootScripts(situation);
-  const described = describeApply(situation, stages.length === 0);
+  const described = describeApply(situation, stages.length + addons.stages.length === 0);
   return {
     ...described,
-    notes: [...described.notes ?? [], ...release.notes],
-    stages: [...release.stages, ...stages],
+    document: { ...described.document, ...addons.fields },
+    notes: [...described.notes ?? [], ...release.notes, ...addons.notes],
+    stages: [...release.stages, ...stages, ...addons.stages],
     preflight,
     leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),

@@ -5,6 +5,7 @@ import { selectNodes } from "../../cluster/select_nodes.ts";
 import { hasEtcdSettings } from "../../cluster/state/upgrade_state.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
+import { noAddons, planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
@@ -44,6 +45,7 @@ export function install(request: InstallRequest): Operation {
     changesSettings: true,
     runsBootScripts: true,
     installsKeys: true,
+    appliesAddons: request.names.length === 0,
     async prepare({ plan, assets }) {
       await assertScriptsCanRun(plan, assets);
       assertSameAddress(assets.clusterRecord ?? {}, plan);
@@ -62,8 +64,15 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   const hasMasters = nodes.some(({ role }) => role === "master");
   const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
+  const working = cluster.masters.filter(({ facts }) => facts.controlPlane).map(({ node }) => node);
+  const addons = request.names.length > 0
+    ? noAddons
+    : await planAddons(cluster, namesOf(working), false);
   return {
-    document: installPlanFields(plan, nodes, planned, assets.directory, leftOut),
+    document: {
+      ...installPlanFields(plan, nodes, planned, assets.directory, leftOut),
+      ...addons.fields,
+    },
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
@@ -71,9 +80,14 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...await joiningStages(cluster, nodes, joiningMasters),
       bootScriptStage(cluster, "run the boot scripts", nodes, planned),
       ...repairStages(cluster, { onlyIfReady: true }),
+      ...addons.stages,
     ],
     hints: [...comparisonHint(changed.length, nodes.length), ...leftOutHint(leftOut)],
-    notes: [...loadBalancerNote(plan.definition, joiningMasters), ...release.notes],
+    notes: [
+      ...loadBalancerNote(plan.definition, joiningMasters),
+      ...release.notes,
+      ...addons.notes,
+    ],
     preflight: await quickPreflight(cluster, nodes, request),
     confirmation: ask("Run these scripts as root on these machines?"),
     nextSteps: () => isFirst ? firstSteps(assets.directory) : leftOutHint(leftOut),

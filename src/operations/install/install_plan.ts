@@ -5,6 +5,7 @@ import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { linesIf } from "../../definition/quote.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
+import { addonsField } from "../addons/addons.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { settingFields } from "../settings/settings.ts";
 import type { Installation } from "./installation.ts";
@@ -29,6 +30,7 @@ export const installPlanDocument = jsonDocument("InstallPlan", {
     .describe("Masters that join a running cluster. Add them to an external load balancer."),
   settingsLeftOut: z.array(z.object(settingFields))
     .describe("Settings of the definition that `install` does not change. `apply` does."),
+  ...addonsField,
   ...scriptsField,
 });
 

@@ -36,13 +36,9 @@ download_network() {
 
 # Helm renders the chart on this machine, without access to the cluster.
 make_manifest() {
-  local architecture name directory
-  architecture=$(uname --machine | sed 's/x86_64/amd64/; s/aarch64/arm64/') name=helm-v$helm_version-linux-$architecture
+  local directory
   directory=$(mktemp --directory)
-  download "$helm_releases/$name.tar.gz" "$directory/helm.tar.gz" "${helm_curl[@]}"
-  printf '%s  %s\n' "${helm_sha256[$architecture]}" "$directory/helm.tar.gz" | sha256sum --check --quiet ||
-    die "the downloaded $name.tar.gz does not have the expected checksum"
-  tar --extract --gzip --no-same-owner --strip-components=1 --directory="$directory" --file="$directory/helm.tar.gz"
+  download_helm "$directory"
   HOME=$directory "$directory/helm" template "$network_name" "/etc/hakube/network/$network_file" \
     --namespace="$network_namespace" --kube-version="$kubernetes_version" \
     --values=/etc/hakube/network/values.yaml >"/etc/hakube/network/$network_name.yaml"

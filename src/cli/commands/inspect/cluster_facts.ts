@@ -8,6 +8,7 @@ import { hookKinds } from "../../../definition/hook_references.ts";
 import { formatCount, listNames } from "../../../definition/quote.ts";
 import { findNetworkProvider, networkRelease } from "../../../plan/network/network_providers.ts";
 import type { PlannedSecret, SecretSource } from "../../../plan/plan.ts";
+import { addonFacts } from "./addon_facts.ts";
 import { type ChangeRow, changeRows } from "./machine_changes.ts";
 import { describeNetworks, settingsFacts } from "./settings_facts.ts";
 
@@ -40,6 +41,7 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
     ["login", describeLogins([...masters, ...workers])],
     ["networks", describeNetworks(definition, network)],
     ...settingsFacts(definition),
+    ...addonFacts(definition),
     [
       "assets",
       filesToRender === 0
@@ -139,6 +141,7 @@ const generatedSecrets: Readonly<Record<Exclude<SecretSource["kind"], "asset">, 
   "node-certificate": "the certificate of the kubelet for API servers, created for each run",
   discovery: "the cluster's CA and a certificate for joining",
   "cloud-config": "your cloud provider configuration",
+  "addon-file": "your secret file for an add-on",
   "s3-configuration": "your credentials for S3",
   "curl-login": "your credentials for a mirror",
   "apt-login": "your credentials for a mirror",

@@ -100,6 +100,16 @@ export const inspectionDocument = jsonDocument("Inspection", {
     }),
     after: z.array(stepShape).describe("After all nodes are done."),
   }).describe("Steps that run once per cluster, on one master."),
+  addons: z.array(z.object({
+    name: z.string().describe("Name of the add-on."),
+    kind: z.enum(["chart", "manifest"]).describe("Helm installs a chart, and kubectl a manifest."),
+    namespace: z.string().describe("Its namespace."),
+    directory: z.string().describe("Its files, relative to the assets directory."),
+    url: z.string().optional().describe("What a master downloads. Absent if it is in the assets."),
+    sha256: z.string().optional().describe("SHA-256 of the download."),
+    secretFile: z.string().optional().describe("As in the definition."),
+    once: z.boolean().describe("Whether hakube only installs it."),
+  })).describe("Add-ons, in the order in which one master applies them."),
   certificates: z.array(certificateShape).describe("Certificates that hakube issues, CAs first."),
   secrets: z.array(z.object({
     path: z.string().describe("Path relative to the assets directory."),

@@ -153,6 +153,11 @@ const folders = [
     "What apply, upgrade, reset and the other commands run. Their plans name these files.",
   ],
   [
+    "cluster/addons/",
+    "Add-ons",
+    "Their values, and their charts and manifests unless a master downloads them.",
+  ],
+  [
     "cluster/",
     "Files of this cluster",
     "The values for operations, and the user data if workers join by themselves.",
@@ -176,13 +181,13 @@ function libraryData({ sharedFiles, plan: { definition } }: Inspection): object[
     sharedFiles,
     ([name]) => folders.find(([start]) => name.startsWith(start)),
   );
-  return folders.map((folder) => ({
+  return folders.filter((folder) => byFolder.has(folder)).map((folder) => ({
     title: folder[1],
     about: folder[2],
     files: (byFolder.get(folder) ?? []).map(([name, text]) => ({
       path: `${definition.scriptsDir}/${name}`,
       summary: firstSentence(text),
-      code: highlight(text, "bash"),
+      code: highlight(text, detectLanguage(name)),
     })),
   }));
 }

@@ -9,6 +9,7 @@ import type {
 import { type NodeGroup, nodeGroups } from "../../../assets/inspection/node_groups.ts";
 import { listNames } from "../../../definition/quote.ts";
 import { limitLines } from "../../output/table.ts";
+import { addonLines } from "./addon_facts.ts";
 import {
   certificateHolders,
   certificateState,
@@ -56,6 +57,7 @@ export function inspectionText(inspection: Inspection, columns: number): string 
       "",
       clusterSteps.map((step) => steps.ofCluster(step)).join("\n\n"),
     ],
+    ...addonLines(inspection.plan.definition),
     [
       "CERTIFICATES (issued by hakube; kubeadm issues the others on the masters)",
       "",

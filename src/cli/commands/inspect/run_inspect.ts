@@ -17,6 +17,7 @@ import type { ClusterFlags } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
+import { addonFields } from "./addon_facts.ts";
 import { secretSource } from "./cluster_facts.ts";
 import type { inspectionDocument } from "./inspection_documents.ts";
 import { inspectionText, summaryText } from "./inspection_text.ts";
@@ -88,6 +89,7 @@ function inspectionFields(inspection: Inspection): Fields {
       ...machineChanges(definition, getNodePlan(inspection.plan, nodes[0].node.nodeName)),
     })),
     cluster: { before: [], after: inspection.clusterSteps.map(stepFields) },
+    addons: addonFields(definition),
     certificates: inspection.certificates.map(({ current, ...certificate }) => ({
       ...certificate,
       ...(current === undefined

@@ -17,6 +17,7 @@ import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
 import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
+import { addonFindings } from "./addon_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
@@ -61,6 +62,7 @@ export async function runStatus(
       [
         ...checkUnreadWorkers(plan, observed),
         ...checkDifferences(await compareCluster(plan, observed, assets)),
+        ...await addonFindings(plan, observed, access, ports),
         ...(assets && !isRenderedFrom(assets.manifest, definition)
           ? [note("not-rendered", unrendered)]
           : []),

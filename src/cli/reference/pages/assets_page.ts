@@ -20,7 +20,7 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
     "0644",
     "All other code that runs as root. It is the same for every cluster.",
   ],
-  [`${scriptsDir}/cluster/`, "0644", "Values that only operations need."],
+  [`${scriptsDir}/cluster/`, "0644", "Values that only operations need, and the add-ons."],
   [assetPaths.knownHosts, "0644", "SSH host keys that you accepted."],
   [assetPaths.manifest, "0644", "Checksums of all files and of the definition."],
   [

@@ -1,0 +1,40 @@
+import { parseAllDocuments } from "yaml";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { isObject } from "../../json.ts";
+import type { PlannedSecret } from "../plan.ts";
+
+/** Below the bundle's `secrets/`. */
+export const addonSecretsDirectory = "addons/";
+
+/** The secret files of add-ons. Only the master that applies them gets them, and only for that run. */
+export function addonSecrets({ addons }: ClusterDefinition): PlannedSecret[] {
+  return addons.flatMap(({ name, secretFile }): PlannedSecret[] =>
+    secretFile === undefined ? [] : [{
+      source: { kind: "addon-file", addon: name },
+      bundlePath: `${addonSecretsDirectory}${name}.yaml`,
+      installAs: undefined,
+    }]
+  );
+}
+
+/** Parses a secret file. @returns its documents; undefined unless it is YAML with at least one object, and only objects */
+export function parseSecretFile(text: string): Record<string, unknown>[] | undefined {
+  // The messages of the parser would quote the text.
+  const documents = parseAllDocuments(text, { logLevel: "silent" });
+  if (documents.some(({ errors }) => errors.length > 0)) return undefined;
+  try {
+    const values = documents.map((one): unknown => one.toJS()).filter((value) => value !== null);
+    return values.length > 0 && values.every(isObject) ? values : undefined;
+  } catch {
+    return undefined; // an alias without an anchor
+  }
+}
+
+/** The texts in a secret file that Helm or kubectl could quote in an error. The names of objects are no secrets. */
+export function secretValues(text: string): string[] {
+  const texts = (value: unknown): string[] =>
+    typeof value === "object" ? Object.values(value ?? {}).flatMap(texts) : `${value}`.split("\n");
+  return (parseSecretFile(text) ?? []).flatMap(({ apiVersion, kind, metadata, ...rest }) =>
+    texts(apiVersion === undefined ? [kind ?? {}, metadata ?? {}, rest] : rest)
+  );
+}
