@@ -14,6 +14,7 @@ import { addKnownHostsCommand } from "./commands/access/known_hosts_command.ts";
 import { addKubeconfigCommand } from "./commands/access/kubeconfig_command.ts";
 import { addSshCommand } from "./commands/access/ssh_command.ts";
 import { addUserDataCommand } from "./commands/access/user_data_command.ts";
+import { addAddonsCommand } from "./commands/addons/addons_command.ts";
 import { addAdoptCommand } from "./commands/adopt/adopt_command.ts";
 import { addApplyCommand } from "./commands/apply_command.ts";
 import { addAssetsCommand } from "./commands/assets/assets_command.ts";
@@ -216,6 +217,7 @@ export function buildProgram(
 function addCommands(program: Program, context: CommandContext): void {
   program.commandsGroup("Installation:");
   addInitCommand(program, context);
+  addAddonsCommand(program, context);
   addValidateCommand(program, context);
   addShowCommand(program, context);
   addRenderCommand(program, context);

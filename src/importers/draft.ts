@@ -59,6 +59,7 @@ const comments: Readonly<Record<string, string>> = {
   podNetworkCIDR: "Addresses for pods. Nothing else in the nodes' network may use them.",
   serviceCIDR: "Addresses for services. Nothing else in the nodes' network may use them.",
   hooks: "networkProvider connects pods on different nodes.",
+  addons: "hakube apply installs these in this order. Their versions change only if you edit them.",
   masters: "privateIP: used by the other nodes, and by hakube unless there is a publicIP.",
 };
 
@@ -87,7 +88,7 @@ export function definitionText(
   schema: string | undefined,
   command = "hakube init",
 ): string {
-  const { masters, workers, $schema: _, ...rest } = draft;
+  const { masters, workers, addons, $schema: _, ...rest } = draft;
   const keys = Object.keys(rest).filter((key) => !isEmptyList(rest[key])).toSorted((one, other) =>
     keyPosition(one) - keyPosition(other)
   );
@@ -98,6 +99,7 @@ export function definitionText(
     ...(workers === undefined || workers.length === 0
       ? []
       : [formatMember("workers", formatNodes(shortenWorkers(workers)))]),
+    ...(addons === undefined ? [] : [formatMember("addons", formatNested(addons, "  "))]),
   ];
   const title =
     `// Cluster definition, created by ${command}. To see all keys: hakube help definition`;
@@ -133,6 +135,18 @@ function formatValue(value: unknown): string {
   const line = formatLine(value);
   if (line.length <= 70) return line;
   return JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
+}
+
+/** Formats JSON with each part on one line if it fits. @param indent of the line on which the value starts */
+export function formatNested(value: unknown, indent: string): string {
+  const line = formatLine(value);
+  if (line.length + indent.length <= 80 || typeof value !== "object" || value === null) return line;
+  const inner = `${indent}  `;
+  const isList = Array.isArray(value);
+  const parts = Object.entries(value).map(([key, part]) =>
+    `${inner}${isList ? "" : `${JSON.stringify(key)}: `}${formatNested(part, inner)}`
+  );
+  return `${isList ? "[" : "{"}\n${parts.join(",\n")}\n${indent}${isList ? "]" : "}"}`;
 }
 
 /** Formats JSON on one line, with the usual spaces. */

@@ -49,6 +49,7 @@ Deno.test("the list of documents is sorted by kind, without duplicates", () => {
 
 /** Kinds that other tests check with `documentsIn`. */
 const elsewhere: Readonly<Record<string, string>> = {
+  AddonsAdded: "tests/cli/addons_test.ts",
   AdoptionPlan: "tests/cli/adopt_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",
   Cancellation: "tests/integration/cancel_test.ts",

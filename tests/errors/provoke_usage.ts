@@ -111,6 +111,17 @@ export const usageErrors: readonly Provocation[] = [
   byCommand("missing credentials file of a mirror", install, login("./none")),
   byCommand("invalid credentials file of a mirror", install, login("./password")),
   byCommand("empty cloud configuration", install, cloud("./empty")),
+  byCommand(
+    "invalid secret file of an add-on",
+    install,
+    site({
+      addons: [{ name: "a", chart: { url, sha256: "0".repeat(64) }, secretFile: "./lines" }],
+    }),
+  ),
+  byCommand("addons add without addresses", ["addons", "add", cluster, "metallb"], site()),
+  byCommand("addons add with needless addresses", [
+    ...["addons", "add", cluster, "traefik", "--metallb-addresses=10.2.0.200"],
+  ], site()),
   byCommand("invalid --ttl", [...kubeconfig, "--ttl", "1 day"], site()),
   byCommand("long --ttl of user data", ["user-data", cluster, "--ttl", "3d"], site()),
   byCommand(

@@ -80,6 +80,7 @@ const dialogue: readonly (readonly [question: string, keys: string])[] = [
   ["Address of the Kubernetes API (host or host:port): (10.88.0.1)", "\r"],
   ["Pod network:", "\r"],
   ["Kubernetes version:", "\r"],
+  ["Add-ons (", "\r"],
   ["SSH user on the nodes (root, or a user with sudo): (ann)", "\r"],
   ["SSH jump host ([user@]host[:port], or none):", "\r"],
   ["create a new key and copy it to the nodes (needs a password)", "\r"],

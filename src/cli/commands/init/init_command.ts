@@ -99,6 +99,8 @@ function addAnswers(command: CommandUnknownOpts): void {
     .option("--pod-network <range>", "address range for pods")
     .option("--service-network <range>", "address range for services")
     .option("--kubernetes-version <version>", "Kubernetes version")
+    .option("--addons <presets>", "metrics-server, local-storage, metallb, traefik, all or none")
+    .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }
 

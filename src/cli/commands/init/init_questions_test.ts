@@ -18,6 +18,8 @@ const answers = [
   ["10.2.0.9", "Address of the Kubernetes API"],
   ["calico", "Pod network"],
   ["", "Kubernetes version"],
+  ["metallb", "Add-ons"],
+  ["10.2.0.200-220", "Unused addresses for services"],
   ["debian", "SSH user"],
   ["ops@gate.example.com", "SSH jump host"],
   ["~/.ssh/work", "SSH key"],
@@ -53,7 +55,7 @@ Deno.test("init asks all questions and shows the file before writing it", async 
 
 Deno.test("init does not ask questions that options answer, and none with --yes", async () => {
   const args = [...nodes, "--cluster-name", "demo", "--login-key", "~/.ssh/work"];
-  const asked = typingPrompter(["", "", "", "", "", "", "no", "yes"]);
+  const asked = typingPrompter([...Array(7).fill(""), "no", "yes"]);
   assert.equal((await runInit(args, keys, { prompter: asked })).code, 0);
   assert.ok(
     !asked.questions.some((question) =>
@@ -73,7 +75,7 @@ Deno.test("init writes cluster.json for scripts, and for people who have started
     [[], { ".cluster.json.answers": '{"Cluster name:": "demo"}' }],
   ] as const;
   for (const [args, texts] of cases) {
-    const prompter = typingPrompter([...Array(8).fill(""), "no", "yes"]);
+    const prompter = typingPrompter([...Array(9).fill(""), "no", "yes"]);
     const { files, stderr } = await runInit([...nodes, ...args], { ...keys, ...texts }, {
       prompter,
     });
@@ -85,7 +87,7 @@ Deno.test("init writes cluster.json for scripts, and for people who have started
 Deno.test("init explains invalid answers and asks again", async () => {
   const prompter = typingPrompter([
     ...["Demo", "demo", "10.2.0.10-11", "10.2.0.12-10", "10.2.0.10", "master0"],
-    ...["10.2.0.10", "", "", "", "", "", "", "make", "no"],
+    ...["10.2.0.10", "", "", "", "", "", "", "", "make", "no"],
   ]);
   const { code, added } = await runInit([], {}, { prompter });
   assert.equal(code, 130);
@@ -100,7 +102,7 @@ Deno.test("init explains invalid answers and asks again", async () => {
 });
 
 Deno.test("init keeps your answers if the new SSH key cannot be copied", async () => {
-  const typed = ["demo", "10.2.0.10", "", "", "", "", "", "", "", "make", "yes", "a password"];
+  const typed = ["demo", "10.2.0.10", "", "", "", "", "", "", "", "", "make", "yes", "a password"];
   const prompter = typingPrompter([...typed, "no"]);
   const refuse = () => Promise.reject(new ConnectionError("unreachable", "connection refused"));
   const ssh: Ssh = {
@@ -118,7 +120,7 @@ Deno.test("init keeps your answers if the new SSH key cannot be copied", async (
 });
 
 Deno.test("init needs no SSH key, and shows the ranges that cannot change later", async () => {
-  const prompter = typingPrompter([...Array(7).fill(""), "usual", "no", "yes"]);
+  const prompter = typingPrompter([...Array(8).fill(""), "usual", "no", "yes"]);
   const { code, stderr } = await runInit(nodes, {}, { prompter });
   assert.equal(code, 0, stderr);
   assert.match(

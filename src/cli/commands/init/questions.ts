@@ -8,6 +8,7 @@ import type { Draft } from "../../../importers/draft.ts";
 import { findFreeRange, ownDefault, type RangeKey } from "../../../importers/free_ranges.ts";
 import { haveNames, parseNodes, type SshConfigHost } from "../../../importers/node_names.ts";
 import { findHostsByRole } from "../../../importers/ssh_config_hosts.ts";
+import { hasMetallb, presetsQuestion, withPool, withPresets } from "./preset_answers.ts";
 
 export interface Known {
   /** A suggestion for the name of the cluster, if there is one. */
@@ -47,6 +48,8 @@ export const initOptions = [
   "podNetwork",
   "serviceNetwork",
   "kubernetesVersion",
+  "addons",
+  "metallbAddresses",
   "loginUser",
   "jumpHost",
 ] as const;
@@ -131,6 +134,19 @@ export const questions: readonly Question[] = [
     isAsked: lacks("kubernetesVersion"),
     // Also the default, because the next hakube has another one.
     apply: (draft, answer) => ({ ...draft, kubernetesVersion: answer }),
+  },
+  {
+    option: "addons",
+    text: presetsQuestion,
+    initial: () => "none",
+    isAsked: lacks("addons"),
+    apply: (draft, answer) => withPresets(draft, answer),
+  },
+  {
+    option: "metallbAddresses",
+    text: "Unused addresses for services, in the nodes' network (e.g. 10.2.0.200-220):",
+    isAsked: (_draft, { answers }) => hasMetallb(answers.get("addons")),
+    apply: (draft, answer, { answers }) => withPool(draft, answer, answers.get("addons")),
   },
   {
     option: "loginUser",

@@ -1,0 +1,40 @@
+import type { AddonInput } from "../../definition/keys/addon_keys.ts";
+import { quote } from "../../definition/quote.ts";
+import { didYouMean } from "../../definition/suggest.ts";
+import { UsageError } from "../../errors.ts";
+import * as entries from "./preset_entries.ts";
+import { traefik } from "./traefik.ts";
+
+/** Entries for `addons` that hakube writes into a definition. From then on they are the user's. */
+const presets: Readonly<Record<string, (addresses: readonly string[]) => AddonInput[]>> = {
+  "metrics-server": () => [entries.metricsServer],
+  "local-storage": () => [entries.localPath, entries.defaultStorage],
+  "metallb": (addresses) => [entries.metallb, entries.addressPool(addresses)],
+  "traefik": () => [entries.gatewayApi, traefik],
+};
+
+/** In the order in which they are written. */
+export const presetNames: readonly string[] = Object.keys(presets);
+
+/**
+ * Reads names that are separated by commas or spaces, `all` or `none`.
+ * @throws UsageError for an unknown name
+ */
+export function parsePresets(text: string): string[] {
+  const words = text.split(/[\s,]+/).filter((word) => word !== "" && word !== "none");
+  const unknown = words.find((word) => word !== "all" && !presetNames.includes(word));
+  if (unknown !== undefined) {
+    throw new UsageError(`there is no preset ${quote(unknown)}`, [
+      didYouMean(unknown, presetNames),
+    ]);
+  }
+  return presetNames.filter((name) => words.includes(name) || words.includes("all"));
+}
+
+/** The entries of these presets. @param addresses the ranges for MetalLB */
+export function presetEntries(
+  names: readonly string[],
+  addresses: readonly string[],
+): AddonInput[] {
+  return names.flatMap((name) => presets[name]?.(addresses) ?? []);
+}

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { addonDigest } from "../../src/assets/scripts/addon_files.ts";
+import { sha256 } from "../../src/assets/digest.ts";
+import { definitionPath } from "../errors/installed_site.ts";
+import { secretFile } from "../errors/provocation.ts";
+import { runInProcess } from "../fakes/cli_context.ts";
+import { runInit, textOf } from "../fakes/run_init.ts";
+import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { documentIn } from "../json_documents.ts";
+
+/** Tests the commands for add-ons with simulated nodes. */
+
+const nodes = ["--masters", "10.2.0.10", "--workers", "10.2.0.20"];
+const pool = ["--metallb-addresses", "10.2.0.200-220,fd00::a"];
+
+Deno.test("init and addons add write the same entries, and images lists what they need", async () => {
+  for (const file of ["cluster.yaml", "cluster.json"]) {
+    const whole = await runInit([file, ...nodes, "--addons", "all", ...pool]);
+    const { files } = await runInit([file, ...nodes, "--addons", "metrics-server"]);
+    const run = async (...words: string[]) => (await runInProcess(words, { files })).stdout;
+    const added = documentIn(await run("addons", "add", "all", ...pool, "--json"));
+    assert.deepEqual(added["added"], [
+      ...["local-path", "default-storage", "metallb", "metallb-addresses", "gateway-api"],
+      "traefik",
+    ]);
+    assert.deepEqual(documentIn(await run("addons", "add", "all", "--json"))["added"], []);
+    const text = await textOf(files, file);
+    assert.equal(text, await textOf(whole.files, file));
+    assert.match(text, /10\.2\.0\.200-10\.2\.0\.220"?, "?fd00::a-fd00::a/);
+    const sources = await run("images", "--json");
+    for (const part of ["metallb-0.16.1.tgz", "helm-v3", "library/busybox:latest"]) {
+      assert.ok(sources.includes(part), part);
+    }
+  }
+});
+
+const web = { name: "web", manifest: "./web.yaml", secretFile: "./secret.yaml" };
+const secret = "password: not-for-the-assets\n";
+
+/** A cluster whose definition has one add-on. The records in the cluster are those that `install` gets. */
+async function withAddon() {
+  const cluster = await SimulatedCluster.install();
+  cluster.files.edit("/site/web.yaml", "kind: First\n");
+  secretFile(cluster.files, "/site/secret.yaml", secret);
+  await cluster.edit({ addons: [web] });
+  const { definition } = cluster.plan;
+  const digests = `${definition.addons.map((one) => addonDigest(definition, one))} ${
+    sha256(secret)
+  }`;
+  const install = (records: readonly string[], objects: readonly string[] = []) => {
+    const all = [`web settings manifest default no ${digests} -`, ...records];
+    cluster.answers = {
+      addons: { records: btoa(all.join("\n")), objects: btoa(objects.join("\n")) },
+    };
+  };
+  return { cluster, install };
+}
+
+Deno.test("apply runs one operation for a new add-on, and none if nothing has changed", async () => {
+  const { cluster, install } = await withAddon();
+  assert.match((await cluster.hakube("status")).stdout, /add-on "web" is not installed/);
+  const { code, stderr } = await cluster.hakube("apply", "--yes");
+  assert.deepEqual([code, cluster.runs], [0, ["m0 addons"]], stderr);
+  assert.match(stderr, /install web\n[^]*addons\.sh with names=web\n/);
+  assert.ok(cluster.received.includes("kind: First\n"));
+  install([]);
+  assert.match((await cluster.hakube("apply", "--yes")).stderr, /already matches/);
+  assert.deepEqual(cluster.runs, []);
+  for (const [path, { bytes }] of cluster.files.files) {
+    if (path.includes("/assets/")) assert.doesNotMatch(new TextDecoder().decode(bytes), /not-for-/);
+  }
+});
+
+Deno.test("a changed file of an add-on is in diff and in the plan", async () => {
+  const { cluster, install } = await withAddon();
+  install([]);
+  secretFile(cluster.files, "/site/secret.yaml", "password: other\n");
+  assert.match((await cluster.hakube("apply", "--dry-run")).stderr, /web: it has another secret/);
+  cluster.files.edit("/site/web.yaml", "kind: Second\n");
+  assert.match((await cluster.hakube("diff")).stdout, /^-kind: First\n\+kind: Second$/m);
+  const plan = await cluster.hakube("apply", "--dry-run", "--render");
+  assert.match(plan.stderr, /change web: it has another manifest/);
+  assert.match((await cluster.hakube("inspect")).stdout, /add-ons +web/);
+});
+
+Deno.test("commands that apply no add-on do not need its secret file", async () => {
+  const { cluster } = await withAddon();
+  cluster.files.files.delete("/site/secret.yaml");
+  assert.equal((await cluster.hakube("certs", "renew", "--yes")).code, 0);
+  assert.match((await cluster.run(["apply", definitionPath], {})).stderr, /error: secretFile of/);
+});
+
+Deno.test("removal needs its flag, and lists what goes and what stays", async () => {
+  const { cluster, install } = await withAddon();
+  await cluster.hakube("apply", "--yes");
+  const [app, claim, found] = [
+    "apps/v1 Deployment a b",
+    "v1 PersistentVolumeClaim a b",
+    "v1 X - c",
+  ];
+  install([
+    ...[app, claim, found, "v1 Gone a b"].map((object) => `web objects ${object}`),
+    `web found ${found}`,
+    "flux settings manifest default yes digest - -",
+  ], [`waiting delete ${app}`, `ready keep ${claim}`, `ready delete ${found}`]);
+  await cluster.edit({ addons: undefined });
+  const kept = await cluster.hakube("apply", "--yes");
+  assert.match(kept.stderr, /"web" is in the cluster, .*; to remove it, add --remove-addons/);
+  assert.deepEqual(cluster.runs, []);
+  const { stderr } = await cluster.hakube("apply", "--yes", "--remove-addons");
+  assert.deepEqual(stderr.split("\n").slice(2, 7).map((line) => line.trim()), [
+    "forget flux: it was handed over, so all its objects stay",
+    "remove web:",
+    "delete Deployment a/b",
+    "keep PersistentVolumeClaim a/b: it can hold data",
+    "keep X c: it was there before",
+  ]);
+  assert.deepEqual(cluster.runs, ["m0 addons"]);
+});
