@@ -1,3 +1,4 @@
+import { addonScenarios } from "./addon_scenarios.ts";
 import { adoptScenarios } from "./adopt_scenarios.ts";
 import { applyScenarios } from "./apply_scenarios.ts";
 import { compatibilityScenarios } from "./compatibility_scenarios.ts";
@@ -36,6 +37,7 @@ export const labScenarios: readonly Scenario[] = [
   ...virtualIpScenarios,
   ...ipv6Scenarios,
   ...networkScenarios,
+  ...addonScenarios,
   ...sizeScenarios,
   ...snapshotScenarios,
   ...oldSnapshotScenarios,

@@ -1,0 +1,3 @@
+replicas: 1
+volume: true
+delay: 0
