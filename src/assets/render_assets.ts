@@ -285,7 +285,8 @@ function randomId(random: Random): string {
  * The .gitignore of the assets directory. It ignores everything except for files that never contain secrets, so that an
  * unexpected file is ignored too.
  */
-function gitignoreText({ definition: { scriptsDir, sshKeysDir }, cas }: ClusterPlan): string {
+function gitignoreText({ definition, cas }: ClusterPlan): string {
+  const { scriptsDir, sshKeysDir, addons } = definition;
   return [
     gitignoreTitle,
     "*",
@@ -293,6 +294,7 @@ function gitignoreText({ definition: { scriptsDir, sshKeysDir }, cas }: ClusterP
     "!/.gitignore",
     `!/${scriptsDir}/*.sh`,
     `!/${scriptsDir}/cluster/*.sh`,
+    ...(addons.length === 0 ? [] : [`!/${scriptsDir}/cluster/addons/**`]),
     `!/${scriptsDir}/lib/**/*.sh`,
     `!/${sshKeysDir}/*.pub`,
     ...cas.map(({ certificatePath }) => `!/${certificatePath}`),

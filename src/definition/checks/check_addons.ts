@@ -23,6 +23,7 @@ export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Fin
       ...checkKeys(path, addon),
       ...checkChart([...path, "chart"], addon.chart, facts),
       ...checkManifest([...path, "manifest"], addon.manifest, facts),
+      ...checkSecretFile([...path, "secretFile"], addon.secretFile, draft, facts),
       ...checkTimeout([...path, "timeout"], addon.timeout),
     ];
   });
@@ -112,6 +113,22 @@ function checkManifestFile(path: JsonPath, file: string, facts: DefinitionFacts)
   if (!hasSecret) return [];
   const message = `manifest ${quote(file)} has a Secret, but hakube diff and inspect show it`;
   return [warningAt(path, "addon-secret", message, "move the Secret into secretFile")];
+}
+
+/** Local charts and manifests are copied into the assets, which many users keep in Git. */
+function checkSecretFile(
+  path: JsonPath,
+  file: string | undefined,
+  { addons = [] }: DefinitionDraft,
+  { localPath }: DefinitionFacts,
+): Finding[] {
+  if (file === undefined) return [];
+  const source = addons.map((addon) => addon?.chart ?? addon?.manifest).find((one) =>
+    typeof one === "string" && `${localPath(file)}/`.startsWith(`${localPath(one)}/`)
+  );
+  if (source === undefined) return [];
+  const message = `secretFile ${quote(file)} would be copied into the assets with ${quote(source)}`;
+  return [errorAt(path, "secret-in-addon", message, "move it next to the definition")];
 }
 
 function checkDownload(path: JsonPath, url: string | undefined): Finding[] {

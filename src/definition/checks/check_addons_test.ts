@@ -57,5 +57,9 @@ Deno.test("local charts and manifests are checked", () => {
     });
   assert.deepEqual([chart("Chart.yaml"), chart("", 0x1f, 0x8b)], ["", ""]);
   for (const path of ["values.yaml", ""]) assert.equal(chart(path), "addon-file /chart");
+  const localChart = () => ({ files: new Map([["Chart.yaml", new Uint8Array()]]) });
+  const secret = (secretFile: string) =>
+    rules({ name: "web", chart: "./web", secretFile }, { localChart });
+  assert.deepEqual(["./web.yaml", "./web/a.yaml"].map(secret), ["", "secret-in-addon /secretFile"]);
   assert.equal(rules({ name: "web", chart: "./none" }), "addon-file /chart");
 });
