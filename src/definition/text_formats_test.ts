@@ -238,6 +238,15 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
     accepts: ["eu-central-1", "garage"],
     rejects: ["", "-a", "EU", "a b"],
   },
+  "addon-name": {
+    accepts: ["web", "a-1", "a".repeat(53)],
+    rejects: ["Web", "a.b", "a".repeat(54)],
+  },
+  "namespace": { accepts: ["kube-system", "a".repeat(63)], rejects: ["-a", "a_b", "a.b"] },
+  "image": {
+    accepts: ["localhost:5000/a:1", `quay.io/a/b-c:v1.0@sha256:${"ab".repeat(32)}`],
+    rejects: ["nginx:1", "library/nginx:1", "quay.io/a/b", "quay.io/a:1 x"],
+  },
   "preflight-id": {
     accepts: ["os", "etcd-disk"],
     rejects: ["", "NumCPU", "a,b", "a_b", "1a"],

@@ -29,6 +29,7 @@ const facts: DefinitionFacts = {
   isTooLarge: () => false,
   hasSecretFile: () => true,
   localPath: (reference) => reference,
+  localChart: () => ({}),
   hookText: (reference) => hookTexts.get(reference),
 };
 

@@ -37,14 +37,6 @@ Deno.test("names of add-ons are unique, also in mirrors.manifests", () => {
   ]);
 });
 
-Deno.test("images have a registry and a tag", () => {
-  const good = ["localhost:5000/a:1", `quay.io/a/b-c:v1.0@sha256:${download.sha256}`];
-  assert.equal(rules({ ...web, images: good }), "");
-  for (const image of ["nginx:1", "library/nginx:1", "quay.io/a/b", "quay.io/a:1 x"]) {
-    assert.equal(rules({ ...web, images: [image] }), "image /images/0", image);
-  }
-});
-
 Deno.test("local charts and manifests are checked", () => {
   const manifest = (text: string | undefined) =>
     rules({ name: "web", manifest: "./web.yaml" }, { fileText: () => text });
