@@ -57,6 +57,7 @@ Deno.test("checkDefinition() applies every default", () => {
     trustedCAs: [],
     encryptionAtRest: true,
     audit: true,
+    addons: [],
     autoscaling: undefined,
   });
   deepEqual(masters, [{
