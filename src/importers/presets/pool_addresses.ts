@@ -12,7 +12,7 @@ const example = "write unused addresses in the network of the nodes, such as 10.
  */
 export function parsePoolAddresses(text: string, used: readonly string[]): string[] {
   const words = text.split(/[\s,]+/).filter((word) => word !== "");
-  if (words.length === 0) throw new UsageError("MetalLB needs addresses for services", [example]);
+  if (words.length === 0) throw new UsageError("the preset metallb needs addresses", [example]);
   return words.map((word) => {
     const [first, last] = parseRange(word);
     const taken = used.find((address) =>
