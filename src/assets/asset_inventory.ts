@@ -1,4 +1,5 @@
 import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
+import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 
 /** A file that `render` manages in the assets directory. */
@@ -42,6 +43,11 @@ export function assetInventory(plan: ClusterPlan, shared: readonly string[] = []
     ...plan.certificates.flatMap((certificate) => [
       file(certificate.keyPath, "derived", secretMode),
       file(certificate.certificatePath, "derived", publicMode),
+    ]),
+    ...(plan.definition.pack === undefined ? [] : [
+      file(mirrorAssets.caKey, "source", secretMode),
+      file(mirrorAssets.ca, "derived", publicMode),
+      file(mirrorAssets.password, "source", secretMode),
     ]),
     ...shared.map((path) => file(path, "shared", publicMode)),
     ...plan.nodes.flatMap(({ node: { nodeName } }) => [

@@ -28,6 +28,7 @@ import { assertFixedSettings } from "./cluster_settings.ts";
 import { definitionDigest } from "./definition_digest.ts";
 import { keepVersions } from "./kept_defaults.ts";
 import { manifestFormat, manifestText } from "./manifest.ts";
+import { ensureMirrorSecrets } from "./mirror_secrets.ts";
 import { assertNotRenamed, nodeAddresses } from "./node_addresses.ts";
 import { handleOrphans, type Orphans, removeLeftovers, removeSecrets } from "./orphans.ts";
 import type { ScriptRenderer } from "./render_script.ts";
@@ -187,6 +188,7 @@ async function ensurePermanentSecrets(
 ): Promise<PermanentSecrets> {
   await ensureSharedSecrets(secrets, ports.random);
   const cas = await ensureCAs(secrets, plan, ports);
+  if (plan.definition.pack !== undefined) await ensureMirrorSecrets(secrets, ports);
   const sshKeys = await mapLimit(
     plan.nodes,
     fileConcurrency,

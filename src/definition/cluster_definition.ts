@@ -31,6 +31,8 @@ export interface ClusterDefinition {
   readonly addons: readonly Addon[];
   readonly loadBalancer: LoadBalancer;
   readonly mirrors: Mirrors;
+  /** undefined: nodes download from the projects, or from `mirrors`. */
+  readonly pack?: Pack | undefined;
   /** undefined: nodes connect directly. */
   readonly proxy: Proxy | undefined;
   /** CAs that nodes trust in addition to those of their operating system. */
@@ -198,6 +200,16 @@ export interface Mirrors {
   readonly manifests: Readonly<Record<string, Mirror>>;
   /** By registry, for example `registry.k8s.io`. */
   readonly images: Readonly<Record<string, Mirror>>;
+}
+
+/** The file of `hakube pack`, which the masters serve to the nodes. */
+export interface Pack {
+  /** As written. Only commands that upload it read it. */
+  readonly file: string;
+  /** Lowercase hex. */
+  readonly sha256: string;
+  /** Where `hakube pack` downloads: the definition's `mirrors` as written. A plan has only those that nodes use. */
+  readonly packedFrom: Mirrors;
 }
 
 /** Snapshots of etcd that the masters take on a schedule. */

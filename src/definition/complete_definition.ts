@@ -44,6 +44,7 @@ export function completeDefinition(
   facts: CompletionFacts,
 ): ClusterDefinition {
   const address = input.masters[0]?.privateIP;
+  const mirrors = completeMirrors(input.mirrors ?? {}, facts);
   return {
     clusterName: input.clusterName ?? defaults.clusterName,
     masterFQDNs: [...new Set((input.masterFQDNs ?? []).map((name) => name.toLowerCase()))],
@@ -64,7 +65,10 @@ export function completeDefinition(
     hooks: completeHooks(input, facts),
     addons: (input.addons ?? []).map((addon) => completeAddon(addon, facts)),
     loadBalancer: completeLoadBalancer(input),
-    mirrors: completeMirrors(input.mirrors ?? {}, facts),
+    mirrors,
+    ...(input.pack && {
+      pack: { ...input.pack, sha256: input.pack.sha256.toLowerCase(), packedFrom: mirrors },
+    }),
     proxy: completeProxy(input),
     trustedCAs: completeTrustedCAs(input, facts),
     encryptionAtRest: input.encryptionAtRest ?? defaults.encryptionAtRest,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { addonSchema } from "./keys/addon_keys.ts";
 import { object, optional, required } from "./keys/key.ts";
-import { mirrorsSchema } from "./keys/mirror_keys.ts";
+import { mirrorsSchema, packExample, packSchema } from "./keys/mirror_keys.ts";
 import * as nested from "./keys/nested_keys.ts";
 import { loginKeys, nodeSchema, systemKeys } from "./keys/node_keys.ts";
 import { text } from "./text_formats.ts";
@@ -194,6 +194,13 @@ const mirrors = optional(mirrorsSchema, {
   },
 });
 
+const pack = optional(packSchema, {
+  meaning: "The file of `hakube pack`. The masters serve it to all nodes. Of `mirrors`, nodes " +
+    "then use only checksums, fingerprints, and `images` for what the file lacks. " +
+    "See [air-gapped.md](../air-gapped.md).",
+  example: packExample,
+});
+
 const kubeadmKeys = {
   kubeadm: optional(nested.kubeadmSchema, {
     meaning: "Settings for kubeadm, merged into those of hakube: objects are merged, lists are " +
@@ -224,7 +231,7 @@ export const sections = {
   "Directories in the assets": directoryKeys,
   "Hooks and cloud provider": { hooks },
   "Proxy and trusted CAs": siteKeys,
-  "Mirrors": { mirrors },
+  "Mirrors": { mirrors, pack },
   "kubeadm and preflight checks": kubeadmKeys,
 };
 

@@ -80,17 +80,46 @@ export function registryHosts(definition: ClusterDefinition): PlannedFile[] {
  * @param credentials sent with every request (containerd: docs/hosts.md, "header field")
  */
 export function hostsToml(registry: string, mirror: Mirror, credentials?: Credentials): string {
-  const access = {
-    // Otherwise containerd would add another /v2 at the end.
-    ...(registryApi(mirror.url) === mirror.url ? { override_path: true } : {}),
-    ...(mirror.ca === undefined ? {} : { ca: `${nodePaths.registryHosts}/${registry}/ca.crt` }),
-    ...(credentials === undefined ? {} : { header: { Authorization: basicLogin(credentials) } }),
-  };
+  const access = accessTo(registry, mirror, credentials);
   return writtenByHakube + stringify({
     server: mirror.url,
     // How to use the server. The host needs it again below.
     ...access,
     host: { [mirror.url]: { capabilities: ["pull", "resolve"], ...access } },
+  });
+}
+
+function accessTo(registry: string, mirror: Mirror, credentials: Credentials | undefined): object {
+  return {
+    // Otherwise containerd would add another /v2 at the end.
+    ...(registryApi(mirror.url) === mirror.url ? { override_path: true } : {}),
+    ...(mirror.ca === undefined ? {} : { ca: `${nodePaths.registryHosts}/${registry}/ca.crt` }),
+    ...(credentials === undefined ? {} : { header: { Authorization: basicLogin(credentials) } }),
+  };
+}
+
+/**
+ * containerd's `hosts.toml` for a registry with images in the pack. It asks the masters in this order, for each layer
+ * again, so a silent one must cost little time. containerd 2.0 ignores that limit.
+ * @param next has the images that the pack lacks; default: the registry itself
+ */
+export function packHostsToml(
+  registry: string,
+  masters: readonly string[],
+  credentials: Credentials,
+  next?: { readonly mirror: Mirror; readonly login: Credentials | undefined },
+): string {
+  const hosts = masters.map((url, index) => [`${url}/v2/${registry}`, {
+    capabilities: ["pull", "resolve"],
+    override_path: true,
+    // The last one is for nodes on a slow line.
+    dial_timeout: index < masters.length - 1 ? "500ms" : "2s",
+    ca: nodePaths.mirrorCA,
+    header: { Authorization: basicLogin(credentials) },
+  }]);
+  return writtenByHakube + stringify({
+    ...(next && { server: next.mirror.url, ...accessTo(registry, next.mirror, next.login) }),
+    host: Object.fromEntries(hosts),
   });
 }
 

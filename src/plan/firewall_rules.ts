@@ -4,6 +4,7 @@ import {
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
+import { mirrorPort } from "./site/pack_server.ts";
 
 /** Connections that the firewall of a node has to accept. */
 export interface FirewallRule {
@@ -42,6 +43,7 @@ export function firewallRules(
       ? [{ ...any, direction: "in", protocol: "tcp", ports: "6443" } as const]
       : []),
     ...into("tcp", "2379:2380", masters),
+    ...(role === "master" && definition.pack ? into("tcp", `${mirrorPort}`, others) : []),
     ...(loadBalancer.type === "keepalived"
       ? masters.map(({ privateIP: from }) =>
         ({ ...any, direction: "in", protocol: "vrrp", from }) as const

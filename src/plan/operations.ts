@@ -10,7 +10,9 @@ const sharedKeys = (secret: PlannedSecret): boolean =>
 /** The certificates that hakube issues for the node in each run. */
 const ownCertificates = ({ source }: PlannedSecret): boolean => isIssuedPerRun(source);
 
-const mirrorLogins = ({ source }: PlannedSecret): boolean => source.kind.endsWith("-login");
+/** What a node needs to download, and a master to serve the pack. */
+const mirrorLogins = ({ source: { kind }, installAs }: PlannedSecret): boolean =>
+  kind.endsWith("-login") || kind === "mirror-certificate" || installAs?.step === "mirror";
 
 /** The certificates and keys of a master, and the logins for what it downloads. */
 const masterSecrets = (secret: PlannedSecret): boolean =>
@@ -30,6 +32,7 @@ const operations = {
   uncordon_nodes: noSecrets,
   plan_reboot: noSecrets,
   reboot_node: noSecrets,
+  start_mirror: mirrorLogins,
   upgrade_etcd: mirrorLogins,
   upgrade_node: (secret) => mirrorLogins(secret) || ownCertificates(secret),
   load_balancer: noSecrets,

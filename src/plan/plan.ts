@@ -49,7 +49,7 @@ export interface PlannedSecret {
 
 export interface InstalledSecret {
   /** The step that installs it, as in `lib/steps/`. */
-  readonly step: "packages" | "containerd" | "pki" | "snapshots";
+  readonly step: "mirror" | "packages" | "containerd" | "pki" | "snapshots";
   /** Absolute, on the node. */
   readonly path: string;
   readonly mode: "0600" | "0644";
@@ -68,6 +68,10 @@ export type SecretSource =
   | { readonly kind: "discovery"; readonly nodeName: string }
   /** The kubelet's key, and the certificate by which API servers recognize the node. */
   | { readonly kind: "node-certificate"; readonly node: NodeDefinition }
+  /** The certificate and the key with which a master serves the pack. */
+  | { readonly kind: "mirror-certificate"; readonly node: NodeDefinition }
+  /** The login to the masters' mirrors, with the password from the assets. */
+  | { readonly kind: "pack-login" } & MirrorLogin
   /** The user's configuration file for the cloud provider. */
   | { readonly kind: "cloud-config" }
   /** The user's secret file for an add-on. */
@@ -83,6 +87,12 @@ export type SecretSource =
     readonly credentialsFile: string;
     readonly registry: string;
   };
+
+/** The login to the masters' mirrors, in the format of one program. */
+export type MirrorLogin =
+  | { readonly format: "curl" | "dnf" | "nginx" }
+  | { readonly format: "apt"; readonly urls: readonly string[] }
+  | { readonly format: "containerd"; readonly urls: readonly string[]; readonly registry: string };
 
 export type CAName = "etcd" | "kubernetes" | "front-proxy";
 

@@ -27,15 +27,20 @@ import { findRelease, type Release } from "./release_catalog.ts";
 import { snapshotFiles } from "./scheduled_snapshots.ts";
 import { aptConfiguration } from "./site/apt_configuration.ts";
 import { mirrorCAs } from "./site/mirror_access.ts";
+import { mirrorFiles, mirrorSecrets } from "./site/pack_mirror.ts";
+import { originalMirrors } from "./sources/original_mirrors.ts";
+import { plannedSources } from "./sources/planned_sources.ts";
 import { toYaml } from "./yaml_documents.ts";
 
 /**
  * Plans what each node gets.
- * @param definition must be checked, so that its Kubernetes version is in the release catalog
+ * @param checked its Kubernetes version must be in the release catalog
  * @throws Error if the version is not in the catalog
  */
-export function planCluster(definition: ClusterDefinition): ClusterPlan {
+export function planCluster(checked: ClusterDefinition): ClusterPlan {
+  const definition = withNodeMirrors(checked);
   const release = getRelease(definition);
+  const registries = packedRegistries(definition, release);
   const nodes = allNodes(definition);
   // Created once for all nodes with the same package manager, because there may be thousands.
   const shared = new Map(
@@ -47,11 +52,13 @@ export function planCluster(definition: ClusterDefinition): ClusterPlan {
     release,
     cas: planCAs(definition),
     certificates: planCertificates(definition),
-    nodes: nodes.map((node) => ({
-      node,
-      files: [...shared.get(node.packageManager) ?? [], ...nodeFiles(definition, release, node)],
-      secrets: planSecrets(definition, node),
-    })),
+    nodes: nodes.map((node) =>
+      withPack(definition, registries, {
+        node,
+        files: [...shared.get(node.packageManager) ?? [], ...nodeFiles(definition, release, node)],
+        secrets: planSecrets(definition, node),
+      })
+    ),
   };
 }
 
@@ -59,13 +66,43 @@ export function planCluster(definition: ClusterDefinition): ClusterPlan {
 export function planNewWorker(definition: ClusterDefinition): NodePlan {
   const release = getRelease(definition);
   const node = newWorker(definition);
-  return {
+  return withPack(definition, packedRegistries(definition, release), {
     node,
     files: [
       ...sharedFiles(definition, release, node.packageManager),
       ...nodeFiles(definition, release, node),
     ],
     secrets: planSecrets(definition, node).filter(({ source }) => !isIssuedPerRun(source)),
+  });
+}
+
+/** A pack has each file under the URL of its project, wherever it came from. */
+function withNodeMirrors(definition: ClusterDefinition): ClusterDefinition {
+  if (definition.pack === undefined) return definition;
+  const { images } = definition.mirrors;
+  return { ...definition, mirrors: { ...originalMirrors(definition), images } };
+}
+
+function packedRegistries(definition: ClusterDefinition, release: Release): string[] {
+  if (definition.pack === undefined) return [];
+  const { images } = plannedSources({ definition, release });
+  return [...new Set(images.map(({ registry }) => registry))];
+}
+
+/** Adds the access to the masters' mirrors. It replaces the `hosts.toml` of these registries. */
+function withPack(
+  definition: ClusterDefinition,
+  registries: readonly string[],
+  plan: NodePlan,
+): NodePlan {
+  if (definition.pack === undefined) return plan;
+  const { node, files, secrets } = plan;
+  const added = mirrorSecrets(definition, node, registries);
+  const replaced = new Set(added.flatMap(({ installAs }) => installAs?.path ?? []));
+  return {
+    node,
+    files: [...files.filter(({ path }) => !replaced.has(path)), ...mirrorFiles(node)],
+    secrets: [...secrets.filter(({ installAs }) => !replaced.has(installAs?.path ?? "")), ...added],
   };
 }
 

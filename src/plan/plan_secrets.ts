@@ -56,7 +56,7 @@ const kubernetesCA: readonly string[] = [assetPaths.kubernetesCA, assetPaths.kub
 
 /** Whether hakube issues it for each run, and does not keep it. */
 export function isIssuedPerRun({ kind }: SecretSource): boolean {
-  return kind === "discovery" || kind === "node-certificate";
+  return kind === "discovery" || kind === "node-certificate" || kind === "mirror-certificate";
 }
 
 /** Whether this is a certificate, or the key of one. */

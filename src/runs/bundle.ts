@@ -7,6 +7,7 @@ import { earlierRelease } from "../assets/earlier_releases/scripts.ts";
 import { parseEncryptionKeys } from "../assets/encryption_keys.ts";
 import { issueNodeCertificate } from "../assets/kubernetes_ca.ts";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
+import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
@@ -26,8 +27,10 @@ import {
   curlLogin,
   dnfLogin,
 } from "../plan/site/mirror_access.ts";
+import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import type { Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
+import { mirrorLoginText } from "./mirror_login.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
 export interface RunSettings {
@@ -152,20 +155,43 @@ async function secretBytes(
     }
     case "node-certificate":
       return encode(await issueNodeCertificate(assets, plan.definition, source.node, ports));
+    case "mirror-certificate":
+      return encode(await issueMirrorCertificate(assets, source.node, ports));
     case "cloud-config":
       return wasRead(sources.cloudConfig, "cloudProviderConfig");
     case "addon-file":
       return wasRead(sources.addonFiles?.get(source.addon), `the secretFile of ${source.addon}`);
+    case "pack-login": {
+      const password = await assets.readLine(mirrorAssets.password);
+      return encode(
+        mirrorLoginText(source, password, plan.definition.mirrors, sources.credentials),
+      );
+    }
+    default:
+      return encode(userLoginText(plan, source, findCredentials(source, sources)));
+  }
+}
+
+/** Writes a login from one of the user's files for the program that needs it. */
+function userLoginText(
+  { definition }: ClusterPlan,
+  source: Extract<SecretSource, { readonly credentialsFile: string }>,
+  credentials: Credentials,
+): string {
+  switch (source.kind) {
     case "s3-configuration":
-      return encode(s3Configuration(plan.definition, findCredentials(source, sources)));
+      return s3Configuration(definition, credentials);
     case "curl-login":
-      return encode(curlLogin(findCredentials(source, sources)));
+      return curlLogin(credentials);
     case "dnf-login":
-      return encode(dnfLogin(findCredentials(source, sources)));
+      return dnfLogin(credentials);
     case "apt-login":
-      return encode(aptLoginEntry(source.url, findCredentials(source, sources)));
-    case "registry-login":
-      return encode(registryLogin(plan, source.registry, findCredentials(source, sources)));
+      return aptLoginEntry(source.url, credentials);
+    case "registry-login": {
+      const mirror = definition.mirrors.images[source.registry];
+      if (mirror === undefined) throw new Error(`no mirror of ${source.registry}`);
+      return hostsToml(source.registry, mirror, credentials);
+    }
   }
 }
 

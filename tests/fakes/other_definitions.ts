@@ -3,8 +3,9 @@ import type { ClusterDefinition } from "../../src/definition/cluster_definition.
 import { resolvedDefinition } from "./resolved_definition.ts";
 
 const [master] = resolvedDefinition().masters;
-const { hooks } = resolvedDefinition();
+const { hooks, mirrors } = resolvedDefinition();
 assert.ok(master);
+const pack = { file: "./site.tar", sha256: "0".repeat(64), packedFrom: mirrors };
 const ownHook = { reference: "./x.sh", source: "file", text: "echo hello" } as const;
 
 /** Features that no sample uses. */
@@ -48,5 +49,7 @@ export const otherDefinitions: Readonly<Record<string, Partial<ClusterDefinition
       s3: { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" },
     },
   },
+  "a pack": { pack },
+  "a pack for dnf": { pack, masters: [{ ...master, packageManager: "dnf" }], workers: [] },
   "a single master": { masters: [master], workers: [] },
 };

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { mapLimit } from "../../concurrency.ts";
 import { assetPaths, type CAName, type ClusterPlan, type SecretSource } from "../../plan/plan.ts";
+import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 import type { Files } from "../../ports.ts";
 import { fileConcurrency } from "../asset_inventory.ts";
 import type { RenderPreview } from "../preview_render.ts";
@@ -93,6 +94,7 @@ function sourceAsset(source: SecretSource): string | undefined {
   if (source.kind === "asset") return source.path;
   if (source.kind === "signing-ca") return assetPaths.kubernetesCA;
   if (source.kind === "encryption-config") return assetPaths.encryptionKey;
+  if (source.kind === "pack-login") return mirrorAssets.password;
   return undefined;
 }
 

@@ -14,6 +14,15 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
       "modules, sets sysctls, turns swap off permanently, and waits up to a minute until the clock " +
       "is synchronized. Removes what only an earlier definition had, such as a proxy or snapshots.",
   },
+  mirror: {
+    does: "Installs the CA and the login for the masters' mirrors. A master starts nginx, which " +
+      "serves the pack. A worker waits until one of them answers.",
+    decides: "hakube uploads the pack to the masters before their scripts start.",
+  },
+  "old-packs": {
+    does: "Deletes earlier packs, unless a kubelet has their version or a workload names one of " +
+      "their images.",
+  },
   trust: { does: "Adds your site's CAs to the CAs that the operating system trusts." },
   packages: {
     does: "Adds the repositories of containerd and Kubernetes, and checks the fingerprints of " +

@@ -54,6 +54,7 @@ export const programParts = {
   ],
   addons: ["shared/addon_objects.sh", "sessions/addons.sh"],
   snapshot: ["sessions/snapshot.sh"],
+  pack: ["shared/pack_store.sh", "sessions/pack.sh"],
   availability_probe: ["sessions/availability_probe.sh"],
   authorize_key: ["sessions/authorize_key.sh"],
 } satisfies Readonly<Record<string, readonly string[]>>;
@@ -100,14 +101,18 @@ export function bootParts(
   { role, packageManager }: Pick<NodeDefinition, "role" | "packageManager">,
   joinsItself = false,
 ): string[] {
-  const { hooks, trustedCAs, loadBalancer: { type } } = definition;
+  const { hooks, trustedCAs, pack, loadBalancer: { type } } = definition;
   const isMaster = role === "master";
   return [
     !joinsItself && "load",
-    "environment run shared/wait shared/files shared/download shared/hooks shared/kubectl",
+    "environment run shared/wait shared/files",
+    `shared/download${pack === undefined ? "" : "_from_pack"} shared/hooks shared/kubectl`,
     hooks.preinstall?.source === "bundled" && `steps/${hooks.preinstall.reference}`,
     "steps/host",
     !keepsSwap(definition) && "steps/swap",
+    pack !== undefined && "steps/mirror",
+    pack !== undefined && packageManager === "apt" && "steps/mirror_apt",
+    pack !== undefined && isMaster && "steps/mirror_server shared/pack_store steps/old_packs",
     trustedCAs.length > 0 && "steps/trust",
     `steps/packages steps/${packageManager} steps/signing_keys steps/containerd steps/images`,
     !joinsItself && "steps/containerd_update shared/watch shared/host_process",

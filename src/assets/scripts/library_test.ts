@@ -166,7 +166,7 @@ Deno.test("a list of steps has only commands that list_steps replaces, and names
         run.title,
       );
       const called = /^ {2}(?:step|hook|wait_step|check) +\S+ +\d+ +(.*)/.exec(line)?.[1];
-      if (called === undefined || run.phase === "load_balancer") continue;
+      if (called === undefined || ["load_balancer", "start_mirror"].includes(run.phase)) continue;
       for (const name of called.split(/ +/)) {
         assert.ok(functions.has(name), `${run.title}: ${name}`);
       }
@@ -187,6 +187,9 @@ const optional = new Set([
   ],
   ...["network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
   ...["start_load_balancer", "configure_load_balancer"],
+  ...["mirror_files", "mirror_secrets", "mirror_lists", "mirror_is_usable", "use_mirrors"],
+  ...["install_from_pack", "write_mirror_lists", "pack_apt_options", "machines_may_join"],
+  ...["mirror_server_runs", "start_mirror_server"],
   ...["known_masters_are_reported", "report_known_masters"],
 ]);
 

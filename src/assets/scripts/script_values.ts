@@ -22,6 +22,7 @@ import {
   networkFile,
 } from "../../plan/network/network_downloads.ts";
 import { findNetworkProvider, needsKubeProxy } from "../../plan/network/network_providers.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
 import { coreDNSPatch, keepsSwap } from "../../plan/node_settings.ts";
 import { etcdDownload, packageSources } from "../../plan/package_sources.ts";
 import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
@@ -29,6 +30,7 @@ import { clusterRenewalDays, leafValidityHours } from "../../plan/plan_certifica
 import { removedNodeMessage } from "../../plan/removed_nodes.ts";
 import { bucketLists, snapshotTurns } from "../../plan/scheduled_snapshots.ts";
 import { curlOptions, mirrorCAPath } from "../../plan/site/mirror_access.ts";
+import { dnfOptionsPath, mirrorUrls } from "../../plan/site/pack_mirror.ts";
 import { proxyEnvironment } from "../../plan/site/proxy.ts";
 import { kubernetesImages } from "../../plan/sources/kubernetes_images.ts";
 import { verifyBytes, verifyNamespace, verifyPort } from "../../plan/verify_documents.ts";
@@ -59,6 +61,19 @@ export function nodeValues(
       transient_secrets: transient.map(({ bundlePath }) => bundlePath),
     }),
     ...(role === "master" ? masterValues(definition, node) : []),
+    ...packValues(definition, node),
+  ];
+}
+
+function packValues(definition: ClusterDefinition, node: NodeDefinition): ValueGroup[] {
+  const { pack, mirrors: { images } } = definition;
+  if (pack === undefined) return [];
+  return [
+    group("The pack, the masters that serve it, and where containerd looks for other images", {
+      pack_sha256: pack.sha256,
+      pack_mirrors: mirrorUrls(definition, node),
+      other_registries: Object.entries(images).map(([registry, { url }]) => `${registry}=${url}`),
+    }),
   ];
 }
 
@@ -153,7 +168,11 @@ function repositoryValues(definition: ClusterDefinition, node: NodeDefinition): 
   const proxy = proxyEnvironment(definition).map(([name, value]) => `${name}=${value}`);
   const forDnf = (name: "kubernetes" | "containerd"): Record<string, string> => {
     const mirror = definition.mirrors[`${name}Packages`];
-    return node.packageManager !== "dnf" ? {} : {
+    if (node.packageManager !== "dnf") return {};
+    if (definition.pack) {
+      return { [`${name}_ca`]: nodePaths.mirrorCA, [`${name}_login`]: dnfOptionsPath };
+    }
+    return {
       [`${name}_ca`]: mirror?.ca === undefined ? "" : mirrorCAPath(`${name}Packages`),
       [`${name}_login`]: mirror?.credentialsFile === undefined ? "" : `mirrors/${name}.dnf`,
     };

@@ -87,3 +87,18 @@ export const mirrorsSchema = object({
     example: { "registry.k8s.io": "https://images.example:5000" },
   }),
 });
+
+/** The smallest value of `pack`. */
+export const packExample = { file: "./site.tar", sha256: checksum.example };
+
+/** The keys of `pack`. */
+export const packSchema = object({
+  file: required(text("key-path"), {
+    meaning: "The file, relative to the definition. It is only needed while a master lacks it.",
+    example: packExample.file,
+  }),
+  sha256: required(text("sha256"), {
+    meaning: "Its SHA-256, which `hakube pack` prints.",
+    example: packExample.sha256,
+  }),
+});

@@ -124,5 +124,7 @@ export function dnfLogin({ user, password }: Credentials): string {
 
 /** An entry for apt_auth.conf(5) that applies to everything below the mirror's URL. */
 export function aptLoginEntry(url: string, { user, password }: Credentials): string {
-  return `# Written by hakube.\nmachine ${url} login ${user} password ${password}\n`;
+  // apt compares an IPv6 address without its brackets, even if a port follows.
+  const machine = url.replace(/\/\/\[(.*?)\]/, "//$1");
+  return `# Written by hakube.\nmachine ${machine} login ${user} password ${password}\n`;
 }

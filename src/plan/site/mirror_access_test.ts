@@ -55,3 +55,8 @@ Deno.test("curlLogin() and aptLoginEntry() escape special characters as curl and
     /^machine https:\/\/m\/kubernetes login ann password p"a\\ss$/m,
   );
 });
+
+Deno.test("aptLoginEntry() writes an IPv6 address in the form that apt matches", () => {
+  const entry = aptLoginEntry("https://[fd00::10]:8008/deb", { user: "me", password: "word" });
+  assert.match(entry, /^machine https:\/\/fd00::10:8008\/deb login me /m);
+});

@@ -60,9 +60,12 @@ export const distributionPackages = {
   },
 } as const;
 
+/** The web server with which masters serve a pack. */
+export const webServerPackages = { apt: "nginx", dnf: "nginx-core" } as const;
+
 /** The packages that nodes install from their distribution if they are missing. */
 export function neededDistributionPackages(
-  { loadBalancer, snapshots }: ClusterDefinition,
+  { loadBalancer, snapshots, pack }: ClusterDefinition,
   packageManager: PackageManager,
 ): string[] {
   const { programs, kubernetes, snapshots: backup } = distributionPackages[packageManager];
@@ -71,5 +74,6 @@ export function neededDistributionPackages(
     ...kubernetes,
     ...loadBalancerPackages[loadBalancer.type],
     ...(snapshots === undefined ? [] : backup),
+    ...(pack === undefined ? [] : [webServerPackages[packageManager]]),
   ].toSorted();
 }

@@ -52,7 +52,7 @@ export interface PackageRepository {
 }
 
 /** Lists everything that an air-gapped site must mirror, with the same code that renders the boot scripts. */
-export function plannedSources(plan: ClusterPlan): PlannedSources {
+export function plannedSources(plan: Pick<ClusterPlan, "definition" | "release">): PlannedSources {
   const { definition } = plan;
   const managers = [...new Set(allNodes(definition).map(({ packageManager }) => packageManager))];
   return {

@@ -13,6 +13,7 @@ clean_steps() {
   step kubernetes    600 kubernetes_is_gone         remove_kubernetes
   step etcd          300 etcd_is_gone               remove_etcd
   step network       120 network_is_gone            remove_network
+  step mirror         60 mirror_is_gone             remove_mirror
   step firewall      300 firewall_is_closed         close_firewall
   step files          60 files_are_gone             remove_files
   step packages      900 packages_are_as_requested  purge_packages
@@ -94,6 +95,24 @@ require_removed_member() {
   if awk -F'\t' -v url="$peer_url" -v name="$node_name" '$3 == url || $5 == name' <<<"$members" | grep .; then
     die 'this master is still an etcd member, so its data was not deleted'
   fi
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# mirror: removes the packs and their web server, and the logins with which containerd pulls from the masters
+
+readonly mirror_unit=/etc/systemd/system/hakube-mirror.service
+
+mirror_parts() {
+  ls --directory $mirror_unit /var/lib/hakube-mirror 2>/dev/null || true
+  grep --files-with-matches --no-messages /etc/hakube/pack/ /etc/containerd/certs.d/*/hosts.toml || true
+}
+
+mirror_is_gone() { [ -z "$(mirror_parts)" ] || die "these files still exist: $(mirror_parts)"; }
+
+remove_mirror() {
+  if [ -e $mirror_unit ]; then systemctl disable --quiet --now hakube-mirror; fi
+  mirror_parts | xargs --delimiter='\n' --no-run-if-empty rm -r
+  systemctl daemon-reload
 }
 
 # ---------------------------------------------------------------------------------------------------------

@@ -11,6 +11,9 @@ use operations/parts/etcd_new_data.sh
 
 restore_prepare_steps() {
   step host           900 host_is_prepared        prepare_host
+  if declare -F mirror_secrets >/dev/null && [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
+    step mirror         900 mirror_is_usable        use_mirrors
+  fi
   if declare -F ca_files >/dev/null; then
     step trust          120 cas_are_trusted         trust_cas
   fi

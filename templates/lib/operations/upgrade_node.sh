@@ -10,6 +10,9 @@ upgrade_node_steps() {
   if is_master && [ "$has_own_patches" = no ]; then # kubeadm would also list the patches
     wait_step manifests   60 assert_no_manual_settings
   fi
+  if declare -F mirror_secrets >/dev/null; then
+    step mirror            900 mirror_is_usable           use_mirrors
+  fi
   step kubeadm           900 kubeadm_is_current         upgrade_kubeadm
   if is_master; then
     step administrator      60 root_is_administrator      make_root_administrator

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Part of the step host: removes what an earlier definition has installed, and this one no longer has. That can be
-# a proxy, CAs, mirrors, a load balancer, snapshots or autoscaling.
+# a proxy, CAs, mirrors, a pack, a load balancer, snapshots or autoscaling.
 
 # Prints the files that hakube may have written, and that this script does not list.
 leftovers() {
@@ -8,8 +8,8 @@ leftovers() {
   listed=$'\n'$(listed_paths)$'\n'
   for file in /etc/apt/apt.conf.d/80hakube /etc/apt/auth.conf.d/hakube-*.conf /etc/hakube/mirrors/*.crt \
     "$trusted_cas"/hakube-*.crt /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
-    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,s3.curl,s3-ca.crt,autoscaling.yaml} \
-    /etc/systemd/system/hakube-{{api-proxy,api-failover,snapshot,autoscaling}.service,snapshot.timer}; do
+    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
+    /etc/systemd/system/hakube-{{api-proxy,api-failover,mirror,snapshot,autoscaling}.service,snapshot.timer}; do
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
   done
@@ -19,8 +19,8 @@ leftovers() {
 
 listed_paths() {
   local list
-  for list in {ca,package,containerd,load_balancer,snapshot,autoscaling}_files; do if_listed "$list" print_file_path; done
-  for list in {package,containerd,snapshot}_secrets; do if_listed "$list" print_secret_path; done
+  for list in {ca,mirror,package,containerd,load_balancer,snapshot,autoscaling}_files; do if_listed "$list" print_file_path; done
+  for list in {mirror,package,containerd,snapshot}_secrets; do if_listed "$list" print_secret_path; done
 }
 
 is_from_hakube() { grep --quiet --no-messages --line-regexp '# Written by hakube.' "$1"; } # FILE
@@ -32,7 +32,9 @@ remove_leftovers() {
   if [[ $files == */hakube-api-proxy* ]]; then remove_service hakube-api-proxy /etc/hakube/api-failover.sh; fi
   if [[ $files == */hakube-snapshot.timer* ]]; then remove_service hakube-snapshot.timer /etc/hakube/snapshot.sh; fi
   if [[ $files == */hakube-autoscaling* ]]; then remove_service hakube-autoscaling /etc/hakube/autoscaling.sh; fi
+  if [[ $files == */hakube-mirror* ]]; then remove_service hakube-mirror /var/lib/hakube-mirror; fi
   xargs --delimiter='\n' rm <<<"$files"
+  if [[ $files == */pack/* ]]; then rm -r /etc/hakube/pack; fi
   # keepalived would keep the virtual IP that is already in its memory.
   if [[ $files == */keepalived/* ]]; then systemctl disable --quiet --now keepalived; fi
   if [[ $files == *"$trusted_cas"/* ]]; then update_trusted_cas --fresh; fi
@@ -43,7 +45,7 @@ remove_leftovers() {
   fi
 }
 
-remove_service() { # UNIT SCRIPT
+remove_service() { # UNIT ITS-FILES
   systemctl disable --quiet --now "$1"
-  rm -f "$2"
+  rm -rf "$2"
 }

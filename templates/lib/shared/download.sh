@@ -8,3 +8,5 @@ download_once() {
   "${through_proxy[@]}" curl --fail --silent --show-error --location --proto '=http,https' \
     --connect-timeout 10 --max-time 600 "${@:3}" --output "$2" "$1"
 }
+
+repository_location() { echo "$2"; } # NAME URL

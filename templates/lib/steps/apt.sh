@@ -76,7 +76,7 @@ apt() {
 
 # Runs apt with only the cluster's repositories, which no other apt sees. The machine may already use one of
 # them with another key file, and apt refuses to read a repository that is listed with two.
-cluster_apt() { apt "${only_cluster_repositories[@]}" -o APT::Get::List-Cleanup=0 "$@"; }
+cluster_apt() { apt "${pack_apt_options[@]}" "${only_cluster_repositories[@]}" -o APT::Get::List-Cleanup=0 "$@"; }
 
 readonly only_cluster_repositories=(-o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/etc/hakube/apt)
 
@@ -107,7 +107,7 @@ repository() {
   cat <<END
 # Written by hakube.
 Types: deb
-URIs: $2
+URIs: $(repository_location "$1" "$2")
 Suites: $3
 ${4:+Components: $4
 }Architectures: $(dpkg --print-architecture)

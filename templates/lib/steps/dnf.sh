@@ -75,12 +75,12 @@ repositories() {
   # shellcheck source=/dev/null # says which release this is
   . /etc/os-release
   "$1" kubernetes "$kubernetes_key_url" "$kubernetes_fingerprint" "${kubernetes_curl[@]}" <<END
-baseurl=$kubernetes_repository/
+baseurl=$(repository_location kubernetes "$kubernetes_repository/")
 repo_gpgcheck=1$(mirror_options "$kubernetes_ca" "$kubernetes_login")
 END
   # Docker does not say how to check the signature of the list.
   "$1" containerd "$containerd_repository/rhel/gpg" "$containerd_fingerprint" "${containerd_curl[@]}" <<END
-baseurl=$containerd_repository/rhel/${VERSION_ID%%.*}/$(uname --machine)/stable/
+baseurl=$(repository_location containerd "$containerd_repository/rhel/${VERSION_ID%%.*}/$(uname --machine)/stable/")
 repo_gpgcheck=0$(mirror_options "$containerd_ca" "$containerd_login")
 END
 }

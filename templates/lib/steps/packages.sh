@@ -50,6 +50,7 @@ assert_available() {
 # install_from_distribution PACKAGE...: installs missing packages from the repositories that this machine already uses
 install_from_distribution() {
   local package missing=()
+  if_listed install_from_pack "$@"
   for package; do
     if [ -z "$(installed_version "$package")" ]; then missing+=("$package"); fi
   done

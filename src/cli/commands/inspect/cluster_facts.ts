@@ -146,6 +146,8 @@ const generatedSecrets: Readonly<Record<Exclude<SecretSource["kind"], "asset">, 
   "curl-login": "your credentials for a mirror",
   "apt-login": "your credentials for a mirror",
   "dnf-login": "your credentials for a mirror",
+  "pack-login": "the login to the masters' mirrors",
+  "mirror-certificate": "the certificate of this master's mirror, created for each run",
   "registry-login": "your credentials for a mirror",
 };
 

@@ -58,7 +58,7 @@ function packages(definition: ClusterDefinition, node: NodeDefinition): string[]
       .map(({ name, version }) => `${name} ${version.replace("-*", "")}`),
     ...kubernetesDependencies(definition),
     ...neededDistributionPackages(definition, node.packageManager)
-      .filter((name) => isMaster || name !== "keepalived" && name !== "age"),
+      .filter((name) => isMaster || !/^(keepalived|age|nginx.*)$/.test(name)),
     ...isMaster ? [`etcd ${definition.etcdVersion} (from its release, with the user etcd)`] : [],
   ];
 }
@@ -96,6 +96,8 @@ function writtenPaths(definition: ClusterDefinition, { node, files, secrets }: N
     [isMaster, "/etc/etcd/", `${nodePaths.etcdData}/`, "~root/.kube/config"],
     [isMaster, ...["etcd", "etcdctl", "etcdutl"].map((name) => `/usr/local/bin/${name}`)],
     [isMaster && definition.audit, `${nodePaths.auditLogs}/`],
+    [definition.pack !== undefined, `${nodePaths.mirrorAccess}/`],
+    [isMaster && definition.pack !== undefined, `${nodePaths.mirrorStore}/`],
     [isMaster && snapshots !== undefined, nodePaths.snapshotScript],
     [isMaster && autoscaling !== undefined, nodePaths.autoscalingScript],
   ];

@@ -11,6 +11,7 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
     "keys 0600",
     "The CAs of Kubernetes, the service account key, and the key that encrypts Secrets in etcd.",
   ],
+  ["pki/mirror/", "keys 0600", "With `pack`: the CA and the password of the masters' mirrors."],
   [`${sshKeysDir}/NODE_ed25519`, "0600", "The cluster's SSH key for a node."],
   ["FILE.new", "0600", "A new key, while `hakube rotate` replaces the old one."],
   ["encryption.key.old", "0600", "Earlier keys, to restore older etcd snapshots."],

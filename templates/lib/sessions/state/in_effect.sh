@@ -14,7 +14,7 @@ in_effect() { # PATTERN...
 
 unit_states() {
   TZ=UTC systemctl show --property=Id,LoadState,ActiveState,UnitFileState,StateChangeTimestamp \
-    containerd kubelet etcd keepalived hakube-{api-proxy,api-failover,autoscaling,snapshot.timer}
+    containerd kubelet etcd keepalived hakube-{api-proxy,api-failover,autoscaling,mirror,snapshot.timer}
 }
 
 # Prints the checksum of each file, and then its mode, its owner and when it was written.

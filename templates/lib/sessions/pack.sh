@@ -1,0 +1,93 @@
+# shellcheck shell=bash disable=SC2154 # pack_store comes from shared/pack_store.sh
+# Receives a pack. hakube starts this as root on a master, as the command of an SSH session, after shared/pack_store.sh.
+#
+# The protocol on standard input and output. Each answer is one line of JSON:
+#   survey PACK ADDRESS:PORT  the packs here, whether this one is complete, and whether the web server answers
+#   parts sizes|contents      the parts here, and the free space; `contents` leaves out those with a wrong checksum
+#   show PACK PATH            a small file of a pack, in base64
+#   put SHA256 OFFSET LENGTH  the rest of a part. Its bytes follow the request
+#   publish PACK DESCRIPTION  lets the web server see a pack whose parts are all here
+#
+# Only the last two change anything. If the connection breaks, all that has arrived stays.
+set -euo pipefail
+umask 022
+export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
+
+main() {
+  local words
+  printf '{"hakube":"pack","protocol":1}\n'
+  # hakube checks its file between two requests, which can take minutes.
+  while read -r -t 3600 -a words; do
+    case ${words[0]:-} in
+      survey | parts | show | put | publish) "${words[@]}" ;;
+      *) exit 2 ;;
+    esac
+  done
+}
+
+survey() { # PACK ADDRESS:PORT
+  local pack packs='' complete=false status
+  for pack in $(stored_packs); do
+    packs+="$pack $(awk '$1 == "kubernetes" || $1 == "created" { printf "%s ", $2 }' "$pack_store/site/$pack/hakube-pack.txt"),"
+  done
+  if is_complete "$1"; then complete=true; fi
+  # Without a login, a working server answers 401.
+  status=$(curl --silent --globoff --noproxy '*' --max-time 3 --cacert /etc/hakube/pack/ca.pem --output /dev/null \
+    --write-out '%{http_code}' "https://$2/" 2>/dev/null || true)
+  printf '{"packs":"%s","isComplete":%s,"status":"%s"}\n' "$packs" $complete "$status"
+}
+
+# Whether the web server sees each file of the pack, in the right size. Another pack may have replaced a manifest.
+is_complete() { # PACK
+  local site=$pack_store/site
+  [ -f "$site/$1/hakube-pack.txt" ] || return 1
+  awk 'FILENAME == "-" { size[$2] = $1; next }
+    $1 == "part" && ($4 in size ? size[$4] != $3 && $4 !~ /\/manifests\// : 1) { exit 1 }' - "$site/$1/hakube-pack.txt" \
+    < <(find "$site/$1" -type f -printf '%s %P\n' && find "$site/v2/" -type f -printf '%s v2/%P\n' 2>/dev/null)
+}
+
+parts() { # sizes|contents
+  local place=$pack_store/parts found='' damaged=''
+  if [ -d "$place" ]; then
+    found=$(find "$place" -type f -printf '%f %s,')
+    if [ "$1" = contents ]; then
+      damaged=$(cd "$place" && find . -type f ! -name '*.*' -printf '%f\n' | xargs --no-run-if-empty nice sha256sum |
+        awk '$1 != $2 { printf "%s,", $2 }')
+    fi
+  fi
+  until [ -d "$place" ]; do place=${place%/*}; done
+  printf '{"parts":"%s","damaged":"%s","free":%d}\n' "$found" "$damaged" \
+    "$(df --block-size=1 --output=avail "$place" | tail --lines=1)"
+}
+
+show() { printf '{"content":"%s"}\n' "$(base64 --wrap=0 "$pack_store/site/$1/$2" 2>/dev/null)"; } # PACK PATH
+
+# Each byte goes to its own position. So a session that has not noticed its end yet cannot damage the part.
+put() { # SHA256 OFFSET LENGTH
+  local part=$pack_store/parts/$1 problem found
+  [ -d "$pack_store/parts" ] || mkdir -p "$pack_store"/{parts,site}
+  if ! problem=$(dd of="$part.partial" seek="$2" count="$3" bs=1M iflag=count_bytes,fullblock oflag=seek_bytes \
+    conv=notrunc,fdatasync status=none 2>&1); then
+    printf '{"result":"failed","reason":"%s"}\n' "${problem##*: }"
+    exit 1
+  fi
+  # The connection has ended early.
+  [ "$(stat --format=%s "$part.partial")" -ge $(($2 + $3)) ] || exit 1
+  found=$(sha256sum <"$part.partial")
+  if [ "${found%% *}" = "$1" ]; then
+    mv "$part.partial" "$part"
+    printf '{"result":"stored"}\n'
+  else
+    rm "$part.partial"
+    printf '{"result":"damaged"}\n'
+  fi
+}
+
+publish() { # PACK DESCRIPTION
+  add_pack "$1" "$2"
+  # Lets nginx read the files.
+  if selinuxenabled 2>/dev/null; then chcon --recursive --type=httpd_sys_content_t "$pack_store"; fi
+  if is_complete "$1"; then printf '{"isComplete":true}\n'; else printf '{"isComplete":false}\n'; fi
+}
+
+main
