@@ -37,6 +37,8 @@ export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
   /** Names of the nodes that belong to another cluster, which the user allowed. */
   readonly nodesOfOtherClusters: ReadonlySet<string>;
   readonly userSecrets: UserSecrets;
+  /** The path of the definition's pack on this machine. */
+  readonly packFile?: string | undefined;
   readonly snapshotDirectory: string;
   /** `user@host`. */
   readonly startedBy: string;

@@ -1,8 +1,13 @@
 import { z } from "zod";
+import { PreconditionError } from "../errors.ts";
+import { isObject, parseJson } from "../json.ts";
 import { type LoadedPart, textPart } from "./parts.ts";
 
 /** The name of the index. It is the first entry of the tar file, so a reader can refuse a file without reading on. */
 export const indexPath = "hakube-pack.json";
+
+/** Scripts on masters read these as words. */
+const word = z.string().regex(/^[!#-+\--[\]-~]+$/);
 
 /** Describes a pack. New fields may be added. `formatVersion` changes if an older hakube must refuse the file. */
 export const packIndexShape = z.object({
@@ -10,12 +15,12 @@ export const packIndexShape = z.object({
   formatVersion: z.literal(1),
   hakubeVersion: z.string(),
   created: z.iso.datetime(),
-  kubernetesVersion: z.string(),
+  kubernetesVersion: word,
   etcdVersion: z.string(),
   containerdVersion: z.string(),
   architectures: z.array(z.string()),
   systems: z.array(z.string()),
-  images: z.array(z.object({ image: z.string(), digest: z.string() })),
+  images: z.array(z.object({ image: word, digest: z.string() })),
   /** The suites of distributions, as apt's sources name them. */
   suites: z.array(z.object({
     system: z.string(),
@@ -27,14 +32,29 @@ export const packIndexShape = z.object({
   /** Every file but the index and `SHA256SUMS`. In the tar file, a repeated content is a hard link. */
   parts: z.array(z.object({
     path: z.string(),
-    size: z.int(),
-    sha256: z.string(),
+    size: z.int().min(0),
+    sha256: z.string().regex(/^[0-9a-f]{64}$/),
     /** The Content-Type that a web server must send. */
     mediaType: z.string().optional(),
   })),
 });
 
 export type PackIndex = z.infer<typeof packIndexShape>;
+
+/** @param name of the pack, for messages. @throws PreconditionError if this hakube cannot use the index */
+export function parseIndex(content: Uint8Array, name: string): PackIndex {
+  const value = parseJson(content);
+  const index = packIndexShape.safeParse(value).data;
+  if (index !== undefined) return index;
+  if (isObject(value) && Number(value["formatVersion"]) > 1) {
+    throw new PreconditionError(`the pack ${name} is from a newer hakube`, [
+      "use the hakube that has written it",
+    ]);
+  }
+  throw new PreconditionError(`the pack ${name} has a damaged index`, [
+    "copy the file again, then run: hakube install DEFINITION",
+  ]);
+}
 
 /** The index, and the same checksums for `sha256sum --check`. */
 export function indexFiles(index: PackIndex): LoadedPart[] {

@@ -8,6 +8,7 @@ import {
   type NetworkMeasurement,
   networkPorts,
   type NodeMeasurement,
+  packPort,
   type PathMtu,
   type Probe,
   type ProbeOutcome,
@@ -230,6 +231,7 @@ export function listenedPorts(
     ["tcp/2379", isMaster && isNeeded("control-plane-ports")],
     ["tcp/2380", isMaster && isNeeded("control-plane-ports")],
     [vrrpPort, isMaster && definition.loadBalancer.type === "keepalived" && isNeeded("vrrp")],
+    [packPort, isMaster && definition.pack !== undefined && isNeeded("sources")],
     ["tcp/10250", isNeeded("kubelet-ports")],
     ...networkPorts(definition).map(({ port }) => [port, isNeeded("overlay-ports")] as const),
   ];
@@ -264,6 +266,7 @@ export function planProbes(
           }
           if (definition.loadBalancer.type === "keepalived") add("vrrp", to, vrrpPort);
         } else add("api-ports", to, apiPort);
+        if (definition.pack !== undefined) add("sources", to, packPort);
       }
       if (isMaster(from)) add("kubelet-ports", to, "tcp/10250");
     }

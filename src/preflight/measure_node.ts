@@ -1,7 +1,8 @@
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { neededDistributionPackages } from "../plan/sources/packages.ts";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import { neededDistributionPackages, webServerPackages } from "../plan/sources/packages.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
+import { packedSystem, type PackFacts } from "./check_pack.ts";
 import { completeFirewall } from "./firewall.ts";
 import { withEarlierImages } from "./measure_earlier_images.ts";
 import { findLayerProblem } from "./measure_layers.ts";
@@ -22,6 +23,8 @@ import { listRepositories } from "./repositories.ts";
 export interface MeasureOptions extends RepositoryOptions {
   /** Ignored checks are not measured if that takes time. */
   readonly ignored: ReadonlySet<CheckId>;
+  /** undefined: the definition has no pack, or its file is not on this machine. */
+  readonly pack?: PackFacts | undefined;
 }
 
 /** How often to read a clock. The fastest answer is the most precise. */
@@ -40,7 +43,8 @@ export async function measureNode(
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
     : await timeEtcdDisk(session, facts);
-  const downloads = ignored.has("sources")
+  // The masters may not serve their pack yet.
+  const downloads = ignored.has("sources") || definition.pack !== undefined
     ? { sources: [], repositories: [], blockedLayers: [] }
     : await measureDownloads(node, session, facts, options);
   const { host } = definition.masterLoadBalancerAddress;
@@ -50,7 +54,7 @@ export async function measureNode(
     clock,
     etcdDisk,
     ...downloads,
-    absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, definition),
+    absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, facts, options),
     firewall: ignored.has("firewall")
       ? { name: "", commands: [] }
       : await completeFirewall("show", session, node, definition),
@@ -60,12 +64,16 @@ export async function measureNode(
 
 /** `mirrors` has no key for the distribution, so a site with mirrors can overlook these packages. */
 async function findAbsentPackages(
-  { packageManager }: NodeDefinition,
+  { role, packageManager }: NodeDefinition,
   session: PreflightSession,
-  definition: ClusterDefinition,
+  facts: MachineFacts,
+  { definition, pack }: MeasureOptions,
 ): Promise<string[]> {
   if (definition.mirrors.kubernetesPackages === undefined) return [];
-  const needed = neededDistributionPackages(definition, packageManager);
+  const packed = pack && packedSystem(pack, facts)?.packages;
+  const needed = neededDistributionPackages(definition, packageManager)
+    .filter((name) => !packed?.has(name))
+    .filter((name) => role === "master" || name !== webServerPackages[packageManager]);
   const { packages } = await session.ask("absent", ...needed);
   return needed.filter((name) => packages.includes(name));
 }

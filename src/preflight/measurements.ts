@@ -8,6 +8,7 @@ import { registryApi } from "../plan/containerd_config.ts";
 import type { NetworkPort } from "../plan/network/network_provider.ts";
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
 import { findRelease } from "../plan/release_catalog.ts";
+import { mirrorPort } from "../plan/site/pack_server.ts";
 import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
 import {
   downloads,
@@ -15,6 +16,7 @@ import {
   knownNetworkImages,
   resolveImage,
 } from "../plan/sources/planned_sources.ts";
+import type { PackFacts } from "./check_pack.ts";
 import type { FirewallState } from "./firewall.ts";
 import type { RepositoryMeasurement } from "./measure_repositories.ts";
 import { acceptManifests, type DownloadTarget } from "./node_downloads.ts";
@@ -113,6 +115,7 @@ export interface CheckContext {
   readonly opensFirewall: boolean;
   /** Whether a master that is not in the definition may have the virtual IP, and gives it up first. */
   readonly hasFormerMaster?: boolean;
+  readonly pack?: PackFacts | undefined;
 }
 
 /**
@@ -134,6 +137,8 @@ export function findingsOn(measurement: NodeMeasurement, context: CheckContext):
 
 /** The port of every API server, whatever port the load balancer has. */
 export const apiPort = "tcp/6443";
+/** The port on which masters serve a pack. */
+export const packPort = `tcp/${mirrorPort}`;
 /** VRRP has its own IP protocol, without ports. */
 export const vrrpPort = "vrrp/112";
 
@@ -165,6 +170,7 @@ export function listPorts(
   const apiProxy = { port: `tcp/${masterLoadBalancerAddress.port}`, process: "hakube-api-proxy" };
   return [
     ...(role === "master" ? masterPorts : []),
+    ...(role === "master" && definition.pack ? [{ port: packPort, process: "nginx" }] : []),
     ...(loadBalancer.type === "local" ? [apiProxy] : []),
     ...commonPorts,
     ...networkPorts(definition),

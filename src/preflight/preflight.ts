@@ -25,6 +25,7 @@ import {
   checkVirtualAddress,
   checkVirtualRouterId,
 } from "./check_network.ts";
+import { checkPack } from "./check_pack.ts";
 import { checkRepositories } from "./check_repositories.ts";
 import {
   type MeasuredNode,
@@ -186,6 +187,8 @@ export function checkMeasurements(
     const always = new NodeFindings(nodeName);
     checkVersions(measurement, context, always);
     checkRepositories(measurement.repositories, context.definition, always);
+    if (context.pack) checkPack(measurement.facts, context.definition, context.pack, always);
+    else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");
     findings.push(...own.found, ...always.found);
   }
   return [...findings, ...checkUniqueness(nodes, context), ...checkClocks(nodes, context)];

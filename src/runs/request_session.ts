@@ -47,13 +47,23 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
    * @param args words without spaces
    * @throws ConnectionError `lost` when the answer is late or invalid
    */
-  async ask<Request extends keyof Known & string>(
+  ask<Request extends keyof Known & string>(
     request: Request,
     ...args: string[]
+  ): Promise<z.infer<Known[Request]>> {
+    return this.send(request, args, []);
+  }
+
+  /** Like {@link ask}, for a request that is followed by bytes. */
+  async send<Request extends keyof Known & string>(
+    request: Request,
+    args: readonly string[],
+    body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   ): Promise<z.infer<Known[Request]>> {
     const { channel, reader } = this.#session;
     const { answers, answerSeconds, maxAnswerLength } = this.#script;
     await channel.write(new TextEncoder().encode(`${[request, ...args].join(" ")}\n`));
+    for await (const chunk of body) await channel.write(chunk);
     const line = await withDeadline(
       reader.line(maxAnswerLength),
       answerSeconds,

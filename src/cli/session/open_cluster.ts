@@ -12,6 +12,7 @@ import type { OperationOptions } from "../options.ts";
 import type { ChangeView } from "../progress/change_view.ts";
 import type { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { checkSharedKeys } from "./check_shared_keys.ts";
+import { packFile } from "./pack_file.ts";
 import type { PrepareLogin } from "./prepare_login.ts";
 import { readAddonFiles, readUserSecrets } from "./user_secrets.ts";
 
@@ -62,6 +63,7 @@ export async function openCluster(
     masters: definition.masters.flatMap(({ nodeName }) => own.get(nodeName) ?? []),
     nodesOfOtherClusters: others,
     ports: context.ports,
+    packFile: packFile(definition, path, context),
     snapshotDirectory: context.directories().snapshots,
     startedBy: context.startedBy(),
     concurrency: options.concurrency,

@@ -5,7 +5,7 @@ import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import type { Ports } from "../../ports.ts";
+import type { Ports, SshConnection } from "../../ports.ts";
 import type { ConnectOptions } from "../../runs/connect_nodes.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -45,19 +45,23 @@ export async function reachNodes(
   };
 }
 
-/** Reads what is in effect on all masters and on these workers, with one short login to each. */
+/**
+ * Reads what is in effect on all masters and on these workers, with one short login to each.
+ * @param readMore uses the same login
+ */
 export async function observeReached(
   plan: ClusterPlan,
   workers: readonly NodeDefinition[],
   { connect, concurrency }: ReachedNodes,
   { files }: Pick<Ports, "files">,
+  readMore?: (node: NodeDefinition, connection: SshConnection) => Promise<void>,
 ): Promise<ObservedState> {
   return await observeCluster(plan, workers, {
     concurrency,
     program: await readStateScript(files),
     async withConnection(node, use) {
       await using connection = await connect(node);
-      await use(connection);
+      await Promise.all([use(connection), readMore?.(node, connection)]);
     },
   });
 }

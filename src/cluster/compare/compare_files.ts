@@ -95,8 +95,9 @@ export async function compareSecrets(
     if (secret.installAs === undefined || !script.includes(secret.installAs.path)) continue;
     const { path, mode, owner } = secret.installAs;
     const half = path.replace(/\/sa\.key$/, "/sa.pub").replace(/\.key$/, ".crt");
-    const isComparable = half !== path && files.has(half) &&
-      await digestOf(byPath.get(half)) === files.get(half)?.sha256;
+    // Only boot scripts bring a new CA for the mirrors, and all nodes need the same.
+    const isComparable = path === nodePaths.mirrorCA || half !== path && files.has(half) &&
+        await digestOf(byPath.get(half)) === files.get(half)?.sha256;
     const digest = isComparable ? await digestOf(secret) : undefined;
     const expected = { mode, owner, ...(digest !== undefined && { sha256: digest }) };
     differences.push(...compareFile(path, files.get(path), expected));

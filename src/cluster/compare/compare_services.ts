@@ -6,12 +6,13 @@ import type { Difference } from "./difference.ts";
 
 /** The systemd units that a node needs, in the order in which they start, and the files that they read when they do. */
 export function plannedUnits(
-  { loadBalancer: { type }, snapshots, autoscaling }: ClusterDefinition,
+  { loadBalancer: { type }, snapshots, autoscaling, pack }: ClusterDefinition,
   { node, files }: NodePlan,
 ): Map<string, string[]> {
   const isMaster = node.role === "master";
   const cas = files.filter(({ step }) => step === "trust").map(({ path }) => path);
   const units: [boolean, string, ...string[]][] = [
+    [isMaster && pack !== undefined, "hakube-mirror", nodePaths.mirrorServer, nodePaths.mirrorUnit],
     [true, "containerd", nodePaths.containerdConfig, nodePaths.containerdProxy, ...cas],
     [type === "local", "hakube-api-proxy", nodePaths.apiProxy, nodePaths.apiProxyUnit],
     [type === "local", "hakube-api-failover", nodePaths.apiFailoverScript],

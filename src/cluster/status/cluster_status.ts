@@ -89,6 +89,17 @@ const snapshot = z.object({
   ageSeconds: z.number().describe("Seconds since then."),
 });
 
+const mirror = z.object({
+  node: z.string().describe("Name of the master."),
+  state: z.enum(["serving", "not uploaded", "damaged", "down", "unknown"])
+    .describe("Whether it serves the definition's pack."),
+  packs: z.array(z.object({
+    sha256: z.string().describe("SHA-256 of the file."),
+    kubernetesVersion: z.string().describe("Its version of Kubernetes."),
+    ageSeconds: z.number().describe("Seconds since it was written."),
+  })).describe("All its packs, the newest first."),
+});
+
 /** The result of `hakube status`. */
 export const clusterStatusSchema = z.object({
   clusterName: z.string().describe("Name of the cluster."),
@@ -102,6 +113,7 @@ export const clusterStatusSchema = z.object({
   newestSnapshot: snapshot.optional().describe(
     "The newest snapshot in S3. Absent if there is none, or if the definition has no `snapshots`.",
   ),
+  mirrors: z.array(mirror).optional().describe("Absent if the definition has no `pack`."),
 });
 
 export type ClusterStatus = DeepReadonly<z.infer<typeof clusterStatusSchema>>;
@@ -111,6 +123,7 @@ export type MasterStatus = ClusterStatus["masters"][number];
 export type EtcdStatus = NonNullable<ClusterStatus["etcd"]>;
 export type LoadBalancerStatus = ClusterStatus["loadBalancer"];
 export type SnapshotStatus = NonNullable<ClusterStatus["newestSnapshot"]>;
+export type MirrorStatus = NonNullable<ClusterStatus["mirrors"]>[number];
 export type CertificateStatus = ClusterStatus["certificates"][number];
 
 /** Creates a finding that makes the cluster unhealthy. */

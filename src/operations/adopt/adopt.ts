@@ -26,6 +26,7 @@ import { bootScriptStage } from "../install/install.ts";
 import { firstSteps } from "../install/install_plan.ts";
 import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
+import { planPackService } from "../serve_pack.ts";
 import { findCorrectedSettings, type SettingsAnswers } from "../settings/check_settings.ts";
 import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
 import { assertSupported } from "./import_cluster.ts";
@@ -88,10 +89,12 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     definition: request.definition,
     notes,
   };
+  const { stages: uploads, pack } = await planPackService(cluster);
   const title = "run the boot script, which also replaces containerd's configuration";
   return {
     document,
     stages: [
+      ...uploads,
       etcdStage(document.masters),
       bootScriptStage(cluster, title, nodes),
       ...(hasOtherSettings(settings, plan)
@@ -108,7 +111,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
     ],
     notes,
-    preflight: await quickPreflight(cluster, nodes, request),
+    preflight: await quickPreflight(cluster, nodes, { ...request, pack }),
     confirmation: ask("Take over this cluster?"),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);

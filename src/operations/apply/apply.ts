@@ -30,6 +30,7 @@ import { planForNodes } from "../install/plan_bootstrap.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { planRemoval, removalStage } from "../reset/reset.ts";
+import { type PackService, planPackService } from "../serve_pack.ts";
 import {
   assertNothingIsLost,
   assertSettingsCanChange,
@@ -108,6 +109,7 @@ interface Situation {
   readonly settings: RecordedSettings;
   readonly inEffect: ClusterInEffect;
   readonly differences: Differences;
+  readonly service: PackService;
   /** The nodes that are in the cluster while its settings and versions change, except workers that can catch up later. */
   readonly present: readonly NodeDefinition[];
 }
@@ -127,10 +129,11 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   const present = allNodes(plan.definition).filter((node) =>
     !later.includes(node.nodeName) && !(canWait && isOff(cluster, node))
   );
-  const situation = { cluster, request, settings, inEffect, differences, present };
+  const service = await planPackService(cluster, { startsMirrors: true });
+  const situation = { cluster, request, settings, inEffect, differences, service, present };
 
   await assertHealthy(situation, parts);
-  const stages: Stage[] = [];
+  const stages = [...service.stages];
   for (const part of parts) stages.push(...await stagesOf(part, situation));
   const release = stages.length === 0 ? noRelease : await planAddressRelease(cluster);
   const addons = await planAddons(cluster, inEffect.readyMasters, request.removesAddons ?? false);
@@ -165,7 +168,7 @@ function namesIn(parts: readonly Part[], kind: Part["kind"]): string[] {
 
 /** Checks the cluster without the nodes that it loses or gets first. The stages check the rest when they start. */
 async function assertHealthy(
-  { cluster, request, inEffect, present, differences }: Situation,
+  { cluster, request, inEffect, present, differences, service }: Situation,
   parts: readonly Part[],
 ): Promise<void> {
   const { missing, needsRepairs, upgrade, startsServices, damaged } = differences;
@@ -180,7 +183,7 @@ async function assertHealthy(
     assertSettingsCanChange(cluster, { ...inEffect, state }, namesOf(present));
   }
   if (isNeeded && !request.removesSettings) assertNothingIsLost(cluster, inEffect);
-  await assertPackagesExist(cluster, upgrade);
+  await assertPackagesExist(cluster, upgrade, service.pack);
 }
 
 async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
@@ -252,8 +255,9 @@ function joiningMasters({ cluster, differences }: Situation): string[] {
 
 /** Runs the checks of `hakube install` with the versions that the nodes will have by then. */
 async function checkBootScripts(
-  { cluster, request, differences: { missing, damaged, changedScripts, upgrade } }: Situation,
+  { cluster, request, differences, service: { pack } }: Situation,
 ): Promise<PreflightReport | undefined> {
+  const { missing, damaged, changedScripts, upgrade } = differences;
   const { plan, assets, runs } = cluster;
   const names = [...missing, ...damaged, ...changedScripts];
   if (names.length === 0) return undefined;
@@ -272,7 +276,7 @@ async function checkBootScripts(
   );
   const connected = { nodes: new Map(expected), failures: runs.failures };
   await planForNodes({ plan, assets, nodes, allowPartial: false }, connected);
-  return await quickPreflight(cluster, nodes, request, upgraded);
+  return await quickPreflight(cluster, nodes, { ...request, pack }, upgraded);
 }
 
 function describeApply(

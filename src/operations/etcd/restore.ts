@@ -20,6 +20,7 @@ import { linesIf } from "../../definition/quote.ts";
 import { AssetsError, ConnectionError, unreachableMastersError } from "../../errors.ts";
 import type { Change, Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
+import { planPackService } from "../serve_pack.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
 import { finishRestore, repairScripts } from "./repair_restored.ts";
@@ -67,7 +68,11 @@ export function restore(request: RestoreRequest): Operation {
       const access = { ...cluster, programs: cluster.runs.scripts };
       const download = () => fetchSnapshot(cluster.snapshotDirectory, file, access);
       const snapshot = local ?? await checkSnapshot(await download(), cluster, request);
-      return restoreChange(cluster, await planData(cluster, snapshot, request.takeOver));
+      const planned = await planData(cluster, snapshot, request.takeOver);
+      const change = restoreChange(cluster, planned);
+      // Other masters have their programs, so their restore must not depend on the pack.
+      if (planned.bare.length === 0) return change;
+      return { ...change, stages: [...(await planPackService(cluster)).stages, ...change.stages] };
     },
   };
 }

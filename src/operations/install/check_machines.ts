@@ -2,6 +2,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { formatCount } from "../../definition/quote.ts";
+import type { PackFacts } from "../../preflight/check_pack.ts";
 import { completeFirewall } from "../../preflight/firewall.ts";
 import { preflightInputs, runPreflight } from "../../preflight/preflight.ts";
 import { type CheckId, checkIds } from "../../preflight/preflight_checks.ts";
@@ -25,7 +26,7 @@ export interface PreflightChoices {
 export async function quickPreflight(
   { plan: { definition }, assets, runs, userSecrets, ports, concurrency }: LiveCluster,
   nodes: readonly NodeDefinition[],
-  choices: PreflightChoices,
+  choices: PreflightChoices & { readonly pack?: PackFacts | undefined },
   upgraded: readonly string[] = [],
 ): Promise<PreflightReport | undefined> {
   const ignored = ignoredChecks(definition, choices.ignored);
@@ -38,6 +39,7 @@ export async function quickPreflight(
     nodes: nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.facts.run === null),
     ignored,
     upgraded,
+    pack: choices.pack,
     opensFirewall: choices.opensFirewall ?? false,
     // hakube logs in to other machines only to stop their keepalived.
     hasFormerMaster: runs.nodes.keys().some((name) => !defined.has(name)),

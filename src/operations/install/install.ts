@@ -10,6 +10,7 @@ import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { scriptsOf } from "../planned_scripts.ts";
+import { planPackService } from "../serve_pack.ts";
 import { describeChanges } from "../settings/settings.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
@@ -68,6 +69,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const addons = request.names.length > 0
     ? noAddons
     : await planAddons(cluster, namesOf(working), false);
+  const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
   return {
     document: {
       ...installPlanFields(plan, nodes, planned, assets.directory, leftOut),
@@ -76,6 +78,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
+      ...service.stages,
       ...release.stages,
       ...await joiningStages(cluster, nodes, joiningMasters),
       bootScriptStage(cluster, "run the boot scripts", nodes, planned),
@@ -88,7 +91,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...release.notes,
       ...addons.notes,
     ],
-    preflight: await quickPreflight(cluster, nodes, request),
+    preflight: await quickPreflight(cluster, nodes, { ...request, pack: service.pack }),
     confirmation: ask("Run these scripts as root on these machines?"),
     nextSteps: () => isFirst ? firstSteps(assets.directory) : leftOutHint(leftOut),
   };

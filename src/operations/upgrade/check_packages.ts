@@ -2,6 +2,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { listNames } from "../../definition/quote.ts";
 import { PreconditionError } from "../../errors.ts";
+import { checkPack, type PackFacts } from "../../preflight/check_pack.ts";
 import { checkRepositories } from "../../preflight/check_repositories.ts";
 import { measureRepositories } from "../../preflight/measure_repositories.ts";
 import { NodeFindings } from "../../preflight/preflight_checks.ts";
@@ -21,6 +22,7 @@ const concurrency = 32;
 export async function assertPackagesExist(
   { plan: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
   { masters, workers }: UpgradePlan,
+  pack: PackFacts | undefined,
 ): Promise<void> {
   const ignored = ignoredChecks(definition, []);
   const names = [...masters, ...workers.flat()].map(({ node }) => node);
@@ -31,11 +33,13 @@ export async function assertPackagesExist(
     if (connected === undefined) return [];
     await using session = await openPreflight(connected.connection, program, name);
     const facts = await session.ask("facts");
-    const repositories = listRepositories(definition, connected.node, facts);
-    const options = { definition, credentials, clock };
-    const measured = await measureRepositories(session, repositories, facts, options);
     const findings = new NodeFindings(name);
-    checkRepositories(measured, definition, findings);
+    if (pack === undefined) {
+      const repositories = listRepositories(definition, connected.node, facts);
+      const options = { definition, credentials, clock };
+      const measured = await measureRepositories(session, repositories, facts, options);
+      checkRepositories(measured, definition, findings);
+    } else checkPack(facts, definition, pack, findings);
     return findings.found;
   });
   const errors = makeReport(found.flat(), ignored, names).findings

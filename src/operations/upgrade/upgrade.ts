@@ -20,6 +20,7 @@ import { type DrainLimits, drainNote } from "../drain_limits.ts";
 import { type PlannedScript, scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import type { OperationSequence } from "../sequence.ts";
+import { planPackService } from "../serve_pack.ts";
 import { assertPackagesExist } from "./check_packages.ts";
 import {
   assertUpgradable,
@@ -96,14 +97,15 @@ async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Ch
       correctRecord: () => recordVersions(ports, assets.directory, definition),
     };
   }
-  await assertPackagesExist(cluster, plan);
+  const service = await planPackService(cluster, { startsMirrors: true });
+  await assertPackagesExist(cluster, plan, service.pack);
   const nodes = state.nodes.map(({ node }) => node);
   const stage = upgradeStage(cluster, plan, nodes, limits);
   return await withDrainForecast(cluster, {
     document: stage.document(),
     heading: `"${definition.clusterName}" is upgraded in this order:`,
     // kubeadm renews the certificates that it manages. This renews the others, which restarts etcd once more.
-    stages: [stage, { ...renewalStage(cluster, nodes), document: undefined }],
+    stages: [...service.stages, stage, { ...renewalStage(cluster, nodes), document: undefined }],
     notes: upgradeNotes(plan, nodes),
     confirmation,
   });

@@ -1,13 +1,13 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { Architecture } from "../../plan/etcd_checksums.ts";
-import { neededDistributionPackages } from "../../plan/sources/packages.ts";
+import { neededDistributionPackages, webServerPackages } from "../../plan/sources/packages.ts";
 import type { System } from "../../plan/sources/systems.ts";
 import { ifPresent } from "../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";
 import { type Directory, type Part, pathOf } from "../parts.ts";
 import { type AptSuite, packagePart, readPackages, readSuite } from "./apt_suite.ts";
-import { PackageCatalog } from "./package_catalog.ts";
+import { type Closure, PackageCatalog } from "./package_catalog.ts";
 
 /** A suite of a distribution in a pack, as apt's sources name it. */
 export interface PackedSuite {
@@ -57,7 +57,7 @@ export async function distributionParts(
   for (const architecture of architectures) {
     context.say(`reading the lists of ${system.name} for ${architecture}`);
     const { catalog, ...lists } = await readCatalog(found, system, architecture, context);
-    const { packages, missing } = catalog.closure(names);
+    const { packages, missing } = withWebServer(catalog, names, context);
     const has = (suffix: string): boolean =>
       lists.suites.some(({ suite }) => suite === system.release + suffix);
     const problem = has("") ? missing.slice(0, 5).join("; ") : `the suite ${system.release}`;
@@ -82,6 +82,18 @@ export async function distributionParts(
     }
   }
   return { suites, parts };
+}
+
+/** A site with its own web server does not need one in the pack. */
+function withWebServer(
+  catalog: PackageCatalog,
+  names: readonly string[],
+  { warn }: PackContext,
+): Closure {
+  const all = catalog.closure([...names, webServerPackages.apt]);
+  if (all.missing.length === 0) return all;
+  warn(`no --distribution-mirror has ${webServerPackages.apt}, with which masters serve the pack`);
+  return catalog.closure(names);
 }
 
 async function findSuites(

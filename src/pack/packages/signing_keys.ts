@@ -51,7 +51,7 @@ export async function keyParts(
 }
 
 /** When a key expires, in milliseconds. @returns undefined if the file has anything but this key */
-function endOf(file: Uint8Array, fingerprint: string): number | undefined {
+export function endOf(file: Uint8Array, fingerprint: string): number | undefined {
   const [key, ...others] = readSigningKeys(file);
   if (key?.fingerprint !== fingerprint || key.isRevoked || others.length > 0) return undefined;
   return key.expires?.getTime() ?? Infinity;

@@ -11,8 +11,8 @@ export function addPackCommand(program: Program, context: CommandContext): void 
   clusterCommand(program, "pack")
     .summary("download everything for an air-gapped site into one file")
     .description(
-      "Download everything that hakube images lists into one tar file, which a web server can " +
-        "serve as a mirror. Separate several values by commas.",
+      "Download everything that hakube images lists into one tar file, for the key pack in the " +
+        "definition, or for your own web server. Separate several values by commas.",
     )
     .option("-o, --output <file>", "file to write; default: CLUSTER-VERSION.tar")
     .option("--force", "replace the file if it exists")

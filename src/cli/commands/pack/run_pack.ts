@@ -1,4 +1,4 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { z } from "zod";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { quote } from "../../../definition/quote.ts";
@@ -84,7 +84,7 @@ export async function runPack(
   if (options.json) return printDocument<typeof packDocument>(terminal, report);
   if (options.quiet) return;
   for (const text of warnings) warn(terminal, text);
-  terminal.err(summary(report));
+  terminal.err(summary(report, /\.jsonc?$/.test(definitionPath)));
 }
 
 /** The definition describes the network of the nodes. This computer can be in another one. */
@@ -95,9 +95,11 @@ function withRoute(
 ): ClusterDefinition {
   const hasOwnProxy = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"]
     .some((name) => environment(name) || environment(name.toLowerCase()));
+  const { mirrors, pack } = definition;
   return {
     ...definition,
-    mirrors: options.public ? originalMirrors(definition) : definition.mirrors,
+    pack: undefined,
+    mirrors: options.public ? originalMirrors(definition) : pack?.packedFrom ?? mirrors,
     proxy: options.public || hasOwnProxy ? undefined : definition.proxy,
   };
 }
@@ -114,7 +116,7 @@ async function assertWritable(files: Files, path: string, replace: boolean): Pro
   if (kind !== undefined && !replace) throw fileExistsError(path);
 }
 
-function summary(report: DocumentFields<typeof packDocument>): SafeText {
+function summary(report: DocumentFields<typeof packDocument>, isJson: boolean): SafeText {
   const { path, size, sha256, systems, architectures, systemsWithoutPackages: without } = report;
   return safeLines([
     `${path}: ${Math.ceil(size / 2 ** 20)} MiB for ${systems.join(", ")} on ${
@@ -124,6 +126,15 @@ function summary(report: DocumentFields<typeof packDocument>): SafeText {
     ...(without.length === 0 ? [] : [
       `Nodes with ${without.join(", ")} also need the package sources of their distribution.`,
     ]),
-    "At the site, unpack it and serve it with its nginx.conf. Its mirrors.yaml has the keys for the definition.",
+    "Carry it to the site, put it next to the definition, and add this key:",
+    keyText(report, isJson),
   ]);
+}
+
+/** One line to paste into the definition. */
+function keyText({ path, sha256 }: DocumentFields<typeof packDocument>, isJson: boolean): string {
+  const file = JSON.stringify(`./${basename(path)}`);
+  return isJson
+    ? `"pack": { "file": ${file}, "sha256": "${sha256}" }`
+    : `pack: { file: ${file}, sha256: "${sha256}" }`;
 }

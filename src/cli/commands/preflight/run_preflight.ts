@@ -1,11 +1,18 @@
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { exitCodes } from "../../../errors.ts";
+import { checkContents } from "../../../pack/upload/check_contents.ts";
+import { checkPackFile } from "../../../pack/upload/pack_file.ts";
+import { localPack } from "../../../pack/upload/readable_pack.ts";
+import type { ClusterPlan } from "../../../plan/plan.ts";
+import type { PackFacts } from "../../../preflight/check_pack.ts";
 import { preflightInputs, runPreflight } from "../../../preflight/preflight.ts";
 import { ignoredChecks, parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 import { printPreflightReport } from "../../output/preflight_view.ts";
+import { plainWork } from "../../session/connect_masters.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
+import { packFile } from "../../session/pack_file.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { readCredentials } from "../../session/user_secrets.ts";
 
@@ -25,11 +32,13 @@ export async function runPreflightCommand(
   const { definition } = plan;
   const nodes = selectNodes(plan, names);
   const credentials = await readCredentials(definition, path, context);
+  const pack = await checkLocalPack(plan, path, options, context);
   await using access = await reachNodes(plan, nodes, options, context);
   await using connections = new AsyncDisposableStack();
   const report = await runPreflight({
     ...await preflightInputs(definition, access.assets, context.ports),
     credentials,
+    pack,
     nodes,
     ignored: ignoredChecks(definition, ignored),
     opensFirewall: false,
@@ -40,4 +49,20 @@ export async function runPreflightCommand(
   const format = options.json ? "json" : options.quiet ? "errors" : "all";
   printPreflightReport(report, clusterArguments(path, options.assetsDir), terminal, format);
   if (!report.passed) setExitCode(exitCodes["check-failed"]);
+}
+
+/** @returns undefined without the file, which is not needed once the masters have it */
+async function checkLocalPack(
+  plan: ClusterPlan,
+  path: string,
+  options: PreflightOptions,
+  context: CommandContext,
+): Promise<PackFacts | undefined> {
+  const { files, clock } = context.ports;
+  const { pack } = plan.definition;
+  const file = packFile(plan.definition, path, context) ?? "";
+  if (pack === undefined || await files.stat(file) === undefined) return undefined;
+  using work = plainWork(options, context);
+  const checked = await checkPackFile(file, pack.sha256, work);
+  return await checkContents(plan, localPack(checked, files), clock.now());
 }

@@ -12,6 +12,7 @@ import {
 } from "../../../cluster/status/cluster_status.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
+import { MirrorReader } from "../../../pack/mirror_status.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
@@ -38,7 +39,7 @@ export async function runStatus(
   options: ReadOptions,
   context: CommandContext,
 ): Promise<number> {
-  const { ports, terminal } = context;
+  const { ports } = context;
   const plan = await loadPlan(path, options, context, "rendered");
   const { definition } = plan;
   await using access = await reachNodes(
@@ -47,7 +48,8 @@ export async function runStatus(
     { ...options, timeoutSeconds },
     context,
   );
-  const observed = await observeReached(plan, definition.workers, access, ports);
+  const mirrors = new MirrorReader(definition, ports);
+  const observed = await observeReached(plan, definition.workers, access, ports, mirrors.read);
   assertMasterReached(observed.masters);
   const { assets } = access;
   const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
@@ -60,6 +62,7 @@ export async function runStatus(
       ports.clock.now(),
       { keys, record: assets?.clusterRecord },
       [
+        ...mirrors.findings(),
         ...checkUnreadWorkers(plan, observed),
         ...checkDifferences(await compareCluster(plan, observed, assets)),
         ...await addonFindings(plan, observed, access, ports),
@@ -70,11 +73,19 @@ export async function runStatus(
     ),
     clusterArguments(path, options.assetsDir),
   );
-  if (options.json) {
-    printDocument<typeof clusterStatusDocument>(terminal, { kind: "ClusterStatus", ...status });
-  } else if (!options.quiet) terminal.out(statusText(status));
-  else if (!status.healthy) terminal.out(findingsText(status));
+  printStatus({ ...status, ...mirrors.status() }, options, context);
   return status.healthy ? 0 : exitCodes["check-failed"];
+}
+
+function printStatus(
+  status: ClusterStatus,
+  { json, quiet }: ReadOptions,
+  { terminal }: CommandContext,
+): void {
+  if (json) {
+    printDocument<typeof clusterStatusDocument>(terminal, { kind: "ClusterStatus", ...status });
+  } else if (!quiet) terminal.out(statusText(status));
+  else if (!status.healthy) terminal.out(findingsText(status));
 }
 
 function assertMasterReached(observations: readonly MasterObservation[]): void {

@@ -3,6 +3,7 @@ import type {
   EtcdStatus,
   LoadBalancerStatus,
   MasterStatus,
+  MirrorStatus,
   NodeStatus,
   StatusFinding,
 } from "../../../cluster/status/cluster_status.ts";
@@ -22,6 +23,7 @@ export function statusText(status: ClusterStatus): SafeText {
     ...(snapshot === undefined
       ? []
       : [`newest snapshot: ${ageText(snapshot.ageSeconds)} old, ${snapshot.name}`]),
+    ...(status.mirrors ?? []).map(mirrorText),
   ]);
   return safe`${nodesText(status)}\n${masters}\n${access}\n${findingsText(status)}`;
 }
@@ -110,6 +112,13 @@ function loadBalancerText(
     : `ready from ${readyFrom.join(", ")}; not ready from ${notReadyFrom.join(", ")}`;
   const holders = heldBy === undefined ? "" : `; virtual IP on ${heldBy.join(", ") || "no master"}`;
   return `load balancer ${address}: ${state}${holders}`;
+}
+
+function mirrorText({ node, state, packs }: MirrorStatus): string {
+  const texts = packs.map(({ sha256, kubernetesVersion, ageSeconds }) =>
+    `${kubernetesVersion} (${sha256.slice(0, 8)}, ${ageText(ageSeconds)} old)`
+  );
+  return [`mirror on ${node}: ${state}`, ...texts].join(", ");
 }
 
 /** Formats an age in its largest unit, like kubectl: `12d`, `3h`, `5m`, `40s`. */

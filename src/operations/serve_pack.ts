@@ -1,0 +1,138 @@
+import type { LiveCluster } from "../cluster/live_cluster.ts";
+import { mapLimit } from "../concurrency.ts";
+import { ConnectionError } from "../errors.ts";
+import { checkContents } from "../pack/upload/check_contents.ts";
+import { checkPackFile } from "../pack/upload/pack_file.ts";
+import {
+  type MirrorSurvey,
+  openPackSession,
+  type PackSession,
+  type StoredParts,
+  surveyMirror,
+} from "../pack/upload/pack_session.ts";
+import { localPack, uploadedPack } from "../pack/upload/readable_pack.ts";
+import { planTransfers, sizeOf, type StoredPack, storedPack } from "../pack/upload/stored_pack.ts";
+import { assertRoom, mebibytes, resumeHint, uploadPack } from "../pack/upload/upload_pack.ts";
+import type { PackFacts } from "../preflight/check_pack.ts";
+import type { ConnectedNode } from "../runs/connect_nodes.ts";
+import type { Stage } from "./change.ts";
+import { scriptsOf } from "./planned_scripts.ts";
+
+/** What has to happen before nodes can download from the masters. Without `pack` in the definition, it is empty. */
+export interface PackService {
+  readonly stages: readonly Stage[];
+  /** For the preflight checks. */
+  readonly pack?: PackFacts | undefined;
+}
+
+export interface PackServiceOptions {
+  /** Whether masters compute the checksums of what they have. Otherwise, only sizes count. */
+  readonly verifies?: boolean;
+  /** Whether a stage starts the mirrors of masters in the cluster, because other nodes may come before their scripts. */
+  readonly startsMirrors?: boolean;
+}
+
+interface Mirror extends MirrorSurvey {
+  readonly master: ConnectedNode;
+  readonly session: PackSession;
+  readonly stored: StoredParts;
+}
+
+/** Seconds before each new attempt, after a connection was lost. */
+const pauses = [1, 5, 15];
+
+/**
+ * Checks the definition's pack, and plans its upload to the masters that lack it.
+ * @throws PreconditionError if the file is wrong, or a master has no room for it
+ */
+export async function planPackService(
+  cluster: LiveCluster,
+  { verifies = false, startsMirrors = false }: PackServiceOptions = {},
+): Promise<PackService> {
+  const { plan, packFile = "", ports, runs } = cluster;
+  const sha256 = plan.definition.pack?.sha256;
+  if (sha256 === undefined) return { stages: [] };
+  const program = await runs.scripts.program("pack");
+  await using sessions = new AsyncDisposableStack();
+  const mirrors = await mapLimit(cluster.masters, cluster.concurrency, async (master) => {
+    const { connection, node } = master;
+    const session = sessions.use(await openPackSession(connection, program, node.nodeName));
+    const survey = await surveyMirror(session, node, sha256);
+    const stored = await session.ask("parts", verifies ? "contents" : "sizes");
+    return { ...survey, master, session, stored };
+  });
+  const starts = startsMirrors ? startStages(mirrors) : [];
+  const lacking = mirrors.filter(({ isComplete, stored }) =>
+    !isComplete || stored.damaged.length > 0
+  );
+  if (lacking.length === 0 && mirrors[0] !== undefined) {
+    const uploaded = await uploadedPack(mirrors[0].session, sha256);
+    return { stages: starts, pack: await checkContents(plan, uploaded, ports.clock.now()) };
+  }
+  const file = await checkPackFile(packFile, sha256, cluster);
+  const pack = await checkContents(plan, localPack(file, ports.files), ports.clock.now());
+  const stored = { ...storedPack(file, ports.files), sha256 };
+  return { stages: [uploadStage(cluster, stored, lacking), ...starts], pack };
+}
+
+function uploadStage(
+  cluster: LiveCluster,
+  pack: StoredPack & { readonly sha256: string },
+  mirrors: readonly Mirror[],
+): Stage {
+  const details = mirrors.map(({ master: { node: { nodeName } }, stored }) => {
+    const transfers = planTransfers(pack, stored);
+    assertRoom(nodeName, transfers, stored);
+    return `${nodeName}: ${mebibytes(sizeOf(transfers))}`;
+  });
+  const upload = async ({ master, stored }: Mirror): Promise<void> => {
+    const program = await cluster.runs.scripts.program("pack");
+    await resuming(master, cluster, async () => {
+      await using session = await openPackSession(master.connection, program, master.node.nodeName);
+      await uploadPack(session, pack, stored.damaged, cluster);
+    });
+  };
+  return {
+    title: `upload ${cluster.plan.definition.pack?.file} to the masters`,
+    details,
+    nodes: [],
+    scripts: [],
+    run: async () => void await mapLimit(mirrors, cluster.concurrency, upload),
+  };
+}
+
+/** Does the work again on a new connection, if it has lost the old one. */
+async function resuming(
+  master: ConnectedNode,
+  { ports: { clock }, say }: LiveCluster,
+  work: () => Promise<void>,
+): Promise<void> {
+  for (let attempt = 0;; attempt++) {
+    try {
+      if (attempt > 0) await master.reconnect();
+      return await work();
+    } catch (error) {
+      const isLost = error instanceof ConnectionError &&
+        ["lost", "unreachable", "hung-up"].includes(error.failure);
+      if (!isLost) throw error;
+      const pause = pauses[attempt];
+      if (pause === undefined) throw Object.assign(error, { hints: [resumeHint] });
+      say(`${master.node.nodeName}: ${error.message}; the upload continues in ${pause} s`);
+      await clock.sleep(pause);
+    }
+  }
+}
+
+function startStages(mirrors: readonly Mirror[]): Stage[] {
+  const nodes = mirrors
+    .filter(({ isServing, master: { facts } }) => !isServing && facts.joined && facts.run === null)
+    .map(({ master }) => master.node.nodeName);
+  if (nodes.length === 0) return [];
+  return [{
+    title: "start the mirrors",
+    details: nodes,
+    nodes,
+    scripts: scriptsOf(["start_mirror"]),
+    run: async (sequence) => void await sequence.runAll(nodes, "start_mirror"),
+  }];
+}
