@@ -253,6 +253,16 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/operations_json_test.ts": [...node, ...sshServer],
   "tests/integration/openssh_connect_test.ts": sshServer,
   "tests/integration/openssh_install_test.ts": [...node, ...sshServer, "script"],
+  "tests/integration/pack_mirror_test.ts": [
+    ...node,
+    "apt-get",
+    "containerd",
+    "ctr",
+    "curl",
+    "gpg",
+    "ip",
+    "nginx",
+  ],
   "tests/integration/pack_test.ts": [
     ...node,
     "apt-get",

@@ -10,6 +10,7 @@ import { packErrors } from "./provoke_pack.ts";
 import { snapshotErrors } from "./provoke_snapshots.ts";
 import { installationErrors } from "./provoke_installation.ts";
 import { releaseErrors } from "./provoke_releases.ts";
+import { uploadErrors } from "./provoke_upload.ts";
 import { usageErrors } from "./provoke_usage.ts";
 import type { Provocation, Provoked } from "./provocation.ts";
 
@@ -28,6 +29,7 @@ const groups: Readonly<Record<string, readonly Provocation[]>> = {
   pack: packErrors,
   releases: releaseErrors,
   snapshots: snapshotErrors,
+  upload: uploadErrors,
   usage: usageErrors,
 };
 

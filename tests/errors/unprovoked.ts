@@ -54,6 +54,7 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     2,
     "nodes that accept a password: tests/integration/init_test.ts",
   ],
+  "src/pack/upload/upload_pack.ts": [1, "Ctrl-C during an upload"],
   "src/pack/write_pack.ts": [1, "Ctrl-C during a download"],
   "src/operations/upgrade/check_packages.ts": [
     1,

@@ -184,7 +184,7 @@ export class PackSources {
     this.addSuite("/docker/debian", ["bookworm", "stable"], containerd);
     const { programs, kubernetes: tools } = distributionPackages.apt;
     this.addSuite("/debian", ["bookworm", "main"], [
-      ...[...programs, ...tools, "haproxy", "nftables", "emacs"]
+      ...[...programs, ...tools, "haproxy", "nftables", "nginx", "emacs"]
         .map((name): Package => [name, "1.0-1", "Depends: libc6 (>= 2.36), awk"]),
       ["libc6", "2.36-9"],
       ["mawk", "1.3.4-1", "Provides: awk"],

@@ -14,12 +14,15 @@ export const smallPack = ["--system=debian-12", "--architecture=amd64"] as const
 
 /** Runs `hakube pack` with files and servers in memory. */
 export class Packing implements Http {
-  readonly sources = new PackSources();
   readonly files = new ProgramFiles();
   readonly requests: (HttpOptions & { readonly url: string })[] = [];
-  definition = this.sources.definition("https://mirror.example");
+  definition: Record<string, unknown>;
   /** Answers a request instead of {@link sources}, or throws. */
   intercept: (request: Request) => Response | undefined = () => undefined;
+
+  constructor(readonly sources = new PackSources()) {
+    this.definition = sources.definition("https://mirror.example");
+  }
 
   // deno-lint-ignore require-await -- a failure must be a rejection
   async get(url: string, options: HttpOptions): Promise<HttpResponse> {

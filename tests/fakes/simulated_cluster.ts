@@ -16,7 +16,9 @@ import { issueCertificate } from "../../src/assets/pki/x509_certificates.ts";
 import { loadCluster } from "../../src/cli/session/load_cluster.ts";
 import type { LoadedCluster } from "../../src/cluster/live_cluster.ts";
 import type { NodeDefinition } from "../../src/definition/cluster_definition.ts";
+import { nodePaths } from "../../src/plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
+import { mirrorAssets } from "../../src/plan/site/pack_mirror.ts";
 import type { LoginKey, Ssh, SshChannel } from "../../src/ports.ts";
 import type { MachineFacts } from "../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../src/runs/bundle.ts";
@@ -100,6 +102,8 @@ export class SimulatedCluster {
   answers: Readonly<Record<string, object>> = {};
   /** What people have changed by hand. */
   readonly damages = new Set<Damage>();
+  /** Starts the program that receives a pack on a master. */
+  runPackProgram: ((node: string, command: string) => Promise<SshChannel>) | undefined;
   readonly files: ProgramFiles;
   /** The plan whose settings the cluster stores. */
   #stored!: ClusterPlan;
@@ -197,6 +201,14 @@ export class SimulatedCluster {
     return new Map(leaves.map(([place, pem]) => [place, this.#daysLeft(pem)]));
   }
 
+  /** A node's boot script from the last render, and the secrets for one run. */
+  async bootFiles(name: string): Promise<{ script: string; secrets: Map<string, Uint8Array> }> {
+    const { plan, assets } = this.#loaded;
+    const sources = { assets, ports: this.#ports, credentials: new Map() };
+    const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
+    return { script: await assets.script(name), secrets };
+  }
+
   /** From the last render. */
   get plan(): ClusterPlan {
     return this.#loaded.plan;
@@ -227,19 +239,18 @@ export class SimulatedCluster {
   }
 
   async #installNode(name: string): Promise<void> {
-    const { plan, assets } = this.#loaded;
+    const { plan } = this.#loaded;
     const { kubernetesVersion } = plan.definition;
+    const { script, secrets } = await this.bootFiles(name);
     this.nodes.set(name, {
       definition: getNodePlan(plan, name).node,
       kubernetesVersion,
-      script: await assets.script(name),
+      script,
       installed: plan,
       settings: this.#stored,
       isLost: false,
       certificates: new Map(),
     });
-    const sources = { assets, ports: this.#ports, credentials: new Map() };
-    const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
     const bundle = new Map(
       [...secrets].map(([path, bytes]) => [`secrets/${path}`, new TextDecoder().decode(bytes)]),
     );
@@ -344,7 +355,10 @@ export class SimulatedCluster {
         }
         return Promise.resolve({
           user: "root",
-          run: async (command) => channelTo(await start(nodeName, command), this.received),
+          run: async (command) =>
+            command.endsWith(" hakube-pack") && this.runPackProgram
+              ? await this.runPackProgram(nodeName, command)
+              : channelTo(await start(nodeName, command), this.received),
           interactive: () => Promise.reject(new Error("unexpected interactive shell")),
           [Symbol.asyncDispose]: () => Promise.resolve(),
         });
@@ -380,6 +394,7 @@ export class SimulatedCluster {
       resolve: { address: "10.88.0.9" },
       probe: { probe: [{ state: "open", node: "" }] },
       accepted: { firewall: "", rules: [] },
+      absent: { absent: true, packages: [] },
       firewall: { commands: [], error: "" },
     };
     const answer = (bytes: Uint8Array) =>
@@ -442,9 +457,10 @@ export class SimulatedCluster {
   }
 
   #inEffect(name: string): object {
-    const { plan } = this.#loaded;
+    const { plan, assets: { manifest } } = this.#loaded;
     const node = this.nodes.get(name);
-    const answer = inEffectAnswer(name, node ?? { installed: plan, script: "" });
+    const secrets = new Map([[nodePaths.mirrorCA, manifest.files[mirrorAssets.ca] ?? ""]]);
+    const answer = inEffectAnswer(name, { installed: plan, script: "", ...node, secrets });
     const pem = node?.certificates.get(kubeletCertificate);
     return this.#damaged({ ...answer, kubeletCertificate: btoa(pem ?? "") }, name);
   }
@@ -525,7 +541,8 @@ async function unpack(bundle: Uint8Array): Promise<Map<string, string>> {
   return new Map([...await untar(bundle)].map(([path, bytes]) => [path, bytes.toString()]));
 }
 
-function channelTo({ greeting, answer }: Program, received: string[]): SshChannel {
+/** Connects hakube with a program. @param received gets the text of its script */
+export function channelTo({ greeting, answer }: Program, received: string[]): SshChannel {
   const { promise: exit, resolve } = Promise.withResolvers<{ code: number; signal: undefined }>();
   const stdout = new Readable({ read: () => {} });
   let isOver = false;

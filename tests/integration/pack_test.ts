@@ -1,29 +1,18 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { execFileSync } from "node:child_process";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { hakubeCommand } from "../../scripts/hakube_command.ts";
 import { packTree } from "../../src/assets/archive/tar_archive.ts";
 import { hostsToml } from "../../src/plan/containerd_config.ts";
-import { PackSources, sourceImages, type SourceOptions } from "../fakes/pack_sources.ts";
+import { PackSources, sourceImages } from "../fakes/pack_sources.ts";
 import { smallPack } from "../fakes/packing.ts";
 import { outputOf, runProgram } from "../run_program.ts";
 import { labProgram } from "./lab_program.ts";
+import { makeSigner } from "./pack_signer.ts";
 
 const clients = fileURLToPath(new URL("pack_clients.sh", import.meta.url));
-
-function makeSigner(home: string): NonNullable<SourceOptions["signer"]> {
-  const gpg = (args: readonly string[], input = ""): string =>
-    execFileSync("gpg", ["--homedir", home, "--batch", "--quiet", "--armor", ...args], {
-      input,
-      encoding: "utf8",
-    });
-  gpg(["--passphrase=", "--quick-generate-key", "mirror", "ed25519", "sign", "never"]);
-  const [, fingerprint = ""] = /^fpr:+(\w+)/m.exec(gpg(["--with-colons", "--list-keys"])) ?? [];
-  return { key: gpg(["--export"]), fingerprint, sign: (text) => gpg(["--clearsign"], text) };
-}
 
 /** Writes `site.tar`. Only requests through the proxy get the files. */
 async function pack(sources: PackSources, cwd: string): Promise<void> {
