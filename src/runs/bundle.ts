@@ -195,12 +195,6 @@ function userLoginText(
   }
 }
 
-function registryLogin({ definition }: ClusterPlan, registry: string, login: Credentials): string {
-  const mirror = definition.mirrors.images[registry];
-  if (mirror === undefined) throw new Error(`no mirror of ${registry}`);
-  return hostsToml(registry, mirror, login);
-}
-
 function wasRead(bytes: Uint8Array | undefined, what: string): Uint8Array {
   if (bytes === undefined) throw new Error(`${what} was not read`);
   return bytes;

@@ -12,6 +12,7 @@ import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
 import { networkScenarios } from "./network_scenarios.ts";
 import { oldSnapshotScenarios } from "./old_snapshot_scenarios.ts";
+import { packScenarios } from "./pack_scenarios.ts";
 import { packageScenarios } from "./package_scenarios.ts";
 import { problemScenarios } from "./problem_scenarios.ts";
 import { recoveryScenarios } from "./recovery_scenarios.ts";
@@ -54,6 +55,7 @@ export const labScenarios: readonly Scenario[] = [
   ...drainScenarios,
   ...problemScenarios,
   ...sourceScenarios,
+  ...packScenarios,
   ...packageScenarios,
   ...dnfScenarios,
 ];
