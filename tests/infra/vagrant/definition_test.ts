@@ -28,7 +28,8 @@ Deno.test("hakube accepts and renders the definitions", async () => {
     assert.equal(rendered.code, 0, outputText(rendered));
     const scripts = await Array.fromAsync(Deno.readDir(`${site.directory}/assets/scripts`));
     const names = scripts.map(({ name }) => name).sort();
-    assert.deepEqual(names, [...keys.keys()].map((name) => `${name}.sh`).sort());
+    const bootScripts = [...keys.keys()].map((name) => `${name}.sh`);
+    assert.deepEqual(names, [...bootScripts, "cluster", "lib"].sort());
   }
 });
 
