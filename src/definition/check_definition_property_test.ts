@@ -37,3 +37,9 @@ Deno.test("checkDefinition() only throws DefinitionError for any nested value", 
   });
   fc.assert(fc.property(spoilt, checkPositions), { numRuns: 500 });
 });
+
+Deno.test("checkDefinition() only throws DefinitionError for an argument with the key toString", () => {
+  const extraArgs = [{ name: { toString: 1 }, value: [{ toString: 1 }] }];
+  const kubeadm = { clusterConfiguration: { apiServer: { extraArgs } } };
+  checkPositions(JSON.stringify({ ...validDefinition(), kubeadm }));
+});

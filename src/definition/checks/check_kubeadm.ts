@@ -165,9 +165,10 @@ function checkArgument(
   const missing = ["name", "value"].filter((key) => !Object.hasOwn(argument, key))
     .map((key) => typeFinding([...path, key], "a string", undefined));
   const argumentName = valueAt(argument, ["name"]);
-  const text = `${[...setting.slice(0, -1), argumentName].join(".")}=${
-    valueAt(argument, ["value"])
-  }`;
+  // An object has its own error, and may not turn into a text.
+  const [key, value] = [argumentName, valueAt(argument, ["value"])]
+    .map((one) => typeof one === "object" ? JSON.stringify(one) : one);
+  const text = `${[...setting.slice(0, -1), key].join(".")}=${value}`;
   const matchesText = ([pattern]: ArgumentRule): boolean => pattern.test(text);
   const harmful = harmfulArguments.find(matchesText);
   const reserved = harmful ?? reservedArguments.find(matchesText);
