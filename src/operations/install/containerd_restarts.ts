@@ -25,7 +25,9 @@ export async function orderContainerdRestarts(
   const pathsOf = ({ nodeName }: NodeDefinition): string[] =>
     observedPaths(getNodePlan(plan, nodeName));
   const program = await runs.scripts.program("state");
-  const { answers } = await queryConnected(joined, "in_effect", program, pathsOf);
+  // Comparing the control plane takes 20 seconds if the load balancer is down.
+  const words: typeof pathsOf = (node) => ["--node-only", ...pathsOf(node)];
+  const { answers } = await queryConnected(joined, "in_effect", program, words);
   const { master = [], worker = [] } = Object.groupBy(
     joined.map(({ node }) => node).filter(({ nodeName }) => {
       const answer = answers.get(nodeName);

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
 # The request `in_effect`: the services, files and settings of this node.
 
-in_effect() { # PATTERN...
+in_effect() { # [--node-only] PATTERN...
   local on_master=()
-  if [ -e /etc/kubernetes/admin.conf ]; then
+  if [ "${1-}" = --node-only ]; then
+    shift
+  elif [ -e /etc/kubernetes/admin.conf ]; then
     on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
       -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys)
   fi
