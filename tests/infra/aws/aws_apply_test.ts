@@ -155,7 +155,7 @@ async function checkRendered(cluster: AppliedCluster, nodes: number): Promise<vo
   const rendered = await runHakube(["render", path], { cwd: cluster.directory });
   equal(rendered.code, 0, rendered.stderr);
   const scripts = await denoFiles.list(join(cluster.directory, "assets", "scripts"));
-  equal(scripts.length, nodes);
+  equal(scripts.filter((name) => name.endsWith(".sh")).length, nodes);
 }
 
 /** Removes the values that differ in every cluster: keys, and names from AWS. */
