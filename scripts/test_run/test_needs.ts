@@ -164,6 +164,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/reboot_script_test.ts": [...node],
   "tests/integration/ssh_key_script_test.ts": [...node],
   "tests/integration/api_address_test.ts": [...apiServer],
+  "tests/integration/apply_network_test.ts": [...apiServer],
   "tests/integration/drain_api_test.ts": [...apiServer],
   "tests/integration/api_shutdown_test.ts": [...apiServer],
   "tests/integration/nightly_jobs_test.ts": ["age"],

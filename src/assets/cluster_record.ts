@@ -1,10 +1,15 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import type { Versions } from "../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  type Versions,
+} from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { parseJson } from "../json.ts";
 import { assetPaths } from "../plan/plan.ts";
+import { formatTaint } from "../plan/taints.ts";
 import type { Files, Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import { publicMode } from "./asset_inventory.ts";
@@ -42,6 +47,8 @@ const clusterRecordSchema = z.looseObject({
    * do not write them yet. `used`: they encrypt what they write.
    */
   encryption: z.enum(["accepted", "used"]).optional(),
+  /** The taints that definitions have given to each node. `hakube apply` removes no others. */
+  taints: z.record(z.string(), z.array(z.string())).optional(),
   /** What has to be updated in the data of a restore, because the cluster has changed since the snapshot. */
   repairs: z.array(z.string()).optional(),
   /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
@@ -195,6 +202,23 @@ export async function recordSettings(
   settings: ClusterSettings,
 ): Promise<void> {
   await amendRecord(ports, directory, (record) => record.settings ? undefined : { settings });
+}
+
+/** Records the taints of the definition. @param areInEffect whether all nodes have lost the earlier ones */
+export async function recordTaints(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+  definition: ClusterDefinition,
+  areInEffect = false,
+): Promise<void> {
+  await amendRecord(ports, directory, ({ taints = {} }) => {
+    const earlier = new Map(areInEffect ? [] : Object.entries(taints));
+    const all = allNodes(definition).map(({ nodeName, taints }): [string, string[]] => [nodeName, [
+      ...new Set([...earlier.get(nodeName) ?? [], ...taints.map(formatTaint)]),
+    ]]);
+    const changed = Object.fromEntries(all.filter(([, own]) => own.length > 0));
+    return isDeepStrictEqual(changed, taints) ? undefined : { taints: changed };
+  });
 }
 
 /** Records the versions that the nodes have. */

@@ -39,9 +39,19 @@ const changeable = ["apiServer", "controllerManager", "scheduler", "kubelet", "k
 /** Settings for one run of kubeadm, which the cluster does not keep. */
 const notKept = ["timeouts"] as const;
 
+/** The second one is recorded under its other name. */
+const notRecorded: readonly string[] = ["clusterName", "podNetwork.provider"];
+
+/** Earlier versions of hakube did not have these. */
+const laterKeys = {
+  podNetworkMTU: null,
+  "podNetwork.encryption": null,
+  "podNetwork.replaceKubeProxy": null,
+};
+
 /** `clusterName` and nodes have their own checks. Directories and names of CAs are checked together with the CAs. */
 const fixedKeys = listKeys(releaseCatalog).flatMap(({ path, fixed }) =>
-  fixed === undefined || path === "clusterName" || path.includes("[]") ? [] : [path]
+  fixed === undefined || notRecorded.includes(path) || path.includes("[]") ? [] : [path]
 );
 
 /**
@@ -154,8 +164,7 @@ export function settingChanges(
   plan: ClusterPlan,
 ): SettingChange[] {
   const current = clusterSettings(plan);
-  // Earlier versions of hakube could not set an MTU.
-  const known: ClusterSettings = settings === undefined ? {} : { podNetworkMTU: null, ...settings };
+  const known: ClusterSettings = settings === undefined ? {} : { ...laterKeys, ...settings };
   return Object.entries(known).flatMap(([name, recorded]) => {
     if (!(name in current)) return [];
     // Earlier versions of hakube also recorded the settings of the API server and the timeouts here.
@@ -203,7 +212,7 @@ export function assertFixedSettings(
 }
 
 /** Compares objects key by key, and lists of arguments, volumes and variables by name. */
-function compareSetting(
+export function compareSetting(
   name: string,
   recorded: JsonValue | undefined,
   current: JsonValue | undefined,

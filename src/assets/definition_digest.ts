@@ -74,7 +74,9 @@ function difference(value: unknown, standard: unknown): unknown {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-function fileTexts({ hooks, trustedCAs, mirrors, snapshots, addons }: ClusterDefinition): object {
+function fileTexts(
+  { hooks, trustedCAs, mirrors, snapshots, addons, apiServerFiles }: ClusterDefinition,
+): object {
   const { manifests, images, ...single } = mirrors;
   const mirrorCAs = [single, manifests, images].flatMap((group) => Object.entries(group))
     .map(([name, mirror]) => [`mirrors.${name}`, mirror?.ca]);
@@ -82,6 +84,7 @@ function fileTexts({ hooks, trustedCAs, mirrors, snapshots, addons }: ClusterDef
     ...hookKinds.map((kind) => [`hooks.${kind}`, hooks[kind]?.text || undefined]),
     ...trustedCAs.map(({ pem }, index) => [`trustedCAs.${index}`, pem]),
     ...mirrorCAs,
+    ...apiServerFiles.map(({ flag, text }) => [`apiServerFiles.${flag}`, text]),
     ["snapshots", snapshots?.s3.ca],
     ...addons.map(({ name, source }) => [`addons.${name}`, localContent(source)]),
   ]);

@@ -42,8 +42,8 @@ export function scriptRenderer(
   return {
     bootScript(nodePlan, loginPublicKey) {
       const { node, files, secrets } = nodePlan;
-      const kind = `${node.role} ${node.packageManager}`;
-      const shared = kinds.get(kind) ?? kindData(plan, node, templates, joinsItself);
+      const kind = `${node.role} ${node.packageManager} ${hasKubeletFiles(nodePlan)}`;
+      const shared = kinds.get(kind) ?? kindData(plan, nodePlan, templates, joinsItself);
       kinds.set(kind, shared);
       const own = groupsText(nodeValues(plan, nodePlan, loginPublicKey), !joinsItself);
       const installed = secrets.filter(({ installAs }) => installAs !== undefined);
@@ -91,13 +91,14 @@ interface KindData {
 
 function kindData(
   plan: ClusterPlan,
-  node: NodeDefinition,
+  nodePlan: NodePlan,
   { library }: Templates,
   joinsItself: boolean,
 ): KindData {
   const { definition } = plan;
+  const { node } = nodePlan;
   const hooks = ownHooks(definition, node.role);
-  const parts = bootParts(definition, node, joinsItself);
+  const parts = bootParts(definition, node, joinsItself, hasKubeletFiles(nodePlan));
   const others: ValueGroup = {
     comment: ["The functions below that run a script of the cluster definition"],
     values: {
@@ -115,6 +116,10 @@ function kindData(
     hasCloud: hasCloud(definition.hooks),
     hasDnsRules: coreDNSPatch(definition) !== undefined,
   };
+}
+
+function hasKubeletFiles({ files }: NodePlan): boolean {
+  return files.some(({ step }) => step === "kubelet");
 }
 
 /** Lists whose name is not that of their step. */

@@ -16,7 +16,7 @@ Deno.test("quorumViolation() names a full etcd, which has quorum but refuses cha
   const members = guardedMembers("+++").map((member) => ({ ...member, status: fullStatus }));
   assert.match(
     quorumViolation("restart", "https://10.0.0.0:2380", members) ?? "",
-    /^etcd is full and refuses all changes; to free space: hakube help etcd$/,
+    /^etcd is full and refuses all changes; to free space: hakube etcd defrag$/,
   );
 });
 

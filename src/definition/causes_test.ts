@@ -4,7 +4,9 @@ import { textProblems } from "../../tests/fakes/definition_problems.ts";
 const masters = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";
 
 function explain(text: string, file = "x.yaml"): string[] {
-  return textProblems(text, undefined, file).map(({ message, hint }) => `${message} | ${hint}`);
+  return textProblems(text, undefined, file).filter(({ rule }) => rule !== "no-room-for-pods").map((
+    { message, hint },
+  ) => `${message} | ${hint}`);
 }
 
 /** A line of YAML, and a part of its only problem, as `message | hint`. */
@@ -53,7 +55,9 @@ const mistakes: readonly (readonly [line: string, expected: string])[] = [
     "| write the path of a file, not its content",
   ],
   ["hooks: { postinstall: .\\hooks\\a.sh }", '| separate directories with "/"'],
-  ["network: cilium", '| did you mean "hooks.networkProvider" or "podNetworkCIDR"?'],
+  ["network: cilium", '| did you mean "podNetwork.provider" or "podNetworkCIDR"?'],
+  ["podNetwork: cilium", "| write { provider: cilium }"],
+  ["podNetwork: 10.244.0.0/16", '| did you mean "podNetworkCIDR"?'],
   ["networkProvider: cilium", '| move "networkProvider" into "hooks"'],
   ["labels: { a: b }", '| move "labels" into a node'],
   ["workers: [{ privateIP: 10.20.0.20, hostname: a }]", '| did you mean "nodeName"?'],

@@ -1,6 +1,7 @@
 import { DefinitionError, type Problem } from "../errors.ts";
 import { checkAddons } from "./checks/check_addons.ts";
 import { checkAddresses } from "./checks/check_addresses.ts";
+import { checkApiServerFiles } from "./checks/check_api_server_files.ts";
 import { checkCertificates } from "./checks/check_certificates.ts";
 import { checkCloud } from "./checks/check_cloud.ts";
 import { checkDirectories } from "./checks/check_directories.ts";
@@ -13,7 +14,7 @@ import { checkMirrors } from "./checks/check_mirrors.ts";
 import { checkNames } from "./checks/check_names.ts";
 import { checkNetworkProvider } from "./checks/check_network_provider.ts";
 import { checkNetworks } from "./checks/check_networks.ts";
-import { checkNodeMarks } from "./checks/check_node_marks.ts";
+import { checkNodeMarks, checkRoomForPods } from "./checks/check_node_marks.ts";
 import { checkOverrides } from "./checks/check_overrides.ts";
 import { checkPackageManager } from "./checks/check_package_manager.ts";
 import { checkPlaceholders } from "./checks/check_placeholders.ts";
@@ -69,7 +70,11 @@ export function checkDefinition(
   const definition = input === undefined || [...parsed.problems, ...basic].some(isError)
     ? undefined
     : completeDefinition(input, facts);
-  const findings = [...basic, ...checkSettings(shape.draft, definition, facts)];
+  const findings = [
+    ...basic,
+    ...checkSettings(shape.draft, definition, facts),
+    ...(definition === undefined ? [] : checkRoomForPods(shape.draft)),
+  ];
   // Warnings must not hide the errors.
   const chosen = findings.length > maxProblems && findings.some(isError)
     ? findings.filter(isError)
@@ -167,6 +172,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkMirrors(draft, facts),
     ...checkPackageManager(draft),
     ...checkKubeadm(draft, facts),
+    ...checkApiServerFiles(draft, facts),
     ...checkPreflight(draft, facts),
   ];
 }

@@ -25,8 +25,10 @@ const noSshSettings = {
   hostKey: undefined,
 };
 
-Deno.test("checkDefinition() warns about a single master", () => {
-  deepEqual(check(smallest).warnings.map(({ rule }) => rule), ["one-master"]);
+Deno.test("checkDefinition() warns about a single master, which runs no applications", () => {
+  deepEqual(check(smallest).warnings.map(({ rule }) => rule), ["one-master", "no-room-for-pods"]);
+  const masters = smallest.masters.map((node) => ({ ...node, schedulable: true }));
+  deepEqual(check({ ...smallest, masters }).warnings.map(({ rule }) => rule), ["one-master"]);
 });
 
 Deno.test("checkDefinition() applies every default", () => {
@@ -49,6 +51,8 @@ Deno.test("checkDefinition() applies every default", () => {
     etcdCACertExpiryHours: 87600,
     podNetworkCIDR: "10.32.0.0/12",
     podNetworkMTU: undefined,
+    podNetwork: undefined,
+    apiServerFiles: [],
     serviceCIDR: "10.96.0.0/12",
     dnsDomain: "cluster.local",
     workers: [],

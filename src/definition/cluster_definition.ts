@@ -17,6 +17,8 @@ export interface ClusterDefinition {
   readonly etcdCACommonName: string;
   readonly etcdClientCommonName: string;
   readonly etcdCACertExpiryHours: number;
+  /** undefined: hakube installs the pod network once, and does not change it. `hooks` has its name. */
+  readonly podNetwork: PodNetwork | undefined;
   /** Canonical CIDR: `10.32.0.0/12`. In a dual-stack cluster `10.32.0.0/12,fd00:10:32::/48`, and `serviceCIDR` too. */
   readonly podNetworkCIDR: string;
   /** The largest packet of a pod, in bytes. undefined: the pod network derives it from the nodes' interfaces. */
@@ -44,6 +46,8 @@ export interface ClusterDefinition {
   /** undefined: only hakube adds nodes. */
   readonly autoscaling: Autoscaling | undefined;
   readonly kubeadm: KubeadmOverrides;
+  /** Sorted by flag. */
+  readonly apiServerFiles: readonly ApiServerFile[];
   /** Preflight checks whose problems are ignored. */
   readonly ignorePreflight: readonly string[];
   /** The definition as it was written, but with the names of all nodes. */
@@ -55,6 +59,26 @@ export type Versions = Pick<
   ClusterDefinition,
   "kubernetesVersion" | "etcdVersion" | "containerdVersion"
 >;
+
+/** The settings of a bundled pod network that are not defaults. */
+export type PodNetwork = {
+  readonly version?: string;
+  /** Lowercase hex. */
+  readonly sha256?: string;
+  readonly networkPolicies?: true;
+  readonly encryption?: "wireguard";
+  readonly replaceKubeProxy?: true;
+  readonly values?: JsonObject;
+};
+
+/** A file that a flag of the API server names. */
+export interface ApiServerFile {
+  readonly flag: string;
+  /** As written in the definition. */
+  readonly reference: string;
+  /** Ends with a line feed. */
+  readonly text: string;
+}
 
 export interface Endpoint {
   /** An IP address, without brackets, or a DNS name. */
@@ -109,6 +133,8 @@ export interface NodeDefinition {
   readonly taints: readonly Taint[];
   /** Masters only: remove the control-plane taint. */
   readonly schedulable: boolean;
+  /** Overrides the settings that all kubelets share. */
+  readonly kubeletConfiguration?: JsonObject;
 }
 
 export interface Taint {

@@ -2,6 +2,7 @@ import { sortKeys } from "../json.ts";
 import { completeAddon } from "./addons.ts";
 import { extractCertificates } from "./certificates.ts";
 import type {
+  ApiServerFile,
   ClusterDefinition,
   Hook,
   Hooks,
@@ -11,6 +12,7 @@ import type {
   Mirror,
   Mirrors,
   NodeDefinition,
+  PodNetwork,
   Proxy,
   Snapshots,
   TrustedCA,
@@ -56,6 +58,7 @@ export function completeDefinition(
     etcdCACommonName: input.etcdCACommonName ?? defaults.etcdCACommonName,
     etcdClientCommonName: input.etcdClientCommonName ?? defaults.etcdClientCommonName,
     etcdCACertExpiryHours: durationHours(input.etcdCACertExpiry ?? defaults.etcdCACertExpiry),
+    podNetwork: completePodNetwork(input),
     podNetworkCIDR: input.podNetworkCIDR ?? defaultRange("podNetworkCIDR", address),
     podNetworkMTU: input.podNetworkMTU,
     serviceCIDR: input.serviceCIDR ?? defaultRange("serviceCIDR", address),
@@ -79,6 +82,7 @@ export function completeDefinition(
       packageManager: input.packageManager ?? defaults.packageManager,
     },
     kubeadm: completeKubeadm(input),
+    apiServerFiles: completeApiServerFiles(input, facts),
     ignorePreflight: [...new Set(input.ignorePreflight ?? [])],
     input,
   };
@@ -111,12 +115,39 @@ function completeHooks(input: DefinitionInput, facts: CompletionFacts): Hooks {
     cloudProvider: hooks.cloudProvider === "external" ? "external" : undefined,
     cloudProviderConfig: hooks.cloudProviderConfig ?? undefined,
     preinstall: hooks.preinstall ? readHook(hooks.preinstall) : undefined,
-    networkProvider: readHook(hooks.networkProvider ?? defaultNetworkProvider),
+    networkProvider: readHook(
+      input.podNetwork?.provider ?? hooks.networkProvider ?? defaultNetworkProvider,
+    ),
     cloudControllerManager: hooks.cloudControllerManager
       ? readHook(hooks.cloudControllerManager)
       : undefined,
     postinstall: hooks.postinstall ? readHook(hooks.postinstall) : undefined,
   };
+}
+
+function completePodNetwork({ podNetwork = {} }: DefinitionInput): PodNetwork | undefined {
+  const { version, sha256, networkPolicies, encryption, replaceKubeProxy, values = {} } =
+    podNetwork;
+  const settings: PodNetwork = {
+    ...(version !== undefined && { version }),
+    ...(sha256 !== undefined && { sha256: sha256.toLowerCase() }),
+    ...(networkPolicies && { networkPolicies }),
+    ...(encryption === "wireguard" && { encryption }),
+    ...(replaceKubeProxy && { replaceKubeProxy }),
+    ...(Object.keys(values).length > 0 && { values: sortKeys(values as JsonObject) }),
+  };
+  return Object.keys(settings).length === 0 ? undefined : settings;
+}
+
+function completeApiServerFiles(
+  { apiServerFiles = {} }: DefinitionInput,
+  { fileText }: CompletionFacts,
+): ApiServerFile[] {
+  return Object.entries(sortKeys(apiServerFiles)).map(([flag, reference = ""]) => {
+    // Git may change line ends, and the API servers would restart for that.
+    const text = (fileText(reference) ?? "").replaceAll("\r\n", "\n");
+    return { flag, reference, text: text.endsWith("\n") ? text : `${text}\n` };
+  });
 }
 
 function completeKubeadm({ kubeadm = {} }: DefinitionInput): KubeadmOverrides {
@@ -162,6 +193,8 @@ function completeNode(
     labels: node.labels ?? {},
     taints: (node.taints ?? []).map(({ key, value = "", effect }) => ({ key, value, effect })),
     schedulable: node.schedulable ?? false,
+    ...(node.kubeletConfiguration &&
+      { kubeletConfiguration: sortKeys(node.kubeletConfiguration as JsonObject) }),
   };
 }
 

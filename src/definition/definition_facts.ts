@@ -55,6 +55,9 @@ export interface LocalChart {
   readonly problem?: string;
 }
 
+/** `nestedValues`: `values` is a document, and not a list of environment variables. */
+export type NetworkFeature = "networkPolicies" | "encryption" | "replaceKubeProxy" | "nestedValues";
+
 /** A pod network that comes with hakube. */
 export interface KnownNetwork {
   /** Whether a cluster of hakube has run with it. */
@@ -63,8 +66,14 @@ export interface KnownNetwork {
   readonly registries: readonly string[];
   /** Number of pod addresses per node; undefined if there is no such limit. */
   readonly podsPerNode: number | undefined;
+  /** The versions whose checksums hakube knows, newest first. */
+  readonly versions: readonly string[];
+  /** The keys of `podNetwork` that only some networks have. */
+  readonly features: readonly NetworkFeature[];
+  /** Paths in `podNetwork.values` that hakube controls, and what to do instead. */
+  readonly reservedValues: Readonly<Record<string, string>>;
   /** Returns the release for a Kubernetes version, and the minor versions it is tested with, if known. */
-  release(kubernetesVersion: string): {
+  release(kubernetesVersion: string, version?: string): {
     readonly version: string;
     readonly kubernetes: readonly string[];
   };

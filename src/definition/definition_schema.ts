@@ -1,9 +1,11 @@
 import { z } from "zod";
 import { addonSchema } from "./keys/addon_keys.ts";
+import { apiServerFilesSchema } from "./keys/api_server_keys.ts";
 import { object, optional, required } from "./keys/key.ts";
 import { mirrorsSchema, packExample, packSchema } from "./keys/mirror_keys.ts";
 import * as nested from "./keys/nested_keys.ts";
 import { loginKeys, nodeSchema, systemKeys } from "./keys/node_keys.ts";
+import { podNetworkSchema } from "./keys/pod_network_keys.ts";
 import { text } from "./text_formats.ts";
 
 /** The smallest `podNetworkMTU`, in bytes. IPv6 needs it. */
@@ -75,6 +77,11 @@ const versionKeys = {
 };
 
 const networkKeys = {
+  podNetwork: optional(podNetworkSchema, {
+    meaning: "The pod network, its version and its settings. See [networks.md](../networks.md).",
+    otherwise: "flannel",
+    example: { version: "0.28.11", networkPolicies: true },
+  }),
   podNetworkCIDR: optional(text("cidr"), {
     meaning: "Address range for pods, with a prefix from /8 to /24. Each node gets a /24. " +
       "See [IPv6](../networks.md#ipv6-and-dual-stack).",
@@ -209,6 +216,11 @@ const kubeadmKeys = {
       "settings that hakube controls. hakube checks keys, types, flags, feature gates and " +
       "admission plugins for your version of Kubernetes. See [customize.md](../customize.md).",
     example: { kubeletConfiguration: { maxPods: 200 } },
+  }),
+  apiServerFiles: optional(apiServerFilesSchema, {
+    meaning: "Files for flags of the API server, relative to the definition. They become part of " +
+      "the boot scripts, so they must not contain secrets.",
+    example: { "audit-policy-file": "./audit.yaml" },
   }),
   ignorePreflight: optional(z.array(text("preflight-id")), {
     meaning: "Checks of `hakube preflight` whose problems are listed, but do not stop an " +

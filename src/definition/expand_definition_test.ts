@@ -32,7 +32,8 @@ Deno.test("expandDefinition() leaves other values alone", () => {
 
 Deno.test("one address is a complete definition, and so are three", () => {
   const problems = (text: string) =>
-    textProblems(text, undefined, "cluster.yaml").map(({ rule, path }) => `${rule} ${path}`);
+    textProblems(text, undefined, "cluster.yaml").filter(({ rule }) => rule !== "no-room-for-pods")
+      .map(({ rule, path }) => `${rule} ${path}`);
   deepEqual(problems("masters: [10.0.0.1]"), ["one-master /masters"]);
   deepEqual(problems("masters: 10.0.0.1"), ["wrong-type /masters"]);
   deepEqual(problems("masters: [127.0.0.1]"), [

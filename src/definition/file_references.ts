@@ -1,7 +1,7 @@
 import type { ParsedDefinition } from "./parse_definition.ts";
 
 /**
- * Lists the CA files and manifests whose text {@link DefinitionFacts} must provide. Accepts any input and skips
+ * Lists the CAs, manifests and files for API servers whose text {@link DefinitionFacts} must provide. Accepts any input and skips
  * invalid references, which `checkDefinition` reports.
  */
 export function fileReferences({ value }: ParsedDefinition): string[] {
@@ -11,6 +11,7 @@ export function fileReferences({ value }: ParsedDefinition): string[] {
     ...mirrorsIn(value).map((mirror) => mirror["ca"]),
     s3In(value)["ca"],
     ...addonsIn(value).map((addon) => addon["manifest"]),
+    ...Object.values(record(record(value)["apiServerFiles"])),
   ].filter(isReference);
 }
 

@@ -1,4 +1,4 @@
-import { valueAt } from "./json_path.ts";
+import { type JsonPath, valueAt } from "./json_path.ts";
 
 export type HookKind =
   | "preinstall"
@@ -29,11 +29,18 @@ export const defaultNetworkProvider = "flannel";
  */
 export function hookReferences({ value }: { readonly value: unknown }): HookReference[] {
   return hookKinds.flatMap((kind) => {
-    const written = valueAt(value, ["hooks", kind]);
+    const written = valueAt(value, hookPath(value, kind));
     const isDefault = kind === "networkProvider" && written === undefined;
     const reference = isDefault ? defaultNetworkProvider : written;
     return typeof reference === "string" && reference !== "" ? [{ kind, reference }] : [];
   });
+}
+
+/** Where a definition names a hook. The pod network has two keys. */
+export function hookPath(definition: unknown, kind: HookKind): JsonPath {
+  const own = ["podNetwork", "provider"];
+  const hasOwn = kind === "networkProvider" && valueAt(definition, own) !== undefined;
+  return hasOwn ? own : ["hooks", kind];
 }
 
 /** Returns true for the path of a script, and false for the name of a bundled hook. */

@@ -141,6 +141,11 @@ const addressHint =
 
 /** Suggests an object to those who wrote a string, for example `"loadBalancer": "keepalived"`. */
 function keysHint(path: JsonPath, expected: string, input: unknown): string | undefined {
+  if (path.join() === "podNetwork" && typeof input === "string") {
+    return /\/\d+$/.test(input)
+      ? 'did you mean "podNetworkCIDR"?'
+      : `write { "provider": ${quote(input)} }`;
+  }
   const keys = expected === typeNames["object"] && path.length > 0 ? keysAt(path) : [];
   const key = typeof input === "string"
     ? keys.find((name) => allowedValuesAt([...path, name]).includes(input))

@@ -18,8 +18,8 @@ export function unknownKeyFinding(path: JsonPath): Finding {
 
 /** What kubeadm, Kubespray, k0sctl and RKE call the keys, in lower case and without `_` and `-`. */
 const otherNames: Readonly<Record<string, readonly string[]>> = {
-  "hooks.networkProvider": ["network", "cni", "networkplugin", "kubenetworkplugin", "podnetwork"],
-  podNetworkCIDR: ["network", "podnetwork", "podsubnet", "kubepodssubnet", "clustercidr"],
+  "podNetwork.provider": ["network", "cni", "networkplugin", "kubenetworkplugin"],
+  podNetworkCIDR: ["network", "podsubnet", "kubepodssubnet", "clustercidr"],
   serviceCIDR: ["servicesubnet", "kubeserviceaddresses", "serviceclusteriprange"],
   masterLoadBalancerAddress: ["controlplaneendpoint", "endpoint", "vip", "virtualip"],
   masterFQDNs: ["certsans", "sans", "tlssan"],

@@ -23,6 +23,7 @@ export function writtenDefinition(definition: ClusterDefinition): DefinitionInpu
     workers: writtenNodes(definition.workers, input.workers),
     masterLoadBalancerAddress: formatEndpoint(definition.masterLoadBalancerAddress),
     masterFQDNs: definition.masterFQDNs,
+    podNetwork: definition.podNetwork,
     loadBalancer: definition.loadBalancer,
     packageManager: input.packageManager ?? definitionDefaults.packageManager,
     etcdCACertExpiry: `${definition.etcdCACertExpiryHours}h`,

@@ -4,6 +4,7 @@ import { apiServerPort } from "../definition/endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import { quote } from "../definition/quote.ts";
+import { hasApiServerFile } from "./api_server_files.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { checkKubeletCertificate } from "./kubelet_certificates.ts";
 import { type ApiServerSettings, apiServerSettings, argumentValues } from "./merged_settings.ts";
@@ -85,8 +86,16 @@ function checkAudit(definition: ClusterDefinition, settings: ApiServerSettings):
     const message = "this turns off the audit log, because the API servers get no policy";
     return harmful(path, message, `remove it; ${otherwise}`);
   }
+  if (hasApiServerFile(definition, "audit-policy-file")) return [];
   const message = "hakube cannot check what your own audit policy records";
-  return [warningAt(path, "unchecked-setting", message, "keep that file on all masters")];
+  return [
+    warningAt(
+      path,
+      "unchecked-setting",
+      message,
+      "name that file in apiServerFiles, or keep it on all masters",
+    ),
+  ];
 }
 
 const keepsNodesApart = "root on one worker could otherwise take over the cluster";
@@ -112,6 +121,7 @@ function checkAuthorizers(
   definition: ClusterDefinition,
   { authorizers }: ApiServerSettings,
 ): Finding[] {
+  if (hasApiServerFile(definition, "authorization-config")) return [];
   const modes = findEntry(definition, apiServer, "authorization-mode");
   const file = findEntry(definition, apiServer, "authorization-config");
   if (authorizers === undefined && modes !== undefined) {
@@ -229,10 +239,11 @@ function checkTaints(definition: ClusterDefinition): Finding[] {
   );
 }
 
-/** hakube does not set up any of its pod networks to replace kube-proxy. */
+/** A bundled pod network replaces kube-proxy only if `podNetwork` says so. */
 function checkServices(definition: ClusterDefinition): Finding[] {
   const { reference, source } = definition.hooks.networkProvider;
   if (usesKubeProxy(definition) || source === "file" || reference === "none") return [];
+  if (definition.podNetwork?.replaceKubeProxy) return [];
   const phases = definition.kubeadm.initConfiguration["skipPhases"];
   const index = Array.isArray(phases) ? phases.indexOf(kubeProxyPhase) : -1;
   return harmful(
@@ -240,7 +251,7 @@ function checkServices(definition: ClusterDefinition): Finding[] {
       ? ["kubeadm", "clusterConfiguration", "proxy", "disabled"]
       : ["kubeadm", "initConfiguration", "skipPhases", index],
     "without kube-proxy, nothing implements Services",
-    "remove it; if your own pod network replaces kube-proxy, " +
+    "remove it, or use Cilium with podNetwork.replaceKubeProxy; if your own pod network replaces kube-proxy, " +
       'set hooks.networkProvider to its script or to "none"',
   );
 }

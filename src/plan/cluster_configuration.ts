@@ -5,6 +5,7 @@ import type {
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
+import { apiServerFilePath, hasApiServerFile } from "./api_server_files.ts";
 import { ownKubeletCertificate } from "./kubelet_certificates.ts";
 import { nodePaths } from "./node_paths.ts";
 import type { Release } from "./release_catalog.ts";
@@ -36,6 +37,8 @@ export function clusterConfiguration(definition: ClusterDefinition, release: Rel
       extraArgs: [withoutProfiling, argument("cluster-signing-cert-file", nodePaths.signingCA)],
     },
     scheduler: { extraArgs: [withoutProfiling] },
+    // Otherwise `kubeadm upgrade` could install it.
+    ...(definition.podNetwork?.replaceKubeProxy && { proxy: { disabled: true } }),
   };
 }
 
@@ -64,10 +67,15 @@ export const externalEtcd: JsonObject = {
 };
 
 function apiServer(definition: ClusterDefinition): JsonObject {
+  const files = definition.apiServerFiles.map((file) =>
+    argument(file.flag, apiServerFilePath(file))
+  );
   const volumes = [
     ...(definition.audit ? auditVolumes : []),
     ...(definition.encryptionAtRest ? [encryptionVolume] : []),
+    ...(files.length > 0 ? [filesVolume] : []),
   ];
+  const audit = auditArguments.filter(({ name }) => !hasApiServerFile(definition, `${name}`));
   return {
     certSANs: certificateNames(definition),
     extraArgs: [
@@ -81,10 +89,11 @@ function apiServer(definition: ClusterDefinition): JsonObject {
       argument("service-account-extend-token-expiration", "false"),
       ...gracefulStop,
       ...(isBalanced(definition) ? [argument("goaway-chance", "0.001")] : []),
-      ...(definition.audit ? auditArguments : []),
+      ...(definition.audit ? audit : []),
       ...(definition.encryptionAtRest
         ? [argument("encryption-provider-config", nodePaths.encryptionConfig)]
         : []),
+      ...files,
     ],
     ...(volumes.length > 0 ? { extraVolumes: volumes } : {}),
   };
@@ -143,6 +152,8 @@ const auditVolumes: readonly JsonObject[] = [
 ];
 
 const encryptionVolume = volume("encryption-config", nodePaths.encryptionConfig, true, "File");
+
+const filesVolume = volume("api-server-files", nodePaths.apiServerFiles, true, "DirectoryOrCreate");
 
 /** @param path on the host and in the pod */
 function volume(name: string, path: string, readOnly: boolean, pathType: string): JsonObject {

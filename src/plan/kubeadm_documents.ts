@@ -9,10 +9,12 @@ import { apiServerPort } from "../definition/endpoint.ts";
 import { isObject } from "../json.ts";
 import { clusterConfiguration, tlsCiphers } from "./cluster_configuration.ts";
 import { knownSettings } from "./known_settings.ts";
+import { defaultShutdown } from "./kubelet_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 import { criSocket, nodePaths } from "./node_paths.ts";
 import { bundleDirectory } from "./plan.ts";
 import type { Release } from "./release_catalog.ts";
+import { taintsOf } from "./taints.ts";
 
 /**
  * The documents for `kubeadm init` on a master, with the definition's `kubeadm.*` merged in. They contain no secret.
@@ -37,7 +39,7 @@ export function initDocuments(
   return [
     merge(initConfiguration, "initConfiguration"),
     merge(clusterConfiguration(definition, release), "clusterConfiguration"),
-    merge(kubeletConfiguration, "kubeletConfiguration"),
+    merge({ ...kubeletConfiguration, ...defaultShutdown(definition) }, "kubeletConfiguration"),
     merge(kubeProxyConfiguration, "kubeProxyConfiguration"),
   ];
 }
@@ -96,7 +98,8 @@ export function upgradeDocuments(
 }
 
 /** Whether kubeadm installs kube-proxy. Some pod networks replace it. */
-export function usesKubeProxy({ kubeadm }: ClusterDefinition): boolean {
+export function usesKubeProxy({ kubeadm, podNetwork }: ClusterDefinition): boolean {
+  if (podNetwork?.replaceKubeProxy) return false;
   const { skipPhases } = kubeadm.initConfiguration;
   const { proxy } = kubeadm.clusterConfiguration;
   const isSkipped = Array.isArray(skipPhases) && skipPhases.includes(kubeProxyPhase);
@@ -142,22 +145,10 @@ function nodeRegistration(definition: ClusterDefinition, node: NodeDefinition): 
         : [{ name: "cloud-provider", value: definition.hooks.cloudProvider }]),
     ],
     // Always set, because without a list kubeadm taints control plane nodes.
-    taints: taints(node).map(taintDocument),
+    taints: taintsOf(node).map(taintDocument),
     ...(ignorePreflightErrors.length > 0 ? { ignorePreflightErrors } : {}),
   };
 }
-
-function taints(node: NodeDefinition): readonly Taint[] {
-  return node.role === "master" && !node.schedulable
-    ? [controlPlaneTaint, ...node.taints]
-    : node.taints;
-}
-
-const controlPlaneTaint: Taint = {
-  key: "node-role.kubernetes.io/control-plane",
-  value: "",
-  effect: "NoSchedule",
-};
 
 function taintDocument({ key, value, effect }: Taint): JsonObject {
   return value === "" ? { key, effect } : { key, value, effect };

@@ -15,6 +15,7 @@ export const nodePaths = {
   kubernetesPKI: "/etc/kubernetes/pki",
   signingCA: "/etc/kubernetes/pki/signing-ca.crt",
   auditPolicy: "/etc/kubernetes/audit/policy.yaml",
+  apiServerFiles: "/etc/kubernetes/api-server-files",
   auditLogs: "/var/log/kubernetes/audit",
   encryptionConfig: "/etc/kubernetes/encryption/config.yaml",
   etcdData: "/var/lib/etcd",
@@ -60,6 +61,9 @@ export const nodePaths = {
   registryHosts: "/etc/containerd/certs.d",
   kernelModules: "/etc/modules-load.d/hakube.conf",
   kubeletDropIn: "/etc/systemd/system/kubelet.service.d/20-hakube.conf",
+  ownKubeletSettings: "/etc/hakube/kubelet/node.conf",
+  ownKubeletDropIn: "/etc/systemd/system/kubelet.service.d/30-hakube-node.conf",
+  shutdownDelay: "/etc/systemd/logind.conf.d/zz-hakube.conf",
   sysctls: "/etc/sysctl.d/90-hakube.conf",
   limits: "/etc/sysctl.d/10-hakube-limits.conf",
   // systemd-networkd uses the first file that matches an interface.

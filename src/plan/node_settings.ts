@@ -76,6 +76,7 @@ export function kernelSettings(definition: ClusterDefinition): PlannedFile[] {
     file(nodePaths.kernelModules, [
       "# Written by hakube. Loaded at boot, for containerd's snapshots and bridged pod traffic.",
       ...modules,
+      ...networkModules(definition),
     ]),
     file(nodePaths.sysctls, [
       "# Written by hakube. Forward traffic to pods, and let iptables process bridged traffic.",
@@ -102,7 +103,7 @@ export function kernelSettings(definition: ClusterDefinition): PlannedFile[] {
       "# Written by hakube. The interfaces of pods belong to the pod network. If another file here matches all",
       "# interfaces, systemd-networkd would disconnect the pods when it restarts.",
       "[Match]",
-      `Name=${[...podInterfaces, ...(usesIpv6(definition) ? ["flannel-v6.*"] : [])].join(" ")}`,
+      `Name=${[...podInterfaces, ...otherInterfaces(definition)].join(" ")}`,
       "",
       "[Link]",
       "Unmanaged=yes",
@@ -118,6 +119,20 @@ export function kernelSettings(definition: ClusterDefinition): PlannedFile[] {
       `ExecStartPre=-/usr/sbin/sysctl --quiet --load=${nodePaths.sysctls}`,
       ...(keepsSwap(definition) ? [] : ["ExecStartPre=-/usr/sbin/swapoff --all"]),
     ]),
+  ];
+}
+
+/** The modules that `podNetwork` needs. They change the scripts of all nodes, so `apply` checks all kernels. */
+function networkModules({ podNetwork, hooks }: ClusterDefinition): string[] {
+  const hasController = podNetwork?.networkPolicies &&
+    hooks.networkProvider.reference === "flannel";
+  return [...podNetwork?.encryption ? ["wireguard"] : [], ...hasController ? ["nft_queue"] : []];
+}
+
+function otherInterfaces(definition: ClusterDefinition): string[] {
+  return [
+    ...usesIpv6(definition) ? ["flannel-v6.*"] : [],
+    ...definition.podNetwork?.encryption ? ["flannel-wg*"] : [],
   ];
 }
 

@@ -5,12 +5,14 @@ import {
   type PackageManager,
 } from "../definition/cluster_definition.ts";
 import { apiFailoverUnit, apiProxyConfiguration, apiProxyUnit } from "./api_proxy.ts";
+import { apiServerFiles } from "./api_server_files.ts";
 import { autoscalingFiles, newWorker } from "./autoscaling.ts";
 import { cloudFiles } from "./cloud/cloud_files.ts";
 import { containerdConfig, containerdProxy, registryHosts } from "./containerd_config.ts";
 import { etcdEnvironment, etcdUnit } from "./etcd_environment.ts";
 import { initDocuments, joinDocuments, upgradeDocuments } from "./kubeadm_documents.ts";
-import { findNetworkProvider } from "./network/network_providers.ts";
+import { kubeletFiles } from "./kubelet_settings.ts";
+import { networkFiles } from "./network/network_files.ts";
 import { nodePaths } from "./node_paths.ts";
 import {
   auditPolicy,
@@ -145,12 +147,14 @@ function nodeFiles(
   if (node.role === "worker") {
     return [
       ...apiProxy,
+      ...kubeletFiles(definition, node),
       file("join", nodePaths.kubeadmJoin, joinDocument),
       file("upgrade", nodePaths.kubeadmUpgrade, upgradeDocument),
     ];
   }
   return [
     ...apiProxy,
+    ...kubeletFiles(definition, node),
     file("etcd", nodePaths.etcdEnvironment, etcdEnvironment(definition, node)),
     file("etcd", nodePaths.etcdUnit, etcdUnit()),
     // Also without audit: a master that joins before `hakube apply` has the settings of the others, which may need it.
@@ -162,12 +166,13 @@ function nodeFiles(
       toYaml(initDocuments(definition, release, node)),
     ),
     file("control-plane", nodePaths.kubeadmJoin, joinDocument),
+    ...apiServerFiles(definition),
     ...staticPodPatches(node.packageManager),
     file("upgrade", nodePaths.kubeadmUpgrade, upgradeDocument),
     ...snapshotFiles(definition),
     ...autoscalingFiles(definition),
     ...coreDNSFiles(definition),
-    ...networkFiles(definition),
+    ...podNetworkFiles(definition),
     ...cloudFiles(definition),
   ];
 }
@@ -178,9 +183,8 @@ function coreDNSFiles(definition: ClusterDefinition): PlannedFile[] {
 }
 
 /** Files for a bundled pod network. A user's own script brings its own manifests. */
-function networkFiles(definition: ClusterDefinition): PlannedFile[] {
-  const texts = findNetworkProvider(definition)?.files(definition) ?? {};
-  return Object.entries(texts).map(([name, text]) =>
+function podNetworkFiles(definition: ClusterDefinition): PlannedFile[] {
+  return Object.entries(networkFiles(definition)).map(([name, text]) =>
     file("network", `${nodePaths.network}/${name}`, text)
   );
 }

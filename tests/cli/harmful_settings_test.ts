@@ -72,7 +72,7 @@ Deno.test("inspect describes the merged settings", async () => {
   const { stdout, stderr } = await runInProcess(["inspect", path], {
     files: await runningCluster(),
   });
-  assert.equal(stderr.match(/: warning: /g)?.length, 7, stderr);
+  assert.equal(stderr.match(/: warning: /g)?.length, 8, stderr);
   assert.match(stdout, /services 10\.1\.0\.0\/16 \(without kube-proxy\)$/m);
   assert.match(stdout, /Secrets +not encrypted in etcd$/m);
   assert.match(stdout, /audit +no log$/m);

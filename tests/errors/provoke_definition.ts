@@ -55,7 +55,62 @@ const yamlTexts: Readonly<Record<string, string>> = {
     "defaults: &gpu { sshPort: 22 }\nworkers: [{ <<: *gpus, privateIP: 10.88.0.20 }]",
   "values that look right":
     "clusterName: l\u0430b\nkubernetesVersion: 1.30\nsshLoginKey: $HOME/key",
+  "no node for applications": "clusterName: lab",
+  "only nodes with taints":
+    "workers: [{ privateIP: 10.88.0.20, taints: [{ key: a, effect: NoSchedule }] }]",
+  "two pod networks": "podNetwork: { provider: flannel }\nhooks: { networkProvider: cilium }",
+  "a misspelled pod network": "podNetwork: { provider: flanel }",
+  "settings for an unknown pod network": "podNetwork: { provider: none, version: 1.0.0 }",
+  "an unknown version of the pod network": "podNetwork: { version: 0.29.0 }",
+  "a checksum without a version": `podNetwork: { sha256: ${"a".repeat(64)} }`,
+  "two checksums of the pod network":
+    `podNetwork: { version: 0.29.0, sha256: ${"a".repeat(64)} }\n` +
+    `mirrors: { manifests: { flannel: { url: "https://m/f.yml", sha256: ${"b".repeat(64)} } } }`,
+  "what a pod network cannot do":
+    "podNetwork:\n  provider: calico\n  networkPolicies: false\n  encryption: wireguard\n" +
+    "  replaceKubeProxy: true\n  values: { felix: { debug: true } }",
+  "values that hakube controls":
+    "podNetwork: { values: { Network: 10.0.0.0/8, Backend: host-gw } }",
+  "settings of one kubelet":
+    "workers:\n  - privateIP: 10.88.0.20\n    kubeletConfiguration:\n      failSwapOn: false\n" +
+    "      maxPod: 1\n      maxPods: 300\n      podPidsLimit: many\n      featureGates: { Nothing: true }",
 };
+
+/** Each has the flag, and the text of its file. */
+const apiServerFiles: Readonly<Record<string, readonly [string, string]>> = {
+  "invalid YAML": ["audit-policy-file", "kind: Policy\nrules: [\n"],
+  "two documents": ["audit-policy-file", "kind: Policy\n---\nkind: Policy\n"],
+  "another kind": ["authentication-config", "kind: Policy\n"],
+  "a policy without rules": ["audit-policy-file", "kind: Policy\nrules: [{ level: None }]\n"],
+  "a private key": ["oidc-ca-file", "-----BEGIN PRIVATE KEY-----\n"],
+  "a later API version": [
+    "authentication-config",
+    "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n",
+  ],
+  "no health checks": [
+    "authentication-config",
+    "kind: AuthenticationConfiguration\nanonymous: { enabled: false }\n",
+  ],
+  "no authorizer for nodes": [
+    "authorization-config",
+    "kind: AuthorizationConfiguration\nauthorizers: [{ type: RBAC }]\n",
+  ],
+};
+
+function siteWithFile(flag: string, text: string, name: string): { files: ProgramFiles } {
+  const site = siteWith(JSON.stringify(
+    {
+      kubernetesVersion: "1.33.4",
+      masters: [{ privateIP: "10.88.0.10", schedulable: true }],
+      apiServerFiles: { [flag]: "./file.yaml" },
+      kubeadm: { clusterConfiguration: { apiServer: { extraArgs: [{ name, value: "1" }] } } },
+    },
+    null,
+    2,
+  ));
+  if (text !== "") site.files.edit("/file.yaml", text);
+  return site;
+}
 
 /** Invalid definitions. */
 export const definitionErrors: readonly Provocation[] = [
@@ -67,6 +122,15 @@ export const definitionErrors: readonly Provocation[] = [
     byCommand(title, ["validate", "-"], {
       stdin: `masters: [10.88.0.10, 10.88.0.11, 10.88.0.12]\n${text}`,
     })
+  ),
+  ...Object.entries(apiServerFiles).map(([title, [flag, text]]) =>
+    byCommand(`a file for API servers with ${title}`, validate, siteWithFile(flag, text, "v"))
+  ),
+  byCommand("a missing file for API servers", validate, siteWithFile("audit-policy-file", "", "v")),
+  byCommand(
+    "a file for API servers, and a flag that it replaces",
+    validate,
+    siteWithFile("authentication-config", "kind: AuthenticationConfiguration\n", "oidc-client-id"),
   ),
   byCommand(
     "a huge definition",

@@ -3,8 +3,12 @@ import { confirmName } from "../../src/cli/session/confirm.ts";
 import { assertAllReachable, assertAllReady } from "../../src/cluster/preconditions.ts";
 import { assertNoManualSettings } from "../../src/cluster/settings/manual_settings.ts";
 import { parseNodes } from "../../src/cluster/state/cluster_state.ts";
+import { assertSameApiServerFiles } from "../../src/assets/api_server_files.ts";
+import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { ConnectionError } from "../../src/errors.ts";
 import { assertSupported } from "../../src/operations/adopt/import_cluster.ts";
+import { assertNetworkCanChange } from "../../src/operations/apply/network_stage.ts";
+import { planDefrag } from "../../src/operations/etcd/defrag.ts";
 import { assertDrillPossible } from "../../src/operations/drill/drill.ts";
 import { assertRebootPossible } from "../../src/operations/reboot.ts";
 import {
@@ -18,6 +22,7 @@ import { assertUpgradable } from "../../src/operations/upgrade/plan_upgrade.ts";
 import { stillRunningError } from "../../src/operations/virtual_ip.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
+import { networkInEffect } from "../fakes/network_in_effect.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { newVersions, upgradeStateOf } from "../fakes/upgrade_state.ts";
@@ -215,6 +220,35 @@ export const operationErrors: readonly Provocation[] = [
         upgradeStateOf({ w1: { changes: { inCluster: undefined } } }, "++-"),
       ),
   ),
+  byCall("defragmentation of an unhealthy etcd", () => planDefrag(masters, guardedMembers("+--"))),
+  ...Object.entries(
+    {
+      "of another tool": [{ version: "0.28.11" }, { isForeign: true }],
+      "with another tunnel": [{ version: "0.28.11" }, { backend: "host-gw" }],
+      "without a version": [{ networkPolicies: true }, {}],
+    } as const,
+  ).map(([title, [podNetwork, running]]) =>
+    byCall(
+      `change of a pod network ${title}`,
+      () => assertNetworkCanChange({ ...definition, podNetwork }, networkInEffect(running)),
+    )
+  ),
+  byCall("cilium skips a release", () => {
+    const networkProvider = { ...definition.hooks.networkProvider, reference: "cilium" };
+    assertNetworkCanChange(
+      {
+        ...definition,
+        hooks: { ...definition.hooks, networkProvider },
+        podNetwork: { version: "1.20.2" },
+      },
+      networkInEffect({ version: "1.18.0", backend: undefined }),
+    );
+  }),
+  byCall("a new master with other files for API servers", () => {
+    const apiServerFiles = [{ flag: "audit-policy-file", reference: "./audit.yaml", text: "\n" }];
+    const settings = clusterSettings(planCluster({ ...definition, apiServerFiles }));
+    assertSameApiServerFiles({ settings }, planCluster(definition));
+  }),
   byCommand("drill with one master", ["drill", cluster], async () => ({
     files: await installedSite({ overrides: one }),
   })),

@@ -40,6 +40,9 @@ export function knownNetwork(overrides: Partial<KnownNetwork> = {}): KnownNetwor
     isTested: true,
     registries: [],
     podsPerNode: undefined,
+    versions: ["1.2.3"],
+    features: ["networkPolicies", "encryption", "nestedValues"],
+    reservedValues: {},
     release: () => ({ version: "1.2.3", kubernetes: [] }),
     ...overrides,
   };

@@ -64,7 +64,7 @@ const invalid: readonly (readonly [before: string, after: string, rule: string])
   ],
   [`"ignorePreflight": [\n    "cpus"`, `"ignorePreflight": [\n    |"cpu"`, "unknown-check"],
   [`"preinstall": "./hooks/prepare.sh"`, `"preinstall": |"awz"`, "unknown-hook"],
-  [`"networkProvider": "flannel"`, `"networkProvider": |"romana"`, "unknown-hook"],
+  [`"networkProvider": "flannel"`, `"networkProvider": |"romana"`, "two-networks"],
   [`"cloudProvider": "external"`, `"cloudProvider": |"aws"`, "cloud-provider-gone"],
   // Ranges
   [`"sshPort": 22,`, `"sshPort": |0,`, "out-of-range"],

@@ -11,6 +11,7 @@ import { ConnectionError } from "../../src/errors.ts";
 import type { DocumentFields, JsonDocument } from "../../src/json_document.ts";
 import { drillPlan } from "../../src/operations/drill/drill_operation.ts";
 import { createDrillReport, createMasterReport } from "../../src/operations/drill/drill_report.ts";
+import { planDefrag } from "../../src/operations/etcd/defrag.ts";
 import { recoveryFields } from "../../src/operations/etcd/recover.ts";
 import { restoreFields } from "../../src/operations/etcd/restore_plan.ts";
 import { installPlanFields } from "../../src/operations/install/install_plan.ts";
@@ -56,6 +57,11 @@ export async function operationDocuments(): Promise<string[]> {
     printed(recovery(false)),
     printed(recovery(true)),
     printed(resetFields(clusterName, leaving())),
+    printed({
+      kind: "DefragPlan",
+      clusterName,
+      ...planDefrag(masters, upgradeStateOf().etcdMembers ?? []),
+    }),
     printed(rebooting(undefined)),
     printed(rebooting("apt-get update")),
     printed(

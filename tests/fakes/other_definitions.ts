@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
-import { resolvedDefinition } from "./resolved_definition.ts";
+import { resolvedDefinition, resolvedNode } from "./resolved_definition.ts";
 
 const [master] = resolvedDefinition().masters;
 const { hooks, mirrors } = resolvedDefinition();
@@ -51,5 +51,16 @@ export const otherDefinitions: Readonly<Record<string, Partial<ClusterDefinition
   },
   "a pack": { pack },
   "a pack for dnf": { pack, masters: [{ ...master, packageManager: "dnf" }], workers: [] },
+  "settings of the pod network, of API servers and of one kubelet": {
+    podNetwork: { version: "0.28.10", networkPolicies: true, encryption: "wireguard" },
+    apiServerFiles: [{
+      flag: "audit-policy-file",
+      reference: "./audit.yaml",
+      text: "kind: Policy\n",
+    }],
+    workers: [
+      resolvedNode("worker", "w0", "10.88.0.20", { kubeletConfiguration: { maxPods: 50 } }),
+    ],
+  },
   "a single master": { masters: [master], workers: [] },
 };

@@ -7,7 +7,15 @@ export const validHostKey =
  * @param overrides top-level keys to replace; undefined removes a key
  */
 export function validDefinition(overrides: Record<string, unknown> = {}): Record<string, unknown> {
-  const definition = { ...clusterKeys(), ...nodeKeys(), ...settingKeys(), ...overrides };
+  // Its settings are for the network in `hooks`, and for the file in `mirrors`.
+  const network = ("hooks" in overrides || "mirrors" in overrides) && { podNetwork: undefined };
+  const definition = {
+    ...clusterKeys(),
+    ...nodeKeys(),
+    ...settingKeys(),
+    ...network,
+    ...overrides,
+  };
   return Object.fromEntries(Object.entries(definition).filter(([, value]) => value !== undefined));
 }
 
@@ -35,6 +43,15 @@ function clusterKeys(): Record<string, unknown> {
     scriptsDir: "scripts",
     podNetworkCIDR: "10.32.0.0/12",
     podNetworkMTU: 1350,
+    podNetwork: {
+      provider: "flannel",
+      version: "0.28.11",
+      sha256: "0123456789abcdef".repeat(4),
+      networkPolicies: true,
+      encryption: "none",
+      replaceKubeProxy: false,
+      values: { EnableNFTables: true },
+    },
     serviceCIDR: "10.96.0.0/12",
     dnsDomain: "cluster.local",
     encryptionAtRest: true,
@@ -59,6 +76,7 @@ function nodeKeys(): Record<string, unknown> {
         labels: { "example.com/zone": "a" },
         taints: [{ key: "dedicated", value: "etcd", effect: "NoSchedule" }],
         schedulable: true,
+        kubeletConfiguration: { maxPods: 50 },
       },
       { nodeName: "master1", privateIP: "10.88.0.11", publicIP: "203.0.113.11" },
       { nodeName: "master2.example.com", privateIP: "10.88.0.12" },
@@ -107,6 +125,7 @@ function settingKeys(): Record<string, unknown> {
       kubeProxyConfiguration: { mode: "nftables" },
       ignorePreflightErrors: ["SystemVerification"],
     },
+    apiServerFiles: {},
     ignorePreflight: ["cpus", "memory"],
     autoscaling: { namePrefix: "auto-" },
     snapshots: {

@@ -36,6 +36,22 @@ async function fullSite(): Promise<EtcdSite> {
   return site;
 }
 
+async function emptyEtcd({ plan, member }: EtcdSite): Promise<void> {
+  const [node] = plan.nodes;
+  assert.ok(node);
+  const script = operationRenderer(plan, await readTemplates(denoFiles))("defrag_etcd", node);
+  await member.addFile("/run/defrag.sh", new TextEncoder().encode(script));
+  const call = (name: string) => member.run("/bin/bash", "/run/defrag.sh", name);
+  assert.match((await call("disarm_etcd")).stderr, /^etcd is still full/m);
+  // An interrupted command compacts twice. At the end, etcd is not full, so the script takes the lock.
+  for (
+    const name of ["compact_etcd", "compact_etcd", "defrag_etcd", "disarm_etcd", "defrag_etcd"]
+  ) {
+    const { code, stderr } = await call(name);
+    assert.equal(code, 0, `${name}: ${stderr}`);
+  }
+}
+
 Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reason, and can be emptied", async (t) => {
   await using site = await fullSite();
   const run = (commands: string) => site.member.run("/bin/bash", "-c", etcdctl + commands);
@@ -62,18 +78,16 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
       site.member.run("/bin/bash", "/run/script.sh", ...words, "https://127.0.0.1:2379");
     const { code, stderr } = await call("with_etcd_lock");
     assert.equal(code, 1);
-    assert.match(stderr, /^etcd is full and refuses all changes; to free space: hakube help etcd/m);
+    assert.match(
+      stderr,
+      /^etcd is full and refuses all changes; to free space: hakube etcd defrag/m,
+    );
     const healthy = await call("members_are_healthy");
     assert.equal(healthy.code, 0, healthy.stderr);
   });
-  await t.step("the commands in docs/backup.md free space", async () => {
-    const page = await Deno.readTextFile("docs/backup.md");
-    const commands = page.split("```sh\n").slice(1).map((text) => text.split("```")[0] ?? "")
-      .filter((text) => /^(revision=|etcdctl alarm)/.test(text) || text.includes("etcdctl defrag"));
-    const [defragment = "", compact = "", disarm = ""] = commands;
-    assert.match(defragment, /defrag --command-timeout=5m/, "by default, it gives up after 5 s");
-    assert.match(disarm, /^etcdctl alarm disarm/);
-    const { code, stderr } = await run(`set -e\n${compact}${defragment}${disarm}etcdctl put a b`);
+  await t.step("hakube etcd defrag frees space", async () => {
+    await emptyEtcd(site);
+    const { code, stderr } = await run("etcdctl put a b");
     assert.equal(code, 0, stderr);
     const emptied = await members(site);
     assert.ok(!isFull(emptied) && computeQuorum(emptied).healthy === 1);

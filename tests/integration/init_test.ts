@@ -77,6 +77,7 @@ const dialogue: readonly (readonly [question: string, keys: string])[] = [
     "m0=10.88.0.1\r",
   ],
   ["Addresses of the workers (same format, or none):", "\r"],
+  ["Should the masters run applications too?", "\r"],
   ["Address of the Kubernetes API (host or host:port): (10.88.0.1)", "\r"],
   ["Pod network:", "\r"],
   ["Kubernetes version:", "\r"],
@@ -199,7 +200,7 @@ sshTest(
     let output = "";
     for (
       const [question, keys] of [
-        ...dialogue.slice(3, 9),
+        ...dialogue.slice(3, 10),
         ["Test the SSH login on all nodes now? (Y/n)", "\r"],
         [`Name the nodes like their machines (${name})?`, "\r"],
         ["Write named.json?", "\r"],

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
+import type { PodNetwork } from "../../src/definition/cluster_definition.ts";
 import { calico } from "../../src/plan/network/calico.ts";
 import { flannel } from "../../src/plan/network/flannel.ts";
 import type { NetworkProvider } from "../../src/plan/network/network_provider.ts";
+import { networkFiles } from "../../src/plan/network/network_files.ts";
 import { weave } from "../../src/plan/network/weave.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { calicoManifest, flannelManifest, weaveManifest } from "./network_manifests.ts";
@@ -12,11 +14,17 @@ import { runLabProgram } from "./lab_program.ts";
 
 const definition = resolvedDefinition({ podNetworkCIDR: "10.200.0.0/14" });
 
-async function kustomize(provider: NetworkProvider, released: string): Promise<ProgramResult> {
+async function kustomize(
+  provider: NetworkProvider,
+  released: string,
+  podNetwork?: PodNetwork,
+): Promise<ProgramResult> {
+  const networkProvider = { reference: provider.name, source: "bundled", text: "" } as const;
+  const hooks = { ...definition.hooks, networkProvider };
   const directory = await Deno.makeTempDir();
   try {
     await Deno.writeTextFile(join(directory, provider.file), released);
-    for (const [name, text] of Object.entries(provider.files(definition))) {
+    for (const [name, text] of Object.entries(networkFiles({ ...definition, hooks, podNetwork }))) {
       await Deno.writeTextFile(join(directory, name), text);
     }
     return await runLabProgram("kubectl", ["kustomize", directory]);
@@ -54,6 +62,26 @@ Deno.test("kubectl applies flannel's kustomization to its manifest", async () =>
     "EVENT_QUEUE_DEPTH",
     "HOST_IP",
   ]);
+});
+
+Deno.test("kubectl labels everything of a network with settings, but changes no selector", async () => {
+  const podNetwork = {
+    networkPolicies: true,
+    encryption: "wireguard",
+    values: { Backend: { Mode: "auto" } },
+  } as const;
+  const { stdout, stderr } = await kustomize(flannel, flannelManifest, podNetwork);
+  const all = parseAllDocuments(stdout).map((document) => document.toJS());
+  const daemonSets = all.filter(({ kind }) => kind === "DaemonSet");
+  assert.deepEqual(daemonSets.map(({ spec }) => spec.selector.matchLabels), [{ app: "flannel" }, {
+    app: "kube-network-policies",
+  }], stderr);
+  const labels = [...all, ...daemonSets.map(({ spec }) => spec.template)].map(({ metadata }) =>
+    metadata.labels["hakube/network"]
+  );
+  assert.match([...new Set(labels)].join(), /^r[0-9a-f]{12}$/);
+  const { data } = all.find(({ metadata }) => metadata.name === "kube-flannel-cfg");
+  assert.deepEqual(JSON.parse(data["net-conf.json"]).Backend, { Type: "wireguard", Mode: "auto" });
 });
 
 Deno.test("kubectl rejects flannel's kustomization if another container comes first", async () => {

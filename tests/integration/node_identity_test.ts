@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../src/assets/templates.ts";
 import { parseNodes } from "../../src/cluster/state/cluster_state.ts";
-import { flannel } from "../../src/plan/network/flannel.ts";
+import { networkFiles } from "../../src/plan/network/network_files.ts";
 import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { ApiSite } from "./api_site.ts";
@@ -91,7 +91,7 @@ Deno.test("a worker cannot change other nodes, or its labels, with the token of 
   const write = (path: string, text: string) =>
     member.addFile(path, new TextEncoder().encode(text));
   await write("/run/flannel.yaml", flannelPods);
-  await write("/run/policy.yaml", flannel.files(plan.definition)["node-policy.yaml"] ?? "");
+  await write("/run/policy.yaml", networkFiles(plan.definition)["node-policy.yaml"] ?? "");
   for (const name of ["m0", "w0"]) {
     const node = { apiVersion: "v1", kind: "Node", metadata: { name, labels: { name } } };
     await write(`/run/${name}.json`, JSON.stringify(node));

@@ -20,6 +20,8 @@ const earlierDefaults: ReadonlyMap<string, readonly (string | undefined)[]> = ne
     "/etc/kubernetes/pki/ca.crt",
   ]],
   ["kubelet.podPidsLimit", [undefined]],
+  ["kubelet.shutdownGracePeriod", [undefined, "0s"]],
+  ["kubelet.shutdownGracePeriodCriticalPods", [undefined, "0s"]],
   ["kubelet.tlsCipherSuites", [undefined]],
 ]);
 

@@ -37,6 +37,7 @@ export const nodeStepDescriptions: Readonly<Record<string, StepDescription>> = {
     does: "Pulls the pause image first, which shows that the registry answers. Pulls the other " +
       "images in the background during the next steps.",
   },
+  kubelet: { does: "Gives a new node the settings that only its own kubelet has." },
   pki: {
     does: "Installs the certificates and keys of this master. Stops if the machine belongs to " +
       "another cluster.",

@@ -100,6 +100,7 @@ export function bootParts(
   definition: ClusterDefinition,
   { role, packageManager }: Pick<NodeDefinition, "role" | "packageManager">,
   joinsItself = false,
+  hasKubeletFiles = false,
 ): string[] {
   const { hooks, trustedCAs, pack, loadBalancer: { type } } = definition;
   const isMaster = role === "master";
@@ -115,6 +116,7 @@ export function bootParts(
     pack !== undefined && isMaster && "steps/mirror_server shared/pack_store steps/old_packs",
     trustedCAs.length > 0 && "steps/trust",
     `steps/packages steps/${packageManager} steps/signing_keys steps/containerd steps/images`,
+    hasKubeletFiles && "steps/kubelet",
     !joinsItself && "steps/containerd_update shared/watch shared/host_process",
     type === "local" && "steps/haproxy services/api_failover steps/known_masters",
     type === "keepalived" && isMaster && "steps/keepalived steps/known_masters",

@@ -185,7 +185,7 @@ const optional = new Set([
     "helm_curl",
     "helm_sha256",
   ],
-  ...["network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
+  ...["kubelet_files", "network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
   ...["start_load_balancer", "configure_load_balancer"],
   ...["mirror_files", "mirror_secrets", "mirror_lists", "mirror_is_usable", "use_mirrors"],
   ...["install_from_pack", "write_mirror_lists", "pack_apt_options", "machines_may_join"],

@@ -9,7 +9,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .summary("change the cluster to match the definition")
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
-        "Then it repairs services and files, installs missing nodes, changes settings of Kubernetes, upgrades versions, runs changed " +
+        "Then it repairs services and files, installs missing nodes, changes settings of Kubernetes, upgrades versions, changes the pod network and taints, runs changed " +
         "boot scripts, renews certificates after half of their life, and applies add-ons.\n\n" +
         "If the definition has changed since the last render, the plan starts with the changed scripts. " +
         "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +

@@ -50,6 +50,9 @@ function sentFiles(definition: ClusterDefinition): SentFile[] {
       hook?.source === "file" ? [[`hooks.${name}`, hook.reference, hook]] : []
     ),
     ...(config === undefined ? [] : [["hooks.cloudProviderConfig", config] satisfies SentFile]),
+    ...definition.apiServerFiles.map((
+      { flag, reference },
+    ): SentFile => [`apiServerFiles.${flag}`, reference]),
     ...credentialsFiles(definition).map((reference): SentFile => ["credentialsFile", reference]),
     ...definition.addons.flatMap(({ name, source, secretFile }) =>
       ["reference" in source ? source.reference : [], secretFile ?? []].flat()

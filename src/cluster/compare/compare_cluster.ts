@@ -6,8 +6,10 @@ import type { ClusterPlan } from "../../plan/plan.ts";
 import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ObservedState } from "../state/observe_cluster.ts";
 import { observedNodes } from "../state/observe_masters.ts";
+import { compareNetwork } from "./compare_network.ts";
 import { compareNode } from "./compare_node.ts";
 import { compareSettings } from "./compare_settings.ts";
+import { compareTaints } from "./compare_taints.ts";
 import type { Difference } from "./difference.ts";
 
 /**
@@ -29,6 +31,12 @@ export async function compareCluster(
   }
   return [
     ...compareSettings(plan, { ...observed, nodes }, assets?.clusterRecord ?? {}),
+    ...compareNetwork(plan.definition, observed.network),
+    ...compareTaints(
+      plan.definition,
+      observedNodes(observed.masters),
+      assets?.clusterRecord?.taints,
+    ),
     ...compareDns(plan, observed),
     ...compareKnownMasters(plan, observed),
     ...observedNodes(observed.masters)

@@ -46,7 +46,7 @@ Deno.test("compareCluster() only notes the new defaults that a cluster lacks", a
   assert.deepEqual(findings.map(({ rule, severity }) => `${severity} ${rule}`), [
     "note new-defaults",
   ]);
-  assert.match(findings[0]?.message ?? "", /new defaults for 11 settings/);
+  assert.match(findings[0]?.message ?? "", /new defaults for 13 settings/);
 });
 
 Deno.test("compareCluster() leaves a setting of the user a problem", async () => {

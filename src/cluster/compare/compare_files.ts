@@ -6,7 +6,7 @@ import type { NodeFile, NodeInEffect } from "../state/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
 /** Only some runs write the files of these steps. */
-const unevenSteps: readonly string[] = ["upgrade", "network", "cloud"];
+const unevenSteps: readonly string[] = ["upgrade", "network", "cloud", "kubelet"];
 
 /** Compares the files that a boot script has written. @param script its text */
 export function compareFiles(

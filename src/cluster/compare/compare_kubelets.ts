@@ -1,9 +1,13 @@
+import { sha256 } from "../../assets/digest.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
 import { isObject } from "../../json.ts";
+import { kubeletPaths, ownKubeletSettings } from "../../plan/kubelet_settings.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
+import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
 import { differentFields, isSameValue } from "../settings/compare_fields.ts";
 import { unknownFields } from "../settings/manual_settings.ts";
 import { hasPatches } from "../settings/settings_in_effect.ts";
+import type { NodeInEffect } from "../state/node_in_effect.ts";
 import { parseYaml } from "../state/parse_yaml.ts";
 import { hasMissed } from "./compare_services.ts";
 import type { SettingDifference } from "./difference.ts";
@@ -29,7 +33,8 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
   const stored = parseYaml(observed.stored?.kubelet ?? "");
   // Most nodes have the same file.
   const byText = new Map<string, SettingDifference[]>();
-  const onNodes = plan.nodes.flatMap(({ node: { nodeName } }) => {
+  const onNodes = plan.nodes.flatMap((nodePlan) => {
+    const { nodeName } = nodePlan.node;
     const found = observed.nodes.get(nodeName);
     if (found === undefined) return [];
     const differences = hasPatches(plan) || patches !== undefined
@@ -44,13 +49,39 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
       ...differs(`--${kubeletFlag} in its kubeadm-flags.env overrides a setting of the definition`),
       kubeletFlag,
     }));
-    return [...differences, ...unread, ...flags].map((one) => ({
+    const own = compareOwnFiles(plan, nodePlan, found).map((one) => ({ ...one, isOwnFile: true }));
+    return [...differences, ...unread, ...flags, ...own].map((one) => ({
       ...one,
       node: nodeName,
       isOwn: true,
     }));
   });
   return isObject(stored) ? blameConfigMap(onNodes, observed.nodes.size) : onNodes;
+}
+
+/** The settings of single nodes are in files that kubeadm does not know. */
+function compareOwnFiles(
+  { definition }: ClusterPlan,
+  { node, files }: NodePlan,
+  found: NodeInEffect,
+): SettingDifference[] {
+  const isWrong = (path: string): boolean => {
+    const content = files.find((file) => file.path === path)?.content;
+    return found.files.get(path)?.sha256 !== (content && sha256(content)) ||
+      hasMissed(found, "kubelet", path);
+  };
+  const [wrong] = kubeletPaths.filter(isWrong);
+  if (wrong === undefined) return [];
+  if (wrong === nodePaths.shutdownDelay) {
+    // A definition of an earlier hakube can have this setting, and it works on most machines.
+    return [{ ...differs(`${wrong} does not fit its shutdownGracePeriod`), isNote: true }];
+  }
+  const own = ownKubeletSettings(definition, node);
+  return [differs(
+    Object.keys(own).length === 0
+      ? "it has a kubeletConfiguration of its own, which is not in the definition"
+      : `its own kubeletConfiguration is not ${JSON.stringify(own)}`,
+  )];
 }
 
 /** If all nodes have the same other value than the cluster stores, someone has probably changed the ConfigMap. */

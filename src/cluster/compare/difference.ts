@@ -20,6 +20,11 @@ export type Difference =
   & (
     | { readonly repair: "start"; readonly unit: string }
     | { readonly repair: "boot-script" | "changed-script" | "install" | "etcd" | "dns" }
+    | { readonly repair: "network" }
+    | {
+      readonly repair: "taints"; /** As an argument of `kubectl taint`. */
+      readonly taint: string;
+    }
     | SettingRepair
   );
 
@@ -30,6 +35,8 @@ export interface SettingRepair {
   readonly setting?: string;
   /** The name of a flag of the kubelet that has to go. */
   readonly kubeletFlag?: string;
+  /** It is in the files that only the kubelet of this node has. */
+  readonly isOwnFile?: boolean;
   /** A person has added it, and it would be lost. */
   readonly isManual?: boolean;
   /** The node differs from the others, too. So this may be why it does not work. */

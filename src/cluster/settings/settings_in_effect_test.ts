@@ -48,6 +48,8 @@ for (const [title, record] of [["no", {}], ["wished", { settings }]] as const) {
       "service-account-extend-token-expiration",
       "shutdown-delay-duration",
       "shutdown-send-retry-after",
+      "shutdownGracePeriod",
+      "shutdownGracePeriodCriticalPods",
       "tls-cipher-suites",
       "tlsCipherSuites",
     ]);

@@ -54,7 +54,7 @@ export async function receiveSnapshot(
     const size = Math.ceil(taken.size / 1e9);
     throw new PreconditionError(
       `the snapshot has ${size} GB, and hakube accepts at most ${maxSnapshotSize} GB`,
-      ["if etcd is really this large, free space in it: hakube help etcd"],
+      ["if etcd is really this large, free space in it: hakube etcd defrag"],
     );
   }
   const checksum = new SnapshotChecksum();

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { parseJson } from "../../json.ts";
 import type { StateAnswer } from "./state_protocol.ts";
+import { formatTaint } from "../../plan/taints.ts";
 
 /** The cluster's state, as one API server reports it. */
 export interface ClusterState {
@@ -124,7 +125,7 @@ export function parseNodes(text: string): KubernetesNode[] {
       bootId: bootID ?? "",
       rebootMark: parseRebootMark(fields[8]),
       knownMasters: notes["hakube/masters"]?.split(",") ?? [],
-      taints: (parseField(taintList, taints) ?? []).map(taintText),
+      taints: (parseField(taintList, taints) ?? []).map(formatTaint),
     };
   });
 }
@@ -146,10 +147,6 @@ function parseRows(text: string): string[][] {
 /** Parses a field with JSON. @returns undefined when it is missing or not valid */
 function parseField<Value>(schema: z.ZodType<Value>, text = ""): Value | undefined {
   return schema.safeParse(parseJson(text)).data;
-}
-
-function taintText({ key, value, effect }: z.infer<typeof taintList>[number]): string {
-  return `${key}${value === "" ? "" : `=${value}`}:${effect}`;
 }
 
 function systemPod(fields: readonly string[]): SystemPod {

@@ -121,7 +121,8 @@ export function isFull(members: readonly Pick<EtcdMember, "status">[]): boolean 
 }
 
 /** What to tell users if etcd {@link isFull}. */
-export const fullMessage = "etcd is full and refuses all changes; to free space: hakube help etcd";
+export const fullMessage =
+  "etcd is full and refuses all changes; to free space: hakube etcd defrag";
 
 /** A text in quotes, or a number that is too large for a double. */
 const textOrLargeNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|\d{16,}/g;

@@ -1,3 +1,5 @@
+import { kubeletPaths } from "../../plan/kubelet_settings.ts";
+import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import { certificateEnd, parsePairs } from "./master_state.ts";
@@ -60,6 +62,10 @@ export function observedPaths({ node, files, secrets }: NodePlan): string[] {
       nodePaths.kubeletKubeconfig,
       nodePaths.kubeletConfiguration,
       nodePaths.kubeletCertificate,
+      ...kubeletPaths,
+      ...(node.role === "master"
+        ? networkProviders.map(({ file }) => `${nodePaths.network}/${file}`)
+        : []),
       nodePaths.apiFailoverScript,
       nodePaths.snapshotScript,
       nodePaths.autoscalingScript,

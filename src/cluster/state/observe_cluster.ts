@@ -1,9 +1,11 @@
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
+import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
 import type { SshConnection } from "../../ports.ts";
 import { parseMasterState } from "./master_state.ts";
+import { type NetworkInEffect, parseNetworkInEffect } from "./network_in_effect.ts";
 import { type NodeInEffect, observedPaths, parseNodeInEffect } from "./node_in_effect.ts";
 import {
   apiAddresses,
@@ -24,6 +26,8 @@ export interface ObservedState {
   readonly failures: ReadonlyMap<string, ConnectionError>;
   /** undefined: no API server answered. */
   readonly stored: StoredState | undefined;
+  /** Only if the definition or the cluster has settings for the pod network. */
+  readonly network?: NetworkInEffect | undefined;
   /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
   readonly upgrading: string;
 }
@@ -64,6 +68,7 @@ class Observer {
   readonly #nodes = new Map<string, NodeInEffect>();
   readonly #failures = new Map<string, ConnectionError>();
   #stored: StoredState | undefined;
+  #network: NetworkInEffect | undefined;
   #upgrading = "";
   /** Whether the first master that was asked has seen a working cluster. */
   #isWell: Promise<boolean> | undefined;
@@ -118,10 +123,22 @@ class Observer {
     if (master.cluster === undefined) return false;
     const answer = await session.ask("stored");
     this.#stored ??= parseStoredState(answer);
+    this.#network ??= await this.#readNetwork(session);
     this.#upgrading ||= answer.upgrading.trim();
     const healthy = master.etcd?.filter(({ isHealthy }) => isHealthy).length;
     const { length } = this.plan.definition.masters;
     return this.#stored !== undefined && healthy === length && master.etcd?.length === length;
+  }
+
+  async #readNetwork(session: StateSession): Promise<NetworkInEffect | undefined> {
+    const { definition } = this.plan;
+    const provider = findNetworkProvider(definition);
+    const stored = this.#stored?.network;
+    if (!provider || stored === undefined || (stored === "" && !definition.podNetwork)) {
+      return undefined;
+    }
+    const { objects } = await session.ask("pod_network", provider.namespace);
+    return parseNetworkInEffect(provider, objects, stored);
   }
 
   result(): ObservedState {
@@ -134,6 +151,7 @@ class Observer {
       nodes: this.#nodes,
       failures: this.#failures,
       stored: this.#stored,
+      network: this.#network,
       upgrading: this.#upgrading,
     };
   }

@@ -111,6 +111,8 @@ export const stateAnswers = {
     /** As in `versions`. */
     upgrading: output,
   }),
+  /** A list in JSON: the workloads and ConfigMaps in the namespace of the pod network. */
+  pod_network: z.object({ objects: output }),
   versions: z.object({
     /** Version in the API server's manifest on this node; empty on workers. */
     apiServer: output,

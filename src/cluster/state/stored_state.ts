@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { parseJson } from "../../json.ts";
+import { settingsConfigMap } from "../../plan/network/network_files.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 /** The settings that the cluster stores. The text of a document is empty if its ConfigMap is missing. */
@@ -13,6 +14,8 @@ export interface StoredState {
   readonly kubeProxyServer: string | undefined;
   /** The `spec` of the pods of CoreDNS; undefined if the cluster has another DNS server. */
   readonly dnsPod: unknown;
+  /** The settings of the pod network, as JSON; empty if it has none. */
+  readonly network: string;
 }
 
 const storedObject = z.object({
@@ -44,6 +47,7 @@ export function parseStoredState({ objects }: StateAnswer<"stored">): StoredStat
     runsKubeProxy: byName.has("DaemonSet/kube-proxy"),
     kubeProxyServer: /^ *server: https:\/\/(\S+)$/m.exec(text("kube-proxy", "kubeconfig.conf"))
       ?.[1],
+    network: text(settingsConfigMap, "settings"),
     dnsPod: byName.get("Deployment/coredns")?.spec?.template.spec,
   };
 }

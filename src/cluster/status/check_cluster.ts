@@ -234,7 +234,7 @@ function checkSpace(members: readonly EtcdMember[], { reached }: ObservedCluster
     if (limit <= 0 || size < maxUsedShare * limit) return [];
     const percent = Math.round(100 * size / limit);
     const message = `its etcd database has reached ${percent} % of its limit; to free space: ` +
-      "hakube help etcd";
+      "hakube etcd defrag";
     return [problem("etcd-space", message, name)];
   });
 }

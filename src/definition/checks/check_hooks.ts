@@ -6,8 +6,10 @@ import {
   defaultNetworkProvider,
   type HookKind,
   hookKinds,
+  hookPath,
   isHookPath,
 } from "../hook_references.ts";
+import type { JsonPath } from "../json_path.ts";
 import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
 import { quote } from "../quote.ts";
 import { didYouMean } from "../suggest.ts";
@@ -21,9 +23,9 @@ export function checkHooks(draft: DefinitionDraft, facts: DefinitionFacts): Find
 }
 
 function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFacts): Finding[] {
-  const path = ["hooks", kind];
+  const path = hookPath(draft, kind);
   const hooks = draft.hooks ?? {};
-  const written = hooks[kind];
+  const written = path[0] === "hooks" ? hooks[kind] : draft.podNetwork?.provider;
   if (kind === "networkProvider" && written === null) {
     const message = "networkProvider is null, but nodes do not become Ready without a pod network";
     return [
@@ -35,7 +37,7 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
   if (reference === undefined) return [];
   if (!isHookPath(reference)) {
     const isKnown = facts.bundledHooks[kind].includes(bundledHookName(reference));
-    return isKnown ? [] : [missingHook(kind, reference, facts)];
+    return isKnown ? [] : [missingHook(path, kind, reference, facts)];
   }
   const hookText = facts.hookText(reference);
   const subject = `hook ${quote(reference)}`;
@@ -46,7 +48,7 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
     "let the hook download large files",
   );
   if (hookText === undefined) {
-    return [facts.isTooLarge(reference) ? tooLarge : missingHook(kind, reference, facts)];
+    return [facts.isTooLarge(reference) ? tooLarge : missingHook(path, kind, reference, facts)];
   }
   const problem = hookTextProblem(hookText);
   if (problem === undefined) {
@@ -59,8 +61,12 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
 
 const lineEndHint = 'save it with LF line endings; for Git, add "*.sh eol=lf" to .gitattributes';
 
-function missingHook(kind: HookKind, reference: string, facts: DefinitionFacts): Finding {
-  const path = ["hooks", kind];
+function missingHook(
+  path: JsonPath,
+  kind: HookKind,
+  reference: string,
+  facts: DefinitionFacts,
+): Finding {
   if (isHookPath(reference)) {
     const message = `cannot read the ${kind} script ${quote(reference)}`;
     return errorAt(path, "hook-file", message, pathHint(reference));
@@ -87,7 +93,8 @@ export function hookTextProblem(text: string): string | undefined {
   return scriptProblem(text) ?? secretProblem(text);
 }
 
-function secretProblem(text: string): string | undefined {
+/** @returns the end of a sentence about a text that contains a secret, or undefined */
+export function secretProblem(text: string): string | undefined {
   const secret = secrets.find(([pattern]) => pattern.test(text))?.[1];
   return secret && `contains ${secret}, but boot scripts are not kept secret`;
 }

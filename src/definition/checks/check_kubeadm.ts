@@ -1,4 +1,4 @@
-import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
+import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, errorAtKey, type Finding, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
@@ -20,17 +20,64 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
       const document = draft.kubeadm?.[name];
       if (document === undefined) return [];
       return [
-        ...checkValue([], goType(name), document, { name, release, facts }),
+        ...checkValue([], goType(name), document, {
+          root: ["kubeadm", name],
+          name,
+          release,
+          facts,
+        }),
         ...checkTexts(["kubeadm", name], document),
       ];
     }),
+    ...draftNodes(draft).flatMap(({ path, node: { kubeletConfiguration } }) =>
+      kubeletConfiguration === undefined
+        ? []
+        : checkOwnKubelet(path, kubeletConfiguration, { release, facts })
+    ),
     ...checkIgnored(draft),
     ...[...checkSkipped(draft), ...checkDns(draft)].map((one) => whenApplied(one, facts)),
     ...checkKubeletCertificates(draft),
   ];
 }
 
+/** hakube prepares machines and API servers for these, or checks that they keep the kubelet safe. */
+const sharedKubeletSettings: readonly string[] = [
+  ...[
+    "address",
+    "port",
+    "readOnlyPort",
+    "authentication",
+    "authorization",
+    "failSwapOn",
+    "failCgroupV1",
+  ],
+  ...["tlsCertFile", "tlsPrivateKeyFile", "serverTLSBootstrap", "rotateCertificates"],
+];
+
+function checkOwnKubelet(
+  node: JsonPath,
+  document: object,
+  context: Pick<DocumentContext, "release" | "facts">,
+): Finding[] {
+  const name = "kubeletConfiguration";
+  const root = [...node, name];
+  return [
+    ...Object.keys(document).filter((key) => sharedKubeletSettings.includes(key)).map((key) =>
+      errorAtKey(
+        [...root, key],
+        "reserved-setting",
+        `${key} cannot differ between nodes`,
+        `move it to kubeadm.${name}`,
+      )
+    ),
+    ...checkValue([], goType(name), document, { ...context, root, name }),
+    ...checkTexts(root, document),
+  ];
+}
+
 interface DocumentContext {
+  /** Where the definition has the document. */
+  readonly root: JsonPath;
   readonly name: KubeadmDocument;
   /** Minor version of Kubernetes; undefined if it is invalid. */
   readonly release: string | undefined;
@@ -48,7 +95,7 @@ function checkValue(
   value: unknown,
   context: DocumentContext,
 ): Finding[] {
-  const path = ["kubeadm", context.name, ...setting];
+  const path = [...context.root, ...setting];
   if (value === null || type === "any") return [];
   // hakube reads arguments itself, so every command needs them in the right form.
   const isArgument = setting.some((key) => /^(?:kubeletE|e)xtraArgs$/.test(`${key}`));
@@ -80,7 +127,7 @@ function checkField(
   context: DocumentContext & { readonly suggests: boolean },
 ): Finding[] {
   const { name, release, suggests } = context;
-  const path = ["kubeadm", name, ...setting];
+  const path = [...context.root, ...setting];
   const key = `${setting.at(-1)}`;
   const reason = valueOf(reservedSettings[name], setting.join("."));
   if (reason !== undefined) {
@@ -159,9 +206,9 @@ const argumentHint = 'write each argument as {"name": "profiling", "value": "fal
 function checkArgument(
   setting: JsonPath,
   argument: object,
-  { name, facts }: DocumentContext,
+  { root, facts }: DocumentContext,
 ): Finding[] {
-  const path = ["kubeadm", name, ...setting];
+  const path = [...root, ...setting];
   const missing = ["name", "value"].filter((key) => !Object.hasOwn(argument, key))
     .map((key) => typeFinding([...path, key], "a string", undefined));
   const argumentName = valueAt(argument, ["name"]);
@@ -179,7 +226,7 @@ function checkArgument(
 }
 
 /** Rejects invisible characters, although these documents have no schema. */
-function checkTexts(path: JsonPath, value: unknown): Finding[] {
+export function checkTexts(path: JsonPath, value: unknown): Finding[] {
   if (typeof value === "string") {
     if (!unprintable.test(value.replace(/[\n\t]/g, ""))) return [];
     const message = `${quote(value)} contains a control character or an invisible character`;

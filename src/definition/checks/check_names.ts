@@ -1,5 +1,5 @@
 import { isObject } from "../../json.ts";
-import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
+import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
@@ -107,11 +107,16 @@ const gateDocuments = [
   ["featureGates", "kubeProxyConfiguration"],
 ] as const;
 
-function writtenGates({ kubeadm }: DefinitionDraft): WrittenName[] {
-  return gateDocuments.flatMap(([kind, document]) => {
-    const gates = kubeadm?.[document]?.["featureGates"];
+function writtenGates(draft: DefinitionDraft): WrittenName[] {
+  const documents = [
+    ...gateDocuments.map(([kind, name]) => [kind, ["kubeadm", name]] as const),
+    ...draftNodes(draft).filter(({ node }) => node.kubeletConfiguration !== undefined)
+      .map(({ path }) => ["featureGates", [...path, "kubeletConfiguration"]] as const),
+  ];
+  return documents.flatMap(([kind, document]) => {
+    const gates = valueAt(draft, [...document, "featureGates"]);
     return Object.entries(isObject(gates) ? gates : {}).filter(([, value]) => value !== null)
-      .map(([name]) => ({ kind, name, path: ["kubeadm", document, "featureGates", name] }));
+      .map(([name]) => ({ kind, name, path: [...document, "featureGates", name] }));
   });
 }
 

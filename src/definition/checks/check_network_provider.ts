@@ -1,32 +1,47 @@
-import type { DefinitionDraft } from "../definition_draft.ts";
+import { type DefinitionDraft, draftNodes } from "../definition_draft.ts";
 import type { DefinitionFacts, KnownNetwork } from "../definition_facts.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
-import { bundledHookName, defaultNetworkProvider, isHookPath } from "../hook_references.ts";
+import {
+  bundledHookName,
+  defaultNetworkProvider,
+  hookPath,
+  isHookPath,
+} from "../hook_references.ts";
+import { type JsonPath, valueAt } from "../json_path.ts";
 import { quote } from "../quote.ts";
 import { minorVersion } from "../version.ts";
 import { nodePrefix } from "./check_networks.ts";
+import { checkPodNetwork } from "./check_pod_network.ts";
 
 /** Checks that the rest of the definition meets the needs of a bundled pod network. */
 export function checkNetworkProvider(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
-  const reference = draft.hooks?.networkProvider ?? defaultNetworkProvider;
+  const reference = draft.podNetwork?.provider ?? draft.hooks?.networkProvider ??
+    defaultNetworkProvider;
   const name = bundledHookName(reference);
   const network = Object.hasOwn(facts.networks, name) ? facts.networks[name] : undefined;
-  if (isHookPath(reference) || name === "none") return checkUnusedMtu(draft);
+  if (isHookPath(reference) || name === "none") {
+    return [...checkUnusedMtu(draft), ...checkPodNetwork(draft, name, undefined)];
+  }
   if (network === undefined) return [];
   return [
+    ...checkPodNetwork(draft, name, network),
     ...checkIpv6(draft, name),
-    ...(network.isTested ? [] : [notTestedWarning(name)]),
+    ...(network.isTested ? [] : [notTestedWarning(draft, name)]),
     ...checkRegistries(draft, name, network),
     ...checkRelease(draft, facts, name, network),
     ...checkMaxPods(draft, name, network),
   ];
 }
 
-function checkIpv6({ masters }: DefinitionDraft, name: string): Finding[] {
-  if (name === defaultNetworkProvider || !masters?.[0]?.privateIP?.includes(":")) return [];
+function providerPath(draft: DefinitionDraft): JsonPath {
+  return hookPath(draft, "networkProvider");
+}
+
+function checkIpv6(draft: DefinitionDraft, name: string): Finding[] {
+  if (name === defaultNetworkProvider || !draft.masters?.[0]?.privateIP?.includes(":")) return [];
   const message = `hakube does not support ${name} with IPv6 yet`;
   const hint = `write ${quote(defaultNetworkProvider)}, or remove the IPv6 addresses of the nodes`;
-  return [errorAt(["hooks", "networkProvider"], "network-ipv6", message, hint)];
+  return [errorAt(providerPath(draft), "network-ipv6", message, hint)];
 }
 
 /** hakube cannot set the MTU of a network that it does not know. */
@@ -36,10 +51,10 @@ function checkUnusedMtu({ podNetworkMTU }: DefinitionDraft): Finding[] {
   return [warningAt(["podNetworkMTU"], "mtu-unused", message, "set the MTU in your own network")];
 }
 
-function notTestedWarning(name: string): Finding {
+function notTestedWarning(draft: DefinitionDraft, name: string): Finding {
   const message = `hakube has not been tested with ${name} yet`;
   const hint = `to use a tested pod network, write ${quote(defaultNetworkProvider)}`;
-  return warningAt(["hooks", "networkProvider"], "network-not-tested", message, hint);
+  return warningAt(providerPath(draft), "network-not-tested", message, hint);
 }
 
 const kubernetesRegistry = "registry.k8s.io";
@@ -67,11 +82,11 @@ function checkRelease(
   network: KnownNetwork,
 ): Finding[] {
   const version = draft.kubernetesVersion ?? releases.defaultVersion;
-  const { version: release, kubernetes } = network.release(version);
+  const { version: release, kubernetes } = network.release(version, draft.podNetwork?.version);
   if (kubernetes.length === 0 || kubernetes.includes(minorVersion(version))) return [];
   const message = `${name} ${release} is tested upstream with Kubernetes ` +
     `${kubernetes.at(0)} to ${kubernetes.at(-1)}, not with ${minorVersion(version)}`;
-  return [warningAt(["hooks", "networkProvider"], "network-untested", message)];
+  return [warningAt(providerPath(draft), "network-untested", message)];
 }
 
 /** Each node gets a part of the pod network. Some of its addresses are not for pods. */
@@ -80,14 +95,19 @@ function checkMaxPods(
   name: string,
   { podsPerNode }: KnownNetwork,
 ): Finding[] {
-  const maxPods = draft.kubeadm?.kubeletConfiguration?.["maxPods"] ?? defaultMaxPods;
-  if (podsPerNode === undefined || typeof maxPods !== "number") return [];
+  if (podsPerNode === undefined) return [];
   const addresses = Math.min(podsPerNode, 2 ** (32 - nodePrefix(draft, "ipv4")) - 3);
-  if (maxPods <= addresses) return [];
-  const message = `maxPods ${maxPods} exceeds the ${addresses} pod addresses that a node has ` +
-    `with ${name}`;
-  const path = ["kubeadm", "kubeletConfiguration", "maxPods"];
-  return [warningAt(path, "max-pods", message)];
+  const owners = draftNodes(draft).filter(({ node }) => node.kubeletConfiguration).map(({ path }) =>
+    path
+  );
+  return [["kubeadm"], ...owners].flatMap((owner, index) => {
+    const path = [...owner, "kubeletConfiguration", "maxPods"];
+    const maxPods = valueAt(draft, path) ?? (index === 0 ? defaultMaxPods : 0);
+    if (typeof maxPods !== "number" || maxPods <= addresses) return [];
+    const message = `maxPods ${maxPods} exceeds the ${addresses} pod addresses that a node has ` +
+      `with ${name}`;
+    return [warningAt(path, "max-pods", message)];
+  });
 }
 
 /** The kubelet's default. */

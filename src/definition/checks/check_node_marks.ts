@@ -1,5 +1,5 @@
 import { type DefinitionDraft, draftNodes, type LocatedNode } from "../definition_draft.ts";
-import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
 import { quote } from "../quote.ts";
 
 /** Labels that the user must not set, and the reason. */
@@ -24,6 +24,21 @@ export function checkNodeMarks(draft: DefinitionDraft): Finding[] {
     ...checkTaints(placed),
     ...checkSchedulable(placed),
   ]);
+}
+
+/** Warns if all nodes keep ordinary pods away. */
+export function checkRoomForPods(draft: DefinitionDraft): Finding[] {
+  const nodes = draftNodes(draft);
+  if (draft.autoscaling !== undefined) return [];
+  const open = nodes.filter(({ path, node }) => path[0] === "workers" || node.schedulable);
+  const acceptsPods = ({ node }: LocatedNode): boolean =>
+    (node.taints ?? []).every((taint) => taint?.effect === "PreferNoSchedule");
+  if (open.some(acceptsPods)) return [];
+  const [reason, hint] = open.length === 0
+    ? ["there are no workers", 'add a worker, or add "schedulable": true to each master']
+    : ["all nodes have taints", "give your pods tolerations, or remove the taints of a node"];
+  const message = `no node can run applications, because ${reason}`;
+  return [warningAt(open[0]?.path ?? ["masters"], "no-room-for-pods", message, hint)];
 }
 
 /** A machine that joins by itself must never have the name of another node. */

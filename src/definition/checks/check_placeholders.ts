@@ -3,7 +3,7 @@ import { type JsonPath, pathLabel } from "../json_path.ts";
 import { quote } from "../quote.ts";
 
 /** Keys with free text, where such a word can be a real value. */
-const freeTextKeys = ["labels", "taints", "kubeadm"];
+const freeTextKeys = ["labels", "taints", "kubeadm", "kubeletConfiguration", "values"];
 
 /**
  * Finds placeholders such as `TODO`, which the schema often accepts, for example as the name of a host.

@@ -104,15 +104,17 @@ export const nodeSchema = object({
     example: { "topology.kubernetes.io/zone": "a" },
   }),
   taints: optional(z.array(taintSchema), {
-    meaning: "Taints that the node joins with.",
+    meaning: "Taints of the node. `hakube apply` changes them, and keeps those of others.",
     example: [{ key: "example.com/dedicated", value: "database", effect: "NoSchedule" }],
-    fixed: true,
   }),
   schedulable: optional(z.boolean(), {
     meaning:
       "Run ordinary pods on this master too, without the control-plane taint. Only for masters.",
     default: false,
     example: true,
-    fixed: true,
+  }),
+  kubeletConfiguration: optional(z.record(z.string(), z.unknown()), {
+    meaning: "Overrides settings of `kubeadm.kubeletConfiguration` for this node.",
+    example: { maxPods: 50 },
   }),
 });

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { replaceSettings } from "../../assets/cluster_record.ts";
+import { recordTaints, replaceSettings } from "../../assets/cluster_record.ts";
 import type { RecordedSettings } from "../../assets/cluster_settings.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
@@ -44,6 +44,8 @@ import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { type Differences, findDifferences } from "./differences.ts";
 import { assertAllInEffect } from "./assert_in_effect.ts";
 import { servicesStage } from "./start_services.ts";
+import { networkStage } from "./network_stage.ts";
+import { taintsStage } from "./taints_stage.ts";
 import { orderParts, type Part } from "./order_parts.ts";
 
 export const applyPlanDocument = jsonDocument("ApplyPlan", {
@@ -150,6 +152,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     verify: () => assertAllInEffect(cluster, request.removesSettings),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
+      await recordTaints(ports, assets.directory, plan.definition);
     },
   };
 }
@@ -179,7 +182,8 @@ async function assertHealthy(
   const isNeeded = !needsRepairs &&
     (missing.length === 0 || hasMaster && parts.some(changesCluster));
   const isBroken = startsServices || damaged.length > 0;
-  if (isNeeded && !isBroken) {
+  // A broken pod network makes nodes NotReady.
+  if (isNeeded && !isBroken && !(differences.changesNetwork && !parts.some(changesCluster))) {
     assertSettingsCanChange(cluster, { ...inEffect, state }, namesOf(present));
   }
   if (isNeeded && !request.removesSettings) assertNothingIsLost(cluster, inEffect);
@@ -191,11 +195,11 @@ async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
   const { plan } = cluster;
   switch (part.kind) {
     case "start":
-      return [
-        servicesStage(
-          inEffect.differences.filter(({ node }) => !differences.missing.includes(node ?? "")),
-        ),
-      ];
+      return [servicesStage(onPresentNodes(situation))];
+    case "network":
+      return [await networkStage(cluster, inEffect)];
+    case "taints":
+      return [await taintsStage(cluster, onPresentNodes(situation))];
     case "fix":
       return [explainedScripts(situation, "repair with the boot script", part.names)];
     case "remove": {
@@ -232,6 +236,10 @@ async function stagesOf(part: Part, situation: Situation): Promise<Stage[]> {
         renewalStage(cluster, allNodes(plan.definition).filter((node) => !isOff(cluster, node))),
       ];
   }
+}
+
+function onPresentNodes({ inEffect, differences: { missing } }: Situation): Difference[] {
+  return inEffect.differences.filter(({ node }) => !missing.includes(node ?? ""));
 }
 
 /** Runs boot scripts, and says what they will repair. */

@@ -1,3 +1,4 @@
+import { usesOtherApiServerFiles } from "../../assets/api_server_files.ts";
 import {
   hasOtherSettings,
   oldAddresses,
@@ -13,7 +14,7 @@ import {
   targetVersions,
   type UpgradeState,
 } from "../../cluster/state/upgrade_state.ts";
-import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
@@ -39,6 +40,10 @@ export interface Differences {
   readonly changesSettings: boolean;
   /** Whether the API gets another address. */
   readonly changesAddress: boolean;
+  /** Whether API servers use files that a new master would not get. */
+  readonly changesApiFiles: boolean;
+  readonly changesNetwork: boolean;
+  readonly changesTaints: boolean;
   readonly upgrade: UpgradePlan;
   readonly isRenewalDue: boolean;
 }
@@ -81,19 +86,29 @@ export async function findDifferences(
     replaced: namesOf(missing.filter((node) => isReplaced(node, state)).map(({ node }) => node)),
     startsServices: own.some(({ repair }) => repair === "start"),
     ...orderBootScripts(cluster, own, changed, isEmpty(upgrade) && !changesAddress),
-    extra: state.otherNodes.filter(({ name }) => !hasJoinedItself(definition, name))
-      .map(({ name, ready }) => ({
-        name,
-        isMaster: state.etcdMembers?.some((member) => member.name === name) ?? false,
-        isReady: ready === "True",
-      })),
+    extra: extraNodes(definition, state),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
     changesSettings: hasOtherSettings(settings, plan) ||
       inSettings(own).some(({ isManual }) => removesSettings || !isManual),
     changesAddress,
+    changesApiFiles: usesOtherApiServerFiles(settings, plan),
+    changesNetwork: own.some(({ repair }) => repair === "network"),
+    changesTaints: own.some(({ repair }) => repair === "taints"),
     upgrade,
     isRenewalDue: isRenewalDue(await observedCertificates(cluster, observed), definition),
   };
+}
+
+function extraNodes(
+  definition: ClusterDefinition,
+  { otherNodes, etcdMembers }: UpgradeState,
+): ExtraNode[] {
+  return otherNodes.filter(({ name }) => !hasJoinedItself(definition, name))
+    .map(({ name, ready }) => ({
+      name,
+      isMaster: etcdMembers?.some((member) => member.name === name) ?? false,
+      isReady: ready === "True",
+    }));
 }
 
 /** A member that is stopped needs a start, and no upgrade. */

@@ -4,7 +4,9 @@ import type { Differences, ExtraNode } from "./differences.ts";
 /** A part of `hakube apply`. Each becomes the stages of another operation. */
 export type Part =
   | { readonly kind: "remove" | "install" | "fix" | "update"; readonly names: readonly string[] }
-  | { readonly kind: "start" | "repair" | "settings" | "upgrade" | "renew" };
+  | { readonly kind: ClusterPart };
+
+type ClusterPart = "start" | "repair" | "settings" | "network" | "taints" | "upgrade" | "renew";
 
 /**
  * Decides what `hakube apply` does, and in which order.
@@ -13,9 +15,9 @@ export type Part =
 export function orderParts(differences: Differences, removesNodes: boolean): Part[] {
   const { missing, replaced, changedScripts } = differences;
   const upgrades = !isEmpty(differences.upgrade);
-  // New nodes must not be newer than the masters, and use the new address of the API. Otherwise they come first,
-  // because a lost master weakens etcd.
-  const installsLast = upgrades || differences.changesAddress;
+  // New nodes must not be newer than the masters, and use the new address and files of the API. Otherwise they come
+  // first, because a lost master weakens etcd.
+  const installsLast = upgrades || differences.changesAddress || differences.changesApiFiles;
   const leaving = removesNodes ? differences.extra : [];
   // etcd accepts no new member while one is down, and kubeadm finishes no upgrade while a master is left out.
   const blocks = ({ isMaster, isReady }: ExtraNode): boolean => isMaster && (upgrades || !isReady);
@@ -36,6 +38,10 @@ export function orderParts(differences: Differences, removesNodes: boolean): Par
     ...onlyIf("settings", differences.changesSettings),
     ...onlyIf("upgrade", upgrades),
     ...(renewsEarly ? renew : []),
+    // After the upgrade, because a version of the network may need it. Before the boot scripts, which remove an old
+    // address of the API. And before the taints, which the network may have to tolerate.
+    ...onlyIf("network", differences.changesNetwork),
+    ...onlyIf("taints", differences.changesTaints),
     ...(installsLast ? install : []),
     ...forNodes("update", changedScripts),
     ...forNodes("remove", names(leaving.filter((node) => !blocks(node)))),
@@ -51,7 +57,7 @@ function forNodes(
 }
 
 function onlyIf(
-  kind: "start" | "repair" | "settings" | "upgrade" | "renew",
+  kind: ClusterPart,
   isNeeded: boolean,
 ): Part[] {
   return isNeeded ? [{ kind }] : [];

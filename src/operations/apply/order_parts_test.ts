@@ -12,6 +12,9 @@ const same: Differences = {
   needsRepairs: false,
   changesSettings: false,
   changesAddress: false,
+  changesApiFiles: false,
+  changesNetwork: false,
+  changesTaints: false,
   upgrade: { etcd: [], masters: [], workers: [] },
   isRenewalDue: false,
 };
@@ -35,6 +38,16 @@ const table: readonly (readonly [Partial<Differences>, boolean, string])[] = [
     "install m2, repair, settings",
   ],
   [{ missing: ["w1"], changesSettings: true, changesAddress: true }, false, "settings, install w1"],
+  [
+    { ...replaced, changesSettings: true, changesApiFiles: true },
+    false,
+    "remove m2, settings, install m2",
+  ],
+  [
+    { upgrade, changesNetwork: true, changesTaints: true, changedScripts: ["m0"] },
+    false,
+    "upgrade, renew, network, taints, update m0",
+  ],
   [{ upgrade, changedScripts: ["m0"] }, false, "upgrade, renew, update m0"],
   [{ upgrade, missing: ["w1"] }, false, "upgrade, install w1, renew"],
   [

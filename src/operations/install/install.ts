@@ -1,3 +1,5 @@
+import { assertSameApiServerFiles } from "../../assets/api_server_files.ts";
+import { recordTaints } from "../../assets/cluster_record.ts";
 import { assertSameAddress } from "../../assets/cluster_settings.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { queryCluster } from "../../cluster/query_cluster.ts";
@@ -61,6 +63,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const nodes = selectNodes(plan, request.names);
   const planned = await planInstallation(cluster, nodes, request.allowPartial);
   const { bootstrap, changed, joiningMasters } = planned;
+  if (joiningMasters.length > 0) assertSameApiServerFiles(assets.clusterRecord ?? {}, plan);
   const isFirst = assets.clusterRecord === undefined;
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   const hasMasters = nodes.some(({ role }) => role === "master");
@@ -135,6 +138,7 @@ export function bootScriptStage(
     async run(sequence) {
       const installation = await current();
       sequence.add(...await installation.run(await orderContainerdRestarts(cluster, nodes)));
+      await recordTaints(cluster.ports, directory, plan.definition);
       if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
       throw new InterruptedError("stopped before the final steps, which configure the cluster", [
         "run the same command again to finish",

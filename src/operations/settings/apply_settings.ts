@@ -15,6 +15,8 @@ export interface SettingsRollout {
   /** Whether the settings of all kubelets change, and those of kube-proxy. */
   readonly changesKubelet: boolean;
   readonly changesKubeProxy: boolean;
+  /** If only the settings of single kubelets change: the node that tries its own first. */
+  readonly firstKubelet?: string | undefined;
   /** Names of flags that the kubelets lose. */
   readonly kubeletFlags?: readonly string[];
   /** undefined: Secrets are encrypted already, or stay unencrypted. */
@@ -55,7 +57,7 @@ export async function applySettings(
     await sequence.run(name, "apply_settings", {
       first: index === 0 ? "yes" : "no",
       kubeProxy: changesKubeProxy || oldAddresses.length > 0 ? "yes" : "no",
-      ...(changesKubelet && { kubelet: "later" }),
+      ...((changesKubelet || rollout.firstKubelet !== undefined) && { kubelet: "later" }),
       ...removed,
     });
   }
@@ -68,10 +70,13 @@ export async function applySettings(
 /** The first node is watched for longer. It is a worker if there is one, because pods there feel a wrong setting. */
 async function changeKubelets(
   sequence: OperationSequence,
-  { masters, workers, maxUnavailable, changesKubelet }: SettingsRollout,
+  { masters, workers, maxUnavailable, changesKubelet, firstKubelet }: SettingsRollout,
   inputs: ScriptInputs,
 ): Promise<void> {
-  const [first, ...others] = changesKubelet ? [...workers, ...masters] : [];
+  const all = [...workers, ...masters];
+  const [first, ...others] = changesKubelet || firstKubelet !== undefined
+    ? all.toSorted((one, other) => +(other === firstKubelet) - +(one === firstKubelet))
+    : [];
   const hasStored = changesKubelet && sequence.failed === undefined;
   if (first !== undefined) {
     await sequence.run(first, "apply_settings", { ...inputs, kubelet: "first" });

@@ -193,10 +193,8 @@ async function changeSettings(
     advance: (next: ClusterRecord["encryption"]) =>
       record({ ...current, encryptionAtRest: true }, next),
   };
-  // A node with wrong settings may be down. Then no other one should restart before it works again.
-  const own = new Set(affectedNodes(differences.filter(({ isOwn }) => isOwn)));
   const { master = [], worker = [] } = Object.groupBy(
-    nodes.toSorted((one, other) => +own.has(other.nodeName) - +own.has(one.nodeName)),
+    ownFirst(nodes, differences),
     ({ role }) => role,
   );
   const changes = (program: "kubelet" | "kubeProxy"): boolean =>
@@ -210,8 +208,20 @@ async function changeSettings(
     needsNodeCertificates: startsCheckingKubelets(before, plan),
     kubeletFlags: [...new Set(differences.flatMap(({ kubeletFlag }) => kubeletFlag ?? []))],
     changesKubelet: changes("kubelet"),
+    firstKubelet: changes("kubelet")
+      ? undefined
+      : differences.find(({ isOwnFile }) => isOwnFile)?.node,
     changesKubeProxy: changes("kubeProxy"),
     encryption,
   });
   if (sequence.failed === undefined) await replaceSettings(ports, assets.directory, { settings });
+}
+
+/** A node with wrong settings may be down. Then no other one should restart before it works again. */
+function ownFirst(
+  nodes: readonly NodeDefinition[],
+  differences: readonly SettingDifference[],
+): NodeDefinition[] {
+  const own = new Set(affectedNodes(differences.filter(({ isOwn }) => isOwn)));
+  return nodes.toSorted((one, other) => +own.has(other.nodeName) - +own.has(one.nodeName));
 }

@@ -1,6 +1,6 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { toYamlValue } from "../yaml_documents.ts";
-import { kustomization, type NetworkProvider, type NetworkRelease } from "./network_provider.ts";
+import { environment, type NetworkProvider, type NetworkRelease } from "./network_provider.ts";
 
 const file = "calico.yaml";
 
@@ -13,6 +13,7 @@ const file = "calico.yaml";
  */
 export const calico: NetworkProvider = {
   name: "calico",
+  url,
   releases: [
     release({
       version: "3.33.0",
@@ -38,20 +39,26 @@ export const calico: NetworkProvider = {
   namespace: "kube-system",
   workloads: ["daemonset/calico-node", "deployment/calico-kube-controllers"],
   expectedText: ({ podNetworkCIDR }) => podNetworkCIDR,
-  files: (definition) => ({
-    "kustomization.yaml": kustomization(file, [
+  features: [],
+  reservedValues: { CALICO_IPV4POOL_CIDR: "use podNetworkCIDR" },
+  customize: (definition) => ({
+    manifest: file,
+    patches: [
       { patch: toYamlValue(settingsPatch(definition)) },
       { patch: toYamlValue(nodePatch(definition)) },
-    ]),
+    ],
   }),
 };
 
+function url(version: string): string {
+  return `https://raw.githubusercontent.com/projectcalico/calico/v${version}/manifests/${file}`;
+}
+
 /** @param release images without registry and tag, because all have the release's tag */
 function release(release: Omit<NetworkRelease, "url">): NetworkRelease {
-  const tag = `https://raw.githubusercontent.com/projectcalico/calico/v${release.version}`;
   return {
     ...release,
-    url: `${tag}/manifests/${file}`,
+    url: url(release.version),
     images: release.images.map((name) => `quay.io/calico/${name}:v${release.version}`),
   };
 }
@@ -77,7 +84,7 @@ function nodePatch(definition: ClusterDefinition): unknown {
   };
   const container = {
     name: "calico-node",
-    env: Object.entries(env).map(([name, value]) => ({ name, value })),
+    env: environment(definition, env),
     livenessProbe: felixProbe("/liveness"),
     readinessProbe: felixProbe("/readiness"),
   };

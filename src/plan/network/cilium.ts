@@ -1,7 +1,12 @@
-import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  type JsonObject,
+  type PodNetwork,
+} from "../../definition/cluster_definition.ts";
 import { helm } from "../helm.ts";
-import { toYaml } from "../yaml_documents.ts";
-import { kustomization, type NetworkProvider, vxlanOverhead } from "./network_provider.ts";
+import { mergeConfiguration } from "../merge_configuration.ts";
+import { type NetworkProvider, vxlanOverhead } from "./network_provider.ts";
 
 /**
  * Cilium from its Helm chart, because the project publishes no manifest. Helm renders the chart on the master, without
@@ -12,9 +17,10 @@ import { kustomization, type NetworkProvider, vxlanOverhead } from "./network_pr
  */
 export const cilium: NetworkProvider = {
   name: "cilium",
+  url,
   releases: [{
     version: "1.20.2",
-    url: "https://helm.cilium.io/cilium-1.20.2.tgz",
+    url: url("1.20.2"),
     sha256: "b2afd87b7f75f875f92a14559f14f59b7babbb479d968e3fd625a20bf30ec20e",
     kubernetes: ["1.33", "1.34", "1.35", "1.36"],
     // The released chart pins these digests, which are also in the release notes.
@@ -35,17 +41,43 @@ export const cilium: NetworkProvider = {
   namespace: "kube-system",
   workloads: ["daemonset/cilium", "daemonset/cilium-envoy", "deployment/cilium-operator"],
   expectedText: () => "ipam: kubernetes",
-  files: (definition) => ({
-    "values.yaml": values(definition),
-    // Helm writes cilium.yaml, because kustomize only accepts manifests.
-    "kustomization.yaml": kustomization("cilium.yaml", []),
+  features: ["encryption", "replaceKubeProxy", "nestedValues"],
+  reservedValues: {
+    "ipam.mode": "nodes get their addresses from podNetworkCIDR",
+    MTU: "use podNetworkMTU",
+    kubeProxyReplacement: "use podNetwork.replaceKubeProxy",
+    "encryption.enabled": "use podNetwork.encryption",
+    "encryption.type": "use podNetwork.encryption",
+    namespaceOverride: "hakube installs it into kube-system",
+  },
+  adapt,
+  customize: (definition) => ({
+    // Helm writes this file, because kustomize only accepts manifests.
+    manifest: "cilium.yaml",
+    patches: [],
+    values: mergeConfiguration(ownValues(definition), definition.podNetwork?.values ?? {}),
   }),
 };
 
-function values(definition: ClusterDefinition): string {
+function url(version: string): string {
+  return `https://helm.cilium.io/cilium-${version}.tgz`;
+}
+
+function adapt({ encryption, values }: PodNetwork): Partial<NetworkProvider> {
+  return {
+    // Values can turn off the others.
+    ...(values && { workloads: cilium.workloads.slice(0, 1) }),
+    ...(encryption && {
+      ports: [...cilium.ports, { port: "udp/51871", process: "" }],
+      kernelModules: [...cilium.kernelModules, "wireguard"],
+    }),
+  };
+}
+
+function ownValues(definition: ClusterDefinition): JsonObject {
   const nodes = allNodes(definition).length;
-  const { podNetworkMTU: mtu } = definition;
-  return toYaml([{
+  const { podNetworkMTU: mtu, podNetwork, masterLoadBalancerAddress: api } = definition;
+  return {
     // Use the /24 that the controller manager assigns to each node from podNetworkCIDR. Cilium's default is 10.0.0.0/8,
     // which often includes the nodes' own addresses.
     ipam: { mode: "kubernetes" },
@@ -54,11 +86,18 @@ function values(definition: ClusterDefinition): string {
     ...(mtu !== undefined && { MTU: mtu + vxlanOverhead }),
     routingMode: "tunnel",
     tunnelProtocol: "vxlan",
-    // Keep kubeadm's kube-proxy.
-    kubeProxyReplacement: false,
+    kubeProxyReplacement: podNetwork?.replaceKubeProxy ?? false,
+    ...(podNetwork?.replaceKubeProxy && {
+      // The Service of the API does not work before Cilium does.
+      k8sServiceHost: api.host,
+      k8sServicePort: api.port,
+      // Sockets of pods keep the address of a Service, by which lib/services/api_failover.sh finds them.
+      socketLB: { hostNamespaceOnly: true },
+    }),
+    ...(podNetwork?.encryption && { encryption: { enabled: true, type: "wireguard" } }),
     // Two replicas must run on different nodes. With only one node, the second replica would stay pending.
     operator: { replicas: Math.min(nodes, 2) },
     // Otherwise Helm would generate new keys at each run and write them to a file.
     hubble: { enabled: false },
-  }]);
+  };
 }

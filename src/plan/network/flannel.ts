@@ -1,7 +1,14 @@
-import type { ClusterDefinition, JsonObject } from "../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  type JsonObject,
+  type PodNetwork,
+} from "../../definition/cluster_definition.ts";
+import { mergeConfiguration } from "../merge_configuration.ts";
 import { nodeAccess } from "../node_settings.ts";
-import { toYaml, toYamlValue } from "../yaml_documents.ts";
-import { kustomization, type NetworkProvider, vxlanOverhead } from "./network_provider.ts";
+import { toYamlValue } from "../yaml_documents.ts";
+import * as policies from "./kube_network_policies.ts";
+import { type NetworkProvider, vxlanOverhead } from "./network_provider.ts";
 
 const file = "kube-flannel.yml";
 
@@ -14,9 +21,10 @@ const version = "0.28.11";
 /** The checksum is that of the manifest at the release's tag. */
 export const flannel: NetworkProvider = {
   name: "flannel",
+  url,
   releases: [{
     version,
-    url: `https://raw.githubusercontent.com/flannel-io/flannel/v${version}/Documentation/${file}`,
+    url: url(version),
     sha256: "ce933683a1bcb3c128f6530ab35a4938e997dbbedb79aca962add63189330fb3",
     kubernetes: [],
     images: [
@@ -25,7 +33,10 @@ export const flannel: NetworkProvider = {
     ],
   }],
   earlierReleases: [{
+    version: "0.28.10",
+    url: url("0.28.10"),
     sha256: "944a3c1f925f117727a1b7272a323c80965da642498397ec7e6ea9bef0f9e6c5",
+    kubernetes: [],
     images: [
       "ghcr.io/flannel-io/flannel:v0.28.10",
       "ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel3",
@@ -45,31 +56,76 @@ export const flannel: NetworkProvider = {
   workloads: ["daemonset/kube-flannel-ds"],
   policy: { file: policyFile, name: policyName },
   expectedText: ({ podNetworkCIDR }) => podNetworkCIDR.split(",")[0] ?? "",
-  files: (definition) => ({
-    "kustomization.yaml": kustomization(file, [
+  features: ["networkPolicies", "encryption", "nestedValues"],
+  reservedValues: {
+    ...Object.fromEntries(
+      ["Network", "IPv6Network", "EnableIPv4", "EnableIPv6"].map((
+        key,
+      ) => [key, "use podNetworkCIDR"]),
+    ),
+    "Backend.Type": "hakube uses VXLAN, or WireGuard with podNetwork.encryption",
+    "Backend.MTU": "use podNetworkMTU",
+    "Backend.PSK": "boot scripts are not kept secret",
+  },
+  adapt,
+  customize: (definition) => ({
+    manifest: file,
+    patches: [
       { patch: toYamlValue(podNetworkPatch(definition)) },
       {
         target: { kind: "DaemonSet", name: "kube-flannel-ds", namespace: "kube-flannel" },
-        patch: toYamlValue([...interfacePatch, accessPatch]),
+        patch: toYamlValue([...interfacePatch, accessPatch, ...tolerations(definition)]),
       },
-    ], policyFile),
-    [policyFile]: toYaml(nodePolicy),
+    ],
+    objects: {
+      [policyFile]: nodePolicy,
+      ...(definition.podNetwork?.networkPolicies && { "network-policies.yaml": policies.objects }),
+    },
   }),
 };
 
+function url(version: string): string {
+  return `https://raw.githubusercontent.com/flannel-io/flannel/v${version}/Documentation/${file}`;
+}
+
+function adapt({ networkPolicies, encryption }: PodNetwork): Partial<NetworkProvider> {
+  return {
+    kernelModules: [encryption ? "wireguard" : "vxlan", ...networkPolicies ? ["nft_queue"] : []],
+    // One for IPv4, and one for IPv6.
+    ...(encryption && { ports: ["udp/51820", "udp/51821"].map((port) => ({ port, process: "" })) }),
+    ...(networkPolicies && {
+      additions: { workloads: [policies.workload], images: [policies.image] },
+    }),
+  };
+}
+
+/** The manifest tolerates only NoSchedule, so a node with the other effect would have no network. */
+function tolerations(definition: ClusterDefinition): JsonObject[] {
+  const evicts = allNodes(definition).some(({ taints }) =>
+    taints.some(({ effect }) => effect === "NoExecute")
+  );
+  if (!evicts && definition.podNetwork === undefined) return [];
+  return [{ op: "add", path: "/spec/template/spec/tolerations", value: [{ operator: "Exists" }] }];
+}
+
 /** flannel must use the range from which the controller manager assigns the nodes' subnets. */
-function podNetworkPatch({ podNetworkCIDR, podNetworkMTU: mtu }: ClusterDefinition): unknown {
+function podNetworkPatch(definition: ClusterDefinition): unknown {
+  const { podNetworkCIDR, podNetworkMTU: mtu, podNetwork } = definition;
   const { ipv4: [ipv4] = [], ipv6: [ipv6] = [] } = Object.groupBy(
     podNetworkCIDR.split(","),
     (range) => range.includes(":") ? "ipv6" : "ipv4",
   );
-  const network = {
+  const own = {
     ...(ipv4 === undefined ? { EnableIPv4: false } : { Network: ipv4 }),
     ...(ipv6 === undefined ? {} : { EnableIPv6: true, IPv6Network: ipv6 }),
     EnableNFTables: false,
-    // This MTU includes the headers of VXLAN.
-    Backend: { Type: "vxlan", ...(mtu !== undefined && { MTU: mtu + vxlanOverhead }) },
+    Backend: {
+      Type: podNetwork?.encryption ?? "vxlan",
+      // This MTU includes the headers of the tunnel.
+      ...(mtu !== undefined && { MTU: mtu + vxlanOverhead }),
+    },
   };
+  const network = mergeConfiguration(own, podNetwork?.values ?? {});
   return {
     apiVersion: "v1",
     kind: "ConfigMap",

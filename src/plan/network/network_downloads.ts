@@ -17,21 +17,26 @@ export interface NetworkFile {
 export function networkFile(definition: ClusterDefinition): NetworkFile | undefined {
   const provider = findNetworkProvider(definition);
   if (provider === undefined) return undefined;
-  const { url, sha256 } = networkRelease(provider, definition.kubernetesVersion);
+  const { url, sha256 } = networkRelease(provider, definition);
   const mirror = definition.mirrors.manifests[provider.name];
-  return { url: mirror?.url ?? url, sha256: mirror?.sha256["any"] ?? sha256 };
+  return {
+    url: mirror?.url ?? url,
+    sha256: definition.podNetwork?.sha256 ?? mirror?.sha256["any"] ?? sha256,
+  };
 }
 
 /**
  * The releases that the definition's mirror may have instead of {@link networkFile}. The URL of a mirror stays the same
- * when hakube is updated. A checksum in the definition allows only that file.
+ * when hakube is updated. A checksum or `podNetwork` in the definition allows only that file.
  */
 export function earlierNetworkFiles(
   definition: ClusterDefinition,
 ): NonNullable<NetworkProvider["earlierReleases"]> {
   const provider = findNetworkProvider(definition);
   const mirror = provider && definition.mirrors.manifests[provider.name];
-  if (mirror === undefined || mirror.sha256["any"] !== undefined) return [];
+  if (mirror === undefined || mirror.sha256["any"] !== undefined || definition.podNetwork) {
+    return [];
+  }
   return provider?.earlierReleases ?? [];
 }
 

@@ -1,15 +1,28 @@
-import type { ClusterDefinition, JsonObject } from "../../definition/cluster_definition.ts";
+import type {
+  ClusterDefinition,
+  JsonObject,
+  PodNetwork,
+} from "../../definition/cluster_definition.ts";
+import type { KnownNetwork } from "../../definition/definition_facts.ts";
 import type { ArchiveSha256 } from "../package_sources.ts";
-import { toYaml } from "../yaml_documents.ts";
 
 /** A pod network that is bundled with hakube. */
-export interface NetworkProvider {
+export interface NetworkProvider extends Pick<KnownNetwork, "features" | "reservedValues"> {
   /** As in `hooks.networkProvider` and `mirrors.manifests`. */
   readonly name: string;
   /** Newest first. */
   readonly releases: readonly [NetworkRelease, ...NetworkRelease[]];
   /** Releases that an earlier hakube used, and that the patches still fit. A site's mirror may have one of them. */
-  readonly earlierReleases?: readonly Pick<NetworkRelease, "sha256" | "images">[];
+  readonly earlierReleases?: readonly NetworkRelease[];
+  /** Where the project publishes the file of a version. */
+  url(version: string): string;
+  /** The parts that differ with these settings. */
+  adapt?(settings: PodNetwork): Partial<NetworkProvider>;
+  /** What the settings add to the released file. */
+  readonly additions?: {
+    readonly workloads: readonly string[];
+    readonly images: readonly string[];
+  };
   /** The file's name on the nodes. */
   readonly file: string;
   /** Renders the file if it is a chart; undefined if it is a manifest. */
@@ -26,14 +39,25 @@ export interface NetworkProvider {
   /** Maximum number of pod addresses per node; undefined if nodes get more when they need them. */
   readonly podsPerNode: number | undefined;
   readonly namespace: string;
-  /** As `daemonset/NAME`. The network counts as applied when all of them exist. */
+  /** As `daemonset/NAME`. The network counts as installed when all of them exist. The first one has its version. */
   readonly workloads: readonly string[];
   /** One of hakube's own files, with an admission policy. A network that lacks the policy gets it, and stays as it is. */
   readonly policy?: { readonly file: string; readonly name: string };
-  /** hakube's own files by name: a kustomization that adapts the manifest to the cluster, and the values of a chart. */
-  files(definition: ClusterDefinition): Readonly<Record<string, string>>;
+  /** What adapts the released file to the cluster. */
+  customize(definition: ClusterDefinition): Customization;
   /** Text that the applied manifest must contain; it shows that the manifest is for this cluster. */
   expectedText(definition: ClusterDefinition): string;
+}
+
+export interface Customization {
+  /** The manifest that kustomize reads. */
+  readonly manifest: string;
+  /** As in a kustomization; kustomize fails if the manifest lacks the object of a patch. */
+  readonly patches: readonly JsonObject[];
+  /** More objects, by the name of their file. */
+  readonly objects?: Readonly<Record<string, readonly JsonObject[]>>;
+  /** For a chart. */
+  readonly values?: JsonObject;
 }
 
 /** The size of the headers that VXLAN adds to each packet, in bytes. */
@@ -63,20 +87,11 @@ export interface HelmRelease {
   readonly sha256: ArchiveSha256;
 }
 
-/**
- * A kustomization that patches a manifest in the same directory, for `kubectl kustomize`.
- * @param patches as in a kustomization; kustomize fails if the manifest lacks the object of a patch
- * @param others files with more objects
- */
-export function kustomization(
-  manifest: string,
-  patches: readonly JsonObject[],
-  ...others: readonly string[]
-): string {
-  return toYaml([{
-    apiVersion: "kustomize.config.k8s.io/v1beta1",
-    kind: "Kustomization",
-    resources: [manifest, ...others],
-    ...(patches.length > 0 ? { patches } : {}),
-  }]);
+/** The environment of a container: hakube's variables, and those in `podNetwork.values`. */
+export function environment(
+  { podNetwork }: ClusterDefinition,
+  own: Readonly<Record<string, string>>,
+): JsonObject[] {
+  return Object.entries({ ...own, ...podNetwork?.values })
+    .map(([name, value]) => ({ name, value: `${value}` }));
 }

@@ -13,17 +13,43 @@ export const networkProviders: readonly NetworkProvider[] = [flannel, calico, ci
 
 /** The bundled pod network of a cluster; undefined if it uses another one or none. */
 export function findNetworkProvider(
-  { hooks: { networkProvider } }: ClusterDefinition,
+  { hooks: { networkProvider }, podNetwork }: ClusterDefinition,
 ): NetworkProvider | undefined {
   if (networkProvider.source !== "bundled") return undefined;
-  return networkProviders.find(({ name }) => name === networkProvider.reference);
+  const provider = networkProviders.find(({ name }) => name === networkProvider.reference);
+  return provider && podNetwork ? { ...provider, ...provider.adapt?.(podNetwork) } : provider;
+}
+
+/** What decides the release of a pod network. */
+type Versions = Pick<ClusterDefinition, "kubernetesVersion" | "podNetwork">;
+
+/** The release that a definition asks for. hakube knows no images of a version that does not come with it. */
+export function networkRelease(provider: NetworkProvider, definition: Versions): NetworkRelease {
+  const { version = "", sha256 = "" } = definition.podNetwork ?? {};
+  const release = knownRelease(provider, definition) ??
+    { version, url: provider.url(version), sha256, kubernetes: [], images: [] };
+  return { ...release, images: [...release.images, ...provider.additions?.images ?? []] };
+}
+
+/** @returns undefined if the definition asks for a version that does not come with hakube */
+export function knownRelease(
+  provider: NetworkProvider,
+  { kubernetesVersion, podNetwork }: Versions,
+): NetworkRelease | undefined {
+  if (podNetwork?.version === undefined) return defaultRelease(provider, kubernetesVersion);
+  return allReleases(provider).find(({ version }) => version === podNetwork.version);
+}
+
+/** All releases whose checksums hakube knows, newest first. */
+export function allReleases({ releases, earlierReleases = [] }: NetworkProvider): NetworkRelease[] {
+  return [...releases, ...earlierReleases];
 }
 
 /**
  * The newest release that the project tests with this Kubernetes version. If there is none, the newest release for a
  * newer Kubernetes, or the oldest release for an older one.
  */
-export function networkRelease(
+export function defaultRelease(
   { releases }: NetworkProvider,
   kubernetesVersion: string,
 ): NetworkRelease {
@@ -42,7 +68,14 @@ export const knownNetworks: Readonly<Record<string, KnownNetwork>> = Object.from
     isTested: [flannel, cilium].includes(provider),
     registries: provider.registries,
     podsPerNode: provider.podsPerNode,
-    release: (kubernetesVersion) => networkRelease(provider, kubernetesVersion),
+    versions: allReleases(provider).map(({ version }) => version),
+    features: provider.features,
+    reservedValues: provider.reservedValues,
+    release: (kubernetesVersion, version) =>
+      networkRelease(provider, {
+        kubernetesVersion,
+        podNetwork: version ? { version } : undefined,
+      }),
   }]),
 );
 

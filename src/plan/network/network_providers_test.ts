@@ -6,15 +6,28 @@ import { calico } from "./calico.ts";
 import { cilium } from "./cilium.ts";
 import { flannel } from "./flannel.ts";
 import {
+  defaultRelease,
   findNetworkProvider,
   knownNetworks,
   networkProviders,
-  networkRelease,
 } from "./network_providers.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { usesKubeProxy } from "../kubeadm_documents.ts";
+import { networkFile } from "./network_downloads.ts";
+import { networkFiles } from "./network_files.ts";
+import type { NetworkProvider } from "./network_provider.ts";
 
 const definition = resolvedDefinition({ podNetworkCIDR: "10.200.0.0/14" });
 const kustomization = (files: Readonly<Record<string, string>>) =>
   parse(files["kustomization.yaml"] ?? "");
+
+function filesOf(
+  { name }: NetworkProvider,
+  { hooks, ...others }: ClusterDefinition,
+): Record<string, string> {
+  const networkProvider = { ...hooks.networkProvider, reference: name };
+  return networkFiles({ ...others, hooks: { ...hooks, networkProvider } });
+}
 
 Deno.test("networkProviders are well-formed", () => {
   for (const provider of networkProviders) {
@@ -32,7 +45,7 @@ Deno.test("networkProviders are well-formed", () => {
       assert.ok(process.length <= 15);
     }
     for (const workload of provider.workloads) assert.match(workload, /^(daemonset|deployment)\//);
-    const files = provider.files(definition);
+    const files = filesOf(provider, definition);
     const downloaded = kustomization(files).resources.filter((name: string) => !(name in files));
     assert.equal(downloaded.length, 1, provider.name);
   }
@@ -49,8 +62,8 @@ Deno.test("findNetworkProvider() returns the bundled provider with that name", (
   assert.equal(find("calico", "file"), undefined);
 });
 
-Deno.test("networkRelease() returns the newest release that is tested with a Kubernetes version", () => {
-  const version = (kubernetes: string) => networkRelease(calico, kubernetes).version;
+Deno.test("defaultRelease() returns the newest release that is tested with a Kubernetes version", () => {
+  const version = (kubernetes: string) => defaultRelease(calico, kubernetes).version;
   const [newest, older] = calico.releases.map((release) => release.version);
   assert.equal(version("1.37.2"), newest);
   assert.equal(version("1.34.11"), older);
@@ -58,7 +71,7 @@ Deno.test("networkRelease() returns the newest release that is tested with a Kub
   assert.equal(version("1.38.0"), newest);
   assert.equal(version("1.31.14"), older);
   for (const { newestPatch } of releases) {
-    for (const provider of networkProviders) networkRelease(provider, newestPatch);
+    for (const provider of networkProviders) defaultRelease(provider, newestPatch);
   }
 });
 
@@ -70,7 +83,7 @@ Deno.test("knownNetworks lists the facts for checking a definition", () => {
 });
 
 Deno.test("flannel uses the pod network and the interface with privateIP, and may write to its node", () => {
-  const [network, node] = kustomization(flannel.files(definition)).patches;
+  const [network, node] = kustomization(filesOf(flannel, definition)).patches;
   const configMap = parse(network.patch);
   assert.equal(configMap.metadata.name, "kube-flannel-cfg");
   assert.deepEqual(JSON.parse(configMap.data["net-conf.json"]), {
@@ -88,7 +101,7 @@ Deno.test("flannel uses the pod network and the interface with privateIP, and ma
 
 Deno.test("every provider uses podNetworkMTU, with or without the headers of VXLAN", () => {
   const shown = networkProviders.map((provider) =>
-    Object.values(provider.files({ ...definition, podNetworkMTU: 1350 })).join("\n")
+    Object.values(filesOf(provider, { ...definition, podNetworkMTU: 1350 })).join("\n")
       .match(/"MTU": 1400|veth_mtu: "1350"|^MTU: 1400$|WEAVE_MTU\s+value: "1350"/m)?.[0]
   );
   assert.ok(shown.every((text) => text !== undefined), shown.join());
@@ -96,11 +109,50 @@ Deno.test("every provider uses podNetworkMTU, with or without the headers of VXL
 
 Deno.test("cilium uses the nodes' subnets and runs one operator on a single node", () => {
   const values = (overrides = {}) =>
-    parse(cilium.files({ ...definition, ...overrides })["values.yaml"] ?? "");
+    parse(filesOf(cilium, { ...definition, ...overrides })["values.yaml"] ?? "");
   assert.equal(values().ipam.mode, "kubernetes");
   assert.equal(values().operator.replicas, 2);
   assert.equal(
     values({ masters: definition.masters.slice(0, 1), workers: [] }).operator.replicas,
     1,
+  );
+});
+
+Deno.test("cilium without kube-proxy gets the address of the API, and keeps other values", () => {
+  const podNetwork = {
+    replaceKubeProxy: true,
+    values: { operator: { rollOutPods: true } },
+  } as const;
+  const values = parse(filesOf(cilium, { ...definition, podNetwork })["values.yaml"] ?? "");
+  assert.deepEqual([values.kubeProxyReplacement, values.k8sServiceHost, values.k8sServicePort], [
+    true,
+    "10.88.0.9",
+    6443,
+  ]);
+  assert.deepEqual(values.operator, { replicas: 2, rollOutPods: true });
+  assert.equal(usesKubeProxy({ ...definition, podNetwork }), false);
+});
+
+Deno.test("flannel tolerates NoExecute if a node has such a taint", () => {
+  const taints = [{ key: "a", value: "", effect: "NoExecute" }] as const;
+  const workers = definition.workers.map((node) => ({ ...node, taints }));
+  assert.match(
+    filesOf(flannel, { ...definition, workers })["kustomization.yaml"] ?? "",
+    /tolerations/,
+  );
+});
+
+Deno.test("networkFile() has the version of the definition, also if hakube does not know it", () => {
+  assert.match(
+    networkFile({ ...definition, podNetwork: { version: "0.28.10" } })?.sha256 ?? "",
+    /^944a3c1f/,
+  );
+  assert.deepEqual(
+    networkFile({ ...definition, podNetwork: { version: "0.29.0", sha256: "ab" } }),
+    {
+      url:
+        "https://raw.githubusercontent.com/flannel-io/flannel/v0.29.0/Documentation/kube-flannel.yml",
+      sha256: "ab",
+    },
   );
 });

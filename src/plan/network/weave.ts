@@ -1,6 +1,6 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { toYamlValue } from "../yaml_documents.ts";
-import { kustomization, type NetworkProvider } from "./network_provider.ts";
+import { environment, type NetworkProvider } from "./network_provider.ts";
 
 const file = "weave-daemonset-k8s.yaml";
 
@@ -10,9 +10,10 @@ const file = "weave-daemonset-k8s.yaml";
  */
 export const weave: NetworkProvider = {
   name: "weave",
+  url,
   releases: [{
     version: "2.9.0",
-    url: "https://github.com/rajch/weave/releases/download/v2.9.0/weave-daemonset-k8s-1.11.yaml",
+    url: url("2.9.0"),
     sha256: "28a24c8c45f64f09e40842b08680a438f7d18274d1ea9e52cb09d691690739a9",
     kubernetes: [],
     images: ["docker.io/rajchaudhuri/weave-kube:2.9.0", "docker.io/rajchaudhuri/weave-npc:2.9.0"],
@@ -33,17 +34,24 @@ export const weave: NetworkProvider = {
   namespace: "kube-system",
   workloads: ["daemonset/weave-net"],
   expectedText: ({ podNetworkCIDR }) => podNetworkCIDR,
-  files: (definition) => ({
-    "kustomization.yaml": kustomization(file, [{ patch: toYamlValue(rangePatch(definition)) }]),
+  features: [],
+  reservedValues: { IPALLOC_RANGE: "use podNetworkCIDR", WEAVE_MTU: "use podNetworkMTU" },
+  customize: (definition) => ({
+    manifest: file,
+    patches: [{ patch: toYamlValue(rangePatch(definition)) }],
   }),
 };
 
+function url(version: string): string {
+  return `https://github.com/rajch/weave/releases/download/v${version}/weave-daemonset-k8s-1.11.yaml`;
+}
+
 function rangePatch(definition: ClusterDefinition): unknown {
   const { podNetworkCIDR, podNetworkMTU: mtu } = definition;
-  const env = [
-    { name: "IPALLOC_RANGE", value: podNetworkCIDR },
-    ...(mtu === undefined ? [] : [{ name: "WEAVE_MTU", value: `${mtu}` }]),
-  ];
+  const env = environment(definition, {
+    IPALLOC_RANGE: podNetworkCIDR,
+    ...(mtu !== undefined && { WEAVE_MTU: `${mtu}` }),
+  });
   return {
     apiVersion: "apps/v1",
     kind: "DaemonSet",

@@ -6,7 +6,7 @@ import { defaultUrls } from "../release_catalog.ts";
 
 /** The projects' own servers in the form of `mirrors`. Checksums and fingerprints of the definition stay. */
 export function originalMirrors(definition: ClusterDefinition): Mirrors {
-  const { mirrors, kubernetesVersion } = definition;
+  const { mirrors } = definition;
   const original = (key: keyof typeof defaultUrls): Mirror => moved(mirrors[key], defaultUrls[key]);
   const provider = findNetworkProvider(definition);
   const manifest = (name: string, url: string) => [name, moved(mirrors.manifests[name], url)];
@@ -16,7 +16,7 @@ export function originalMirrors(definition: ClusterDefinition): Mirrors {
     etcdReleases: original("etcdReleases"),
     helmReleases: (helmDownload(definition) ?? addonHelm(definition)) && original("helmReleases"),
     manifests: Object.fromEntries([
-      ...provider ? [manifest(provider.name, networkRelease(provider, kubernetesVersion).url)] : [],
+      ...provider ? [manifest(provider.name, networkRelease(provider, definition).url)] : [],
       ...definition.addons.flatMap(({ name, source }) =>
         source.from === "url" ? [manifest(name, source.url)] : []
       ),

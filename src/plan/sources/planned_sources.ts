@@ -10,7 +10,7 @@ import { cloudImages } from "../cloud/cloud_files.ts";
 import { registryApi } from "../containerd_config.ts";
 import type { Architecture } from "../etcd_checksums.ts";
 import { helmDownload, networkFile } from "../network/network_downloads.ts";
-import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
+import { findNetworkProvider, knownRelease, networkRelease } from "../network/network_providers.ts";
 import { etcdDownload, packageSources } from "../package_sources.ts";
 import type { ClusterPlan } from "../plan.ts";
 import { defaultUrls } from "../release_catalog.ts";
@@ -113,9 +113,7 @@ export function imageNames(plan: Pick<ClusterPlan, "definition" | "release">): s
 
 function networkImages(definition: ClusterDefinition): readonly string[] {
   const provider = findNetworkProvider(definition);
-  return provider === undefined
-    ? []
-    : networkRelease(provider, definition.kubernetesVersion).images;
+  return provider === undefined ? [] : networkRelease(provider, definition).images;
 }
 
 /** The images of the pod network; empty if the definition has its own manifest, which may name others. */
@@ -137,10 +135,14 @@ function unknownSources(definition: ClusterDefinition): string[] {
 /** A different checksum means a different manifest, whose images hakube does not know. */
 function imagesOfCustomManifest(definition: ClusterDefinition): string[] {
   const provider = findNetworkProvider(definition);
-  const custom = provider && definition.mirrors.manifests[provider.name]?.sha256["any"];
-  if (provider === undefined || custom === undefined) return [];
-  const { sha256 } = networkRelease(provider, definition.kubernetesVersion);
-  if (custom === sha256) return [];
+  if (provider === undefined) return [];
+  const release = knownRelease(provider, definition);
+  if (networkFile(definition)?.sha256 === release?.sha256) return [];
+  if (release === undefined || definition.podNetwork?.sha256 !== undefined) {
+    return [
+      `images of ${provider.name} ${definition.podNetwork?.version}, because hakube does not know this file`,
+    ];
+  }
   return [
     `images of mirrors.manifests.${provider.name}, because it is not the released file`,
   ];
@@ -234,7 +236,7 @@ function networkFiles(definition: ClusterDefinition): Download[] {
   const provider = findNetworkProvider(definition);
   const file = networkFile(definition);
   if (provider === undefined || file === undefined) return [];
-  const release = networkRelease(provider, definition.kubernetesVersion);
+  const release = networkRelease(provider, definition);
   return [{
     what: `${provider.name} ${provider.helm === undefined ? "manifest" : "chart"}`,
     version: release.version,

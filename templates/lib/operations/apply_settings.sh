@@ -6,6 +6,7 @@ use operations/parts/restart.sh
 use operations/parts/store_settings.sh
 use operations/parts/configmaps.sh
 use operations/parts/kube_proxy.sh
+use operations/parts/kubelet_files.sh
 
 apply_settings_steps() {
   if is_master; then
@@ -216,7 +217,7 @@ readonly kubelet_settings=/var/lib/kubelet/config.yaml kubelet_flags=/var/lib/ku
 
 # If the node does not work with the new settings, it gets the old ones back.
 configure_kubelet() {
-  local old=$bundle/kubelet.yaml seconds=12 # a kubelet that rejects its settings exits earlier
+  local old=$bundle/kubelet.yaml has_new_files=no seconds=12 # a kubelet that rejects its settings exits earlier
   case $(decision kubelet) in
     later) return 0 ;;    # another node tries them first
     first) seconds=35 ;; # the kubelet measures its node every 10 seconds, and reports it every 10 seconds
@@ -225,7 +226,8 @@ configure_kubelet() {
   cp --archive $kubelet_settings "$old"
   download_kubelet_settings
   if cmp --silent "$old" $kubelet_settings; then cp --archive "$old" $kubelet_settings; fi # keeps its time
-  if ! remove_kubelet_flags && may_fail in_new_shell runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
+  if change_kubelet_files; then has_new_files=yes; fi
+  if ! remove_kubelet_flags && [ $has_new_files = no ] && may_fail in_new_shell runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
   echo 'changed settings of the kubelet:'
   diff --unified=0 "$old" $kubelet_settings || true
   note_node_state
@@ -234,6 +236,7 @@ configure_kubelet() {
   if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   cp --archive "$old" $kubelet_settings
   if [ -e "$bundle/kubeadm-flags.env" ]; then cp --archive "$bundle/kubeadm-flags.env" $kubelet_flags; fi
+  if [ $has_new_files = yes ]; then restore_kubelet_files; fi
   systemctl restart kubelet
   die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
 }

@@ -142,6 +142,9 @@ cluster_files() { # FUNCTION
   done
   # After an interrupted change of settings, it would put a manifest back at the next boot.
   "$1" /etc/tmpfiles.d/hakube-manifest.conf
+  # The node may have these from an earlier definition.
+  "$1" /etc/systemd/system/kubelet.service.d/30-hakube-node.conf
+  "$1" /etc/systemd/logind.conf.d/zz-hakube.conf
 }
 
 files_are_gone() {

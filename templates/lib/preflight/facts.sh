@@ -60,7 +60,7 @@ system() {
   fi
   list missingCommands "${missing[@]}"
   missing=()
-  for module in overlay br_netfilter vxlan; do
+  for module in overlay br_netfilter vxlan wireguard nft_queue; do
     module_is_available $module || missing+=("$module")
   done
   list missingModules "${missing[@]}"

@@ -6,7 +6,7 @@
 # holder dies
 with_etcd_lock() {
   if [[ $(etcd_client "$1" alarm list) == *NOSPACE* ]]; then
-    die 'etcd is full and refuses all changes; to free space: hakube help etcd'
+    die 'etcd is full and refuses all changes; to free space: hakube etcd defrag'
   fi
   report_waiting &
   holding_lock "$1" members run_with_lock $! "${@:2}"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Part of the step network: applies the pod network's own manifest. kubectl's kustomize inserts the cluster's settings.
+# A running network stays as it is. Only operations/apply_network.sh changes it, one node first.
 
 network_is_applied() {
   network_exists
@@ -17,12 +18,17 @@ apply_network_once() {
     retry_for 120 kubectl_admin apply --filename="/etc/hakube/network/$network_policy_file"
     return
   fi
+  render_network
+  # A slow API server cannot check the objects in its first minute.
+  retry_for 120 kubectl_admin apply --filename=/etc/hakube/network/applied.yaml
+}
+
+render_network() {
+  chmod 0700 /etc/hakube/network # a chart can generate keys
   download_network
   if [ -n "$helm_version" ]; then make_manifest; fi
   kubectl kustomize /etc/hakube/network >/etc/hakube/network/applied.yaml
   grep --quiet --fixed-strings "$network_proof" /etc/hakube/network/applied.yaml
-  # A slow API server cannot check the objects in its first minute.
-  retry_for 120 kubectl_admin apply --filename=/etc/hakube/network/applied.yaml
 }
 
 # Several checksums are right if a mirror may still have the release of an earlier hakube.

@@ -1,26 +1,9 @@
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, operationCommand, withLoginOptions } from "../../options.ts";
-import { example, styledTitle } from "../../output/help_configuration.ts";
+import { example } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
 
-/** Messages about a full etcd refer to this text. */
-const spaceHelp = `\
-  1. Save a snapshot: hakube etcd snapshot
-  2. Open a root shell on a master: hakube ssh master0 -- sudo -i
-       export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379
-       export ETCDCTL_CACERT=/etc/etcd/pki/ca.crt
-       export ETCDCTL_CERT=/etc/etcd/pki/server.crt
-       export ETCDCTL_KEY=/etc/etcd/pki/server.key
-       PATH=$PATH:/usr/local/bin
-  3. Only if etcd is full, delete old revisions, on this master only:
-       etcdctl endpoint status --write-out=json | grep -o '"revision":[0-9]*'
-       etcdctl compact REVISION
-  4. Defragment etcd on all masters, one after another:
-       etcdctl defrag --command-timeout=5m
-  5. If etcd was full, allow changes again:
-       etcdctl alarm disarm`;
-
-/** `hakube etcd snapshot`, `hakube etcd verify`, `hakube etcd restore` and `hakube etcd recover` */
+/** `hakube etcd` and its subcommands */
 export function addEtcdCommand(program: Program, context: CommandContext): void {
   const etcd = program
     .command("etcd")
@@ -36,13 +19,32 @@ export function addEtcdCommand(program: Program, context: CommandContext): void 
         "hakube etcd verify snapshots/prod-20261128T093000Z.db",
         "hakube etcd restore snapshots/prod-20261128T093000Z.db",
         "hakube etcd recover master1",
+        "hakube etcd defrag",
       ),
-    )
-    .addHelpText("after", `\n${styledTitle("Free space in etcd:")}\n${spaceHelp}`);
+    );
   addSnapshot(etcd, context);
   addVerify(etcd, context);
   addRestore(etcd, context);
   addRecover(etcd, context);
+  addDefrag(etcd, context);
+}
+
+function addDefrag(etcd: ParentCommand, context: CommandContext): void {
+  operationCommand(etcd, "defrag")
+    .summary("free unused space in etcd")
+    .description(
+      "Free unused space in etcd, on one master after another. If etcd is full, hakube also " +
+        "deletes old revisions, and allows changes again.\n\n" +
+        "If that is not enough, set ETCD_QUOTA_BACKEND_BYTES in a drop-in of the service etcd, and " +
+        "restart etcd on one master after another. Then run this command again.",
+    )
+    .addHelpText("after", example("hakube etcd defrag"))
+    .action((path, _options, command) =>
+      runOperation(path, command, context, async () => {
+        const { defrag } = await import("../../../operations/etcd/defrag.ts");
+        return defrag();
+      })
+    );
 }
 
 function addSnapshot(etcd: ParentCommand, context: CommandContext): void {

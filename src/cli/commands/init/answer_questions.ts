@@ -25,7 +25,7 @@ export async function answerQuestions(
   { given, prompter, clusterName, hosts, checker }: AnswerOptions,
 ): Promise<Draft> {
   const answers = new Map(given);
-  const known: Known = { clusterName, hosts, answers };
+  const known: Known = { clusterName, hosts, answers, isInteractive: prompter !== undefined };
   const missing: InitOption[] = [];
   let current = draft;
   for (const question of questions) {

@@ -64,6 +64,11 @@ function addAnswers(command: CommandUnknownOpts): void {
     .option("--master-names <names>", "name of the first master, or all names")
     .option("--workers <nodes>", "workers")
     .option("--worker-names <names>", "name of the first worker, or all names")
+    .addOption(
+      new Option("--schedulable <answer>", "whether masters run applications; default: no").choices(
+        ["yes", "no"],
+      ),
+    )
     .option(
       "--terraform <file>",
       "read nodes from terraform output -json",

@@ -14,6 +14,8 @@ export interface Known {
   /** A suggestion for the name of the cluster, if there is one. */
   readonly clusterName: string | undefined;
   readonly hosts: readonly SshConfigHost[];
+  /** Whether a person answers the questions. */
+  readonly isInteractive: boolean;
   /** The answers so far, including those from the command line. */
   readonly answers: ReadonlyMap<InitOption, string>;
 }
@@ -42,6 +44,7 @@ export const initOptions = [
   "masterNames",
   "workers",
   "workerNames",
+  "schedulable",
   "loadBalancer",
   "address",
   "network",
@@ -78,6 +81,21 @@ export const questions: readonly Question[] = [
   },
   ...nodeQuestions("masters", "masterNames", "master0"),
   ...nodeQuestions("workers", "workerNames", "worker0"),
+  {
+    option: "schedulable",
+    text: "Should the masters run applications too?",
+    choices: [
+      { value: "yes", name: "yes: there are no workers" },
+      { value: "no", name: "no: I will add workers later" },
+    ],
+    // Scripts that call init get masters without applications, and the warning of validate.
+    isAsked: ({ masters = [], workers = [] }, { isInteractive }) =>
+      isInteractive && workers.length === 0 && masters.every((node) => !("schedulable" in node)),
+    apply: (draft, answer) =>
+      answer === "no" || draft.masters === undefined
+        ? draft
+        : { ...draft, masters: draft.masters.map((node) => ({ ...node, schedulable: true })) },
+  },
   {
     option: "loadBalancer",
     text: "How will the nodes reach the Kubernetes API?",

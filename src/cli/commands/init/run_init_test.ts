@@ -115,7 +115,8 @@ Deno.test("init does not replace or use a schema that hakube did not write", asy
 });
 
 Deno.test("init - writes to standard output and creates no file", async () => {
-  const { code, stdout, stderr, added } = await runInit([...nodes, "-"]);
+  const complete = [...nodes, "--workers", "10.2.0.20"];
+  const { code, stdout, stderr, added } = await runInit([...complete, "-"]);
   assert.deepEqual([code, added, stderr], [0, [], ""]);
   assert.match(stdout, /^\/\/ .*\n\{\n {2}\/\/ You cannot/);
   const { stdout: json } = await runInit([...nodes, "--json"]);
@@ -124,7 +125,7 @@ Deno.test("init - writes to standard output and creates no file", async () => {
     kind: "DefinitionWritten",
     path: "cluster.json",
   });
-  const document = await runInit([...nodes, "--json", "-"]);
+  const document = await runInit([...complete, "--json", "-"]);
   assert.deepEqual([JSON.parse(document.stdout).text, document.added], [stdout, []]);
 });
 

@@ -20,7 +20,7 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
   const provider = findNetworkProvider(definition);
   const network = provider === undefined
     ? definition.hooks.networkProvider.reference
-    : `${provider.name} ${networkRelease(provider, definition.kubernetesVersion).version}`;
+    : `${provider.name} ${networkRelease(provider, definition).version}`;
   const balancers = {
     external: "your load balancer",
     keepalived: "virtual IP on the masters (keepalived)",

@@ -20,6 +20,7 @@ import { loadPlan } from "../../session/load_cluster.ts";
 import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { addonFindings } from "./addon_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
+import { checkNetworkVersion } from "../../../cluster/status/check_network_version.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
   commands: ["status"],
@@ -64,6 +65,7 @@ export async function runStatus(
       [
         ...mirrors.findings(),
         ...checkUnreadWorkers(plan, observed),
+        ...checkNetworkVersion(definition, observed),
         ...checkDifferences(await compareCluster(plan, observed, assets)),
         ...await addonFindings(plan, observed, access, ports),
         ...(assets && !isRenderedFrom(assets.manifest, definition)

@@ -2,10 +2,10 @@
 # network: removes the interfaces, addresses and rules of the pod network and of Services. Those of the
 # machine stay.
 
-readonly cluster_interface='cni0|flannel(-v6)?\.[0-9]+|vxlan\.calico|cali[0-9a-f]+|cilium_[a-z0-9_]+|lxc[0-9a-f]{12}|lxc_health|weave|datapath|vethwe-.*|kube-ipvs0|nodelocaldns'
+readonly cluster_interface='cni0|flannel(-v6)?\.[0-9]+|flannel-wg(-v6)?|vxlan\.calico|cali[0-9a-f]+|cilium_[a-z0-9_]+|lxc[0-9a-f]{12}|lxc_health|weave|datapath|vethwe-.*|kube-ipvs0|nodelocaldns'
 # Matches lines of iptables-save: the cluster's chains, the rules in them, and jumps to them.
 readonly cluster_rule='(^:|^-A | -[jg] )(KUBE-|CNI-|FLANNEL-|cali-|CILIUM_|OLD_CILIUM_|WEAVE)'
-readonly cluster_table=' (kube-proxy|flannel-ipv[46])$'
+readonly cluster_table=' (kube-proxy|kube-network-policies|flannel-ipv[46])$'
 
 network_is_gone() {
   local variant

@@ -45,9 +45,11 @@ stored() { answer objects stored_objects -- upgrading unfinished_upgrade; }
 
 # Prints a list in JSON. For an object that does not exist, it has the API server's error.
 stored_objects() {
-  local paths=(api/v1/namespaces/kube-system/configmaps/{kubeadm-config,kubelet-config,kube-proxy}
+  local paths=(api/v1/namespaces/kube-system/configmaps/{kubeadm-config,kubelet-config,kube-proxy,hakube-network}
     apis/apps/v1/namespaces/kube-system/{deployments/coredns,daemonsets/kube-proxy}) server items
   server=$(own_api_server)
   items=$(curl_admin --fail-early --max-time 8 "${paths[@]/#/$server/}" | paste --serial --delimiters=,) &&
     echo "{\"items\":[$items]}"
 }
+
+pod_network() { answer objects kubectl_admin --namespace="$1" get daemonsets,deployments,configmaps --output=json; } # NAMESPACE

@@ -1,0 +1,40 @@
+import type { ClusterRecord } from "../../assets/cluster_record.ts";
+import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { controlPlaneTaint, formatTaint, taintIdentity, taintsOf } from "../../plan/taints.ts";
+import type { KubernetesNode } from "../state/cluster_state.ts";
+import type { Difference } from "./difference.ts";
+
+/**
+ * Finds taints of the definition that a node lacks, and those that the definition no longer has. Other taints belong
+ * to people or to controllers.
+ * @param recorded from the assets, because a node can change its own annotations
+ */
+export function compareTaints(
+  definition: ClusterDefinition,
+  listed: readonly Pick<KubernetesNode, "name" | "taints">[],
+  recorded: ClusterRecord["taints"] = {},
+): Difference[] {
+  const inCluster = new Map(listed.map(({ name, taints }) => [name, taints]));
+  const earlier = new Map(Object.entries(recorded));
+  return allNodes(definition).flatMap((node) => {
+    const present = inCluster.get(node.nodeName);
+    if (present === undefined) return [];
+    const wanted = taintsOf(node).map(formatTaint);
+    const own = [
+      ...earlier.get(node.nodeName) ?? [],
+      ...(node.role === "master" ? [formatTaint(controlPlaneTaint)] : []),
+    ];
+    const differs = (message: string, taint: string): Difference => (
+      { rule: "taints", node: node.nodeName, message, repair: "taints", taint }
+    );
+    return [
+      ...wanted.filter((taint) => !present.includes(taint))
+        .map((taint) => differs(`it lacks the taint ${taint}`, taint)),
+      ...present.filter((taint) => own.includes(taint))
+        .filter((taint) => !wanted.map(taintIdentity).includes(taintIdentity(taint)))
+        .map((taint) =>
+          differs(`its taint ${taint} is not in the definition`, `${taintIdentity(taint)}-`)
+        ),
+    ];
+  });
+}

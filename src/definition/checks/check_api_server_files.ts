@@ -1,0 +1,124 @@
+import { parseAllDocuments } from "yaml";
+import { isObject } from "../../json.ts";
+import type { DefinitionDraft } from "../definition_draft.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+import { errorAt, type Finding } from "../finding.ts";
+import { valueAt } from "../json_path.ts";
+import type { ApiServerFlag } from "../keys/api_server_keys.ts";
+import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
+import { quote, unprintable } from "../quote.ts";
+import { compareVersions } from "../version.ts";
+import { checkCA } from "./check_ca.ts";
+import { secretProblem } from "./check_hooks.ts";
+import { pathHint } from "./path_hint.ts";
+import { whenApplied } from "./when_applied.ts";
+
+/** Checks the files in `apiServerFiles`. With a wrong one, the API servers of a new cluster would never start. */
+export function checkApiServerFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+  const version = draft.kubernetesVersion ?? facts.releases.defaultVersion;
+  return Object.entries(draft.apiServerFiles ?? {}).flatMap(([flag, reference]) => {
+    if (reference === undefined) return [];
+    const path = ["apiServerFiles", flag];
+    const report = (message: string, hint?: string) =>
+      errorAt(path, "api-server-file", message, hint);
+    const text = facts.fileText(reference);
+    if (facts.isTooLarge(reference) || isLargerThan(text ?? "", maxHookSize)) {
+      return [report(`${quote(reference)} is larger than ${formatLimit(maxHookSize)}`)];
+    }
+    if (text === undefined) return [report(`cannot read ${quote(reference)}`, pathHint(reference))];
+    const unusable = secretProblem(text) ?? textProblem(text);
+    if (unusable !== undefined) return [report(`${quote(reference)} ${unusable}`)];
+    const problem = documentProblem(flag as ApiServerFlag, text, version);
+    return [
+      ...(flag === "oidc-ca-file" ? checkCA(path, reference, facts) : []),
+      ...(problem ? [whenApplied(report(`${quote(reference)} ${problem}`), facts)] : []),
+      ...conflictingFlags(draft, flag).map((other) =>
+        whenApplied(
+          report(
+            `${flag} cannot be used with the argument ${quote(other)}`,
+            "remove that argument from extraArgs",
+          ),
+          facts,
+        )
+      ),
+    ];
+  });
+}
+
+function textProblem(text: string): string | undefined {
+  const isText = !text.includes("\ufffd") && !unprintable.test(text.replaceAll(/\r?\n|\t/g, ""));
+  return isText ? undefined : "is not UTF-8, or contains invisible characters";
+}
+
+/** The kind of each file, and the release of Kubernetes that introduced its `v1`. */
+const documents: Readonly<Partial<Record<ApiServerFlag, readonly [string, string?]>>> = {
+  "authentication-config": ["AuthenticationConfiguration", "1.34"],
+  "authorization-config": ["AuthorizationConfiguration", "1.32"],
+  "audit-policy-file": ["Policy"],
+  "admission-control-config-file": ["AdmissionConfiguration"],
+  "tracing-config-file": ["TracingConfiguration", "1.34"],
+};
+
+/** @returns the end of a sentence about the file, or undefined */
+function documentProblem(flag: ApiServerFlag, text: string, version: string): string | undefined {
+  const [kind, stable] = documents[flag] ?? [];
+  if (kind === undefined) return undefined;
+  const document = parseDocument(text);
+  if (typeof document === "string") return document;
+  if (document["kind"] !== kind) return `does not have "kind: ${kind}"`;
+  const isTooNew = stable !== undefined && `${document["apiVersion"]}`.endsWith("/v1") &&
+    compareVersions(version, `${stable}.0`) < 0;
+  if (isTooNew) return `has the API version v1, which needs Kubernetes ${stable}; write v1beta1`;
+  return harmfulContent[flag]?.(document);
+}
+
+function parseDocument(text: string): Record<string, unknown> | string {
+  const all = parseAllDocuments(text, { logLevel: "silent" });
+  const line = all.flatMap(({ errors }) => errors)[0]?.linePos?.[0].line;
+  if (line !== undefined) return `is not valid YAML in line ${line}`;
+  try {
+    const [document, ...others] = all.map((one) => one.toJS()).filter((one) => one !== null);
+    return isObject(document) && others.length === 0 ? document : "must contain one YAML object";
+  } catch {
+    return "has an alias without an anchor, or too many aliases";
+  }
+}
+
+type ContentRule = (document: Record<string, unknown>) => string | undefined;
+
+const harmfulContent: Readonly<Partial<Record<ApiServerFlag, ContentRule>>> = {
+  "authentication-config": ({ anonymous }) => {
+    const paths = fieldOfEach(valueAt(anonymous, ["conditions"]), "path");
+    const isOpen = valueAt(anonymous, ["enabled"]) === true &&
+      (paths.length === 0 || ["/livez", "/readyz"].every((path) => paths.includes(path)));
+    return !isObject(anonymous) || isOpen
+      ? undefined
+      : "must allow anonymous requests to /livez and /readyz, which kubelets and load balancers send";
+  },
+  "authorization-config": ({ authorizers }) => {
+    const types = fieldOfEach(authorizers, "type");
+    return types.includes("Node") && types.includes("RBAC") && !types.includes("AlwaysAllow")
+      ? undefined
+      : "must have the authorizers Node and RBAC, and not AlwaysAllow";
+  },
+  "audit-policy-file": ({ rules }) =>
+    fieldOfEach(rules, "level").some((level) => level !== "None")
+      ? undefined
+      : "has no rule that records anything",
+};
+
+function fieldOfEach(list: unknown, key: string): unknown[] {
+  return Array.isArray(list) ? list.map((entry) => valueAt(entry, [key])) : [];
+}
+
+/** The API server does not start with a file and with the flags that it replaces. */
+function conflictingFlags({ kubeadm, apiServerFiles }: DefinitionDraft, flag: string): string[] {
+  const written = valueAt(kubeadm, ["clusterConfiguration", "apiServer", "extraArgs"]);
+  const others = Object.keys(apiServerFiles ?? {}).filter((name) => name !== flag);
+  const replaced = {
+    "authentication-config": /^oidc-/,
+    "authorization-config": /^authorization-(mode|webhook-)/,
+  }[flag];
+  return [...fieldOfEach(written, "name").map(String), ...others]
+    .filter((name) => name === flag || replaced?.test(name));
+}

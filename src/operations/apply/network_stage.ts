@@ -1,0 +1,87 @@
+import { describeDifference } from "../../cluster/compare/difference.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { ClusterInEffect } from "../../cluster/observe_live_cluster.ts";
+import { findCoordinator } from "../../cluster/query_cluster.ts";
+import type { NetworkInEffect } from "../../cluster/state/network_in_effect.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { PreconditionError } from "../../errors.ts";
+import { networkRevision } from "../../plan/network/network_files.ts";
+import { findNetworkProvider, networkRelease } from "../../plan/network/network_providers.ts";
+import type { Stage } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
+
+/** Gives the pod network the version and the settings of the definition. @throws PreconditionError if that could break it */
+export async function networkStage(
+  cluster: LiveCluster,
+  { differences, observed: { network } }: ClusterInEffect,
+): Promise<Stage> {
+  const { definition } = cluster.plan;
+  if (network !== undefined) assertNetworkCanChange(definition, network);
+  const master = await findCoordinator(cluster);
+  const revision = networkRevision(definition);
+  return {
+    title: `pod network, on ${master} first; a change that harms a node is undone`,
+    details: differences.filter(({ repair }) => repair === "network").map(describeDifference),
+    listsAll: true,
+    nodes: [master],
+    scripts: scriptsOf(["apply_network"], { revision }),
+    run: (sequence) => sequence.run(master, "apply_network", { revision }),
+  };
+}
+
+/** @throws PreconditionError if the definition would change more than its author can know */
+export function assertNetworkCanChange(
+  definition: ClusterDefinition,
+  network: NetworkInEffect,
+): void {
+  const provider = findNetworkProvider(definition);
+  if (provider === undefined) return;
+  const { name } = provider;
+  const { podNetwork = {} } = definition;
+  if (network.isForeign) {
+    throw new PreconditionError(
+      `hakube cannot change ${name}, because another tool has installed it`,
+      [
+        "remove the version and the settings from podNetwork, and change the network with that tool",
+      ],
+    );
+  }
+  const fixed = fixedDifference(definition, network);
+  if (fixed !== undefined) {
+    throw new PreconditionError(`the running ${name} cannot change ${fixed}`, [
+      "undo this change in podNetwork, or create a new cluster",
+    ]);
+  }
+  const { version } = networkRelease(provider, definition);
+  const { version: running = version } = network;
+  if (podNetwork.version === undefined && running !== version) {
+    throw new PreconditionError(
+      `the cluster has ${name} ${running}, but the definition names no version`,
+      [
+        `to keep it, set podNetwork.version to ${running}`,
+        `for the version that comes with hakube, set it to ${version}`,
+      ],
+    );
+  }
+  const minor = (text: string): number => Number(text.split(".")[1]);
+  // Cilium, "Upgrade Guide": only consecutive minor releases are tested.
+  if (name === "cilium" && Math.abs(minor(version) - minor(running)) > 1) {
+    throw new PreconditionError(`cilium cannot go from ${running} to ${version} in one step`, [
+      "set podNetwork.version to each minor release between them, and apply each",
+    ]);
+  }
+}
+
+/** Assets of an earlier hakube, and those of an adopted cluster, do not record these. */
+function fixedDifference(
+  { podNetwork = {} }: ClusterDefinition,
+  { backend, settings = {}, missing }: NetworkInEffect,
+): string | undefined {
+  const tunnel = podNetwork.encryption ?? "vxlan";
+  if (backend !== undefined) return backend === tunnel ? undefined : `from ${backend} to ${tunnel}`;
+  if (missing.length > 0) return undefined;
+  return (["encryption", "replaceKubeProxy"] as const).filter((key) =>
+    settings[key] !== podNetwork[key]
+  )
+    .map((key) => `podNetwork.${key}`)[0];
+}

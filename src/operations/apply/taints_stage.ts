@@ -1,0 +1,38 @@
+import { recordTaints } from "../../assets/cluster_record.ts";
+import { describeDifference, type Difference } from "../../cluster/compare/difference.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { findCoordinator } from "../../cluster/query_cluster.ts";
+import type { Stage } from "../change.ts";
+import { scriptsOf } from "../planned_scripts.ts";
+
+/** Adds and removes taints, including the one that keeps applications away from a master. */
+export async function taintsStage(
+  cluster: LiveCluster,
+  differences: readonly Difference[],
+): Promise<Stage> {
+  const { ports, assets, plan } = cluster;
+  const changes = differences.filter((one) => one.repair === "taints");
+  const master = await findCoordinator(cluster);
+  const byNode = Map.groupBy(changes, ({ node }) => node ?? "");
+  // Nodes that only lose taints come first, so that evicted pods can go there.
+  const adds = (own: typeof changes): number => +own.some(({ taint }) => !taint.endsWith("-"));
+  const taints = [...byNode].toSorted(([, one], [, other]) => adds(one) - adds(other))
+    .map(([node, own]) => [node, ...own.map(({ taint }) => taint)].join(",")).join(" ");
+  return {
+    title: "taints, one node after another",
+    details: changes.map((change) =>
+      describeDifference(change) +
+      (change.taint.endsWith(":NoExecute")
+        ? ", which evicts pods at once, despite disruption budgets"
+        : "")
+    ),
+    listsAll: true,
+    nodes: [master],
+    scripts: scriptsOf(["apply_taints"]),
+    async run(sequence) {
+      await sequence.run(master, "apply_taints", { taints });
+      if (sequence.failed !== undefined) return;
+      await assets.change(() => recordTaints(ports, assets.directory, plan.definition, true));
+    },
+  };
+}

@@ -1,0 +1,127 @@
+import { z } from "zod";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { assertClusterInstalled } from "../../cluster/preconditions.ts";
+import { queryEtcdMembers } from "../../cluster/query_cluster.ts";
+import { computeQuorum, type Member, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
+import { isFull } from "../../cluster/state/etcd_members.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { PreconditionError } from "../../errors.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { peerUrl } from "../../plan/etcd_environment.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { scriptsField, scriptsOf } from "../planned_scripts.ts";
+
+export const defragPlanDocument = jsonDocument("DefragPlan", {
+  commands: ["etcd defrag"],
+  meaning: "The members of etcd that will be defragmented. Events follow, except with `--dry-run`.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  members: z.array(z.object({
+    node: z.string().describe("Name of the master."),
+    dbSize: z.int().describe("Size of its database in bytes."),
+  })).describe("In the order of the work. The leader is last."),
+  isFull: z.boolean().describe(
+    "Whether etcd refuses changes. Then old revisions are deleted first.",
+  ),
+  ...scriptsField,
+});
+
+type DefragPlan = Pick<DocumentFields<typeof defragPlanDocument>, "members" | "isFull">;
+
+/** Returns the unused space in etcd's files, and lets a full etcd accept changes again. */
+export function defrag(): Operation {
+  return {
+    // A full etcd stops every other command, so an edited library must not stop this one.
+    rescues: true,
+    prepare(cluster) {
+      assertClusterInstalled(cluster);
+      return [];
+    },
+    plan: async (cluster) => defragChange(cluster, await planNow(cluster)),
+  };
+}
+
+async function planNow(cluster: LiveCluster): Promise<DefragPlan> {
+  const [failure] = cluster.runs.failures.values();
+  if (failure !== undefined) throw failure;
+  return planDefrag(cluster.plan.definition.masters, await queryEtcdMembers(cluster) ?? []);
+}
+
+/** @throws PreconditionError unless all members are healthy, because each one pauses in turn */
+export function planDefrag(
+  masters: readonly NodeDefinition[],
+  members: readonly Member[],
+): DefragPlan {
+  const owners = new Map(masters.map((master) => [peerUrl(master), master.nodeName]));
+  const other = members.find((member) => !member.isHealthy || !owners.has(member.peerUrl));
+  const problem = members.length === 0
+    ? "no master can list the members of etcd"
+    : quorumProblem(computeQuorum(members)) ??
+      (other &&
+        `the etcd member at ${other.peerUrl} is ${
+          other.isHealthy ? "not in the definition" : "not healthy"
+        }`);
+  if (problem !== undefined) {
+    throw new PreconditionError(
+      `etcd cannot be defragmented: ${problem}`,
+      quorumHints(members.length === 0 ? undefined : members),
+    );
+  }
+  const rank = ({ status }: Member): number => Number(status?.isLeader ?? false);
+  return {
+    members: members.toSorted((one, other) => rank(one) - rank(other))
+      .map(({ peerUrl, status }) => ({
+        node: owners.get(peerUrl) ?? "",
+        dbSize: status?.dbSize ?? 0,
+      })),
+    isFull: isFull(members),
+  };
+}
+
+function defragChange(cluster: LiveCluster, plan: DefragPlan): Change {
+  const { clusterName } = cluster.plan.definition;
+  const document: DocumentFields<typeof defragPlanDocument> = {
+    kind: "DefragPlan",
+    clusterName,
+    ...plan,
+  };
+  const first = plan.members.slice(0, 1).map(({ node }) => node);
+  let after = plan;
+  return {
+    document,
+    stages: [
+      ...(plan.isFull
+        ? [stage("delete old revisions, because etcd is full", "compact", first)]
+        : []),
+      {
+        ...stage(
+          "defragment one master after another",
+          "defrag",
+          plan.members.map(({ node }) => node),
+        ),
+        details: sizes(plan),
+      },
+      ...(plan.isFull ? [stage("allow changes again", "disarm", first)] : []),
+    ],
+    notes: ["while a member is defragmented, the API server on its master does not answer"],
+    confirmation: ask("Defragment etcd?"),
+    verify: async () => void (after = await planNow(cluster)),
+    nextSteps: () => [`size of etcd afterwards: ${sizes(after).join(", ")}`],
+  };
+}
+
+function stage(title: string, task: string, nodes: readonly string[]): Stage {
+  return {
+    title,
+    details: [],
+    nodes,
+    scripts: scriptsOf(["defrag_etcd"], { task }),
+    async run(sequence) {
+      for (const node of nodes) await sequence.run(node, "defrag_etcd", { task });
+    },
+  };
+}
+
+function sizes({ members }: DefragPlan): string[] {
+  return members.map(({ node, dbSize }) => `${node} has ${(dbSize / 2 ** 20).toFixed(1)} MiB`);
+}
