@@ -35,7 +35,11 @@ const first: Release = {
   changedSettings: ["podPidsLimit", "audit-log-maxbackup"],
   needsApplyToRotate: true,
 };
-const previous: Release = { commit: "efc52e53", changedSettings: [], needsApplyToRotate: false };
+const previous: Release = {
+  commit: "efc52e53",
+  changedSettings: ["shutdownGracePeriod"],
+  needsApplyToRotate: false,
+};
 
 /** The lab does not have to compile these. */
 const [installed = "", upgraded = ""] = condaReleases.slice(-2);

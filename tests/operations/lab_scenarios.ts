@@ -22,6 +22,7 @@ import { resetScenarios } from "./reset_scenarios.ts";
 import { rotationScenarios } from "./rotation_scenarios.ts";
 import type { Scenario } from "./scenario.ts";
 import { sizeScenarios } from "./size_scenarios.ts";
+import { smallClusterScenarios } from "./small_cluster_scenarios.ts";
 import { snapshotScenarios } from "./snapshot_scenarios.ts";
 import { sourceScenarios } from "./source_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
@@ -45,6 +46,7 @@ export const labScenarios: readonly Scenario[] = [
   ...recoveryScenarios,
   ...adoptScenarios,
   ...applyScenarios,
+  ...smallClusterScenarios,
   ...differenceScenarios,
   ...upgradeScenarios,
   ...compatibilityScenarios,

@@ -1,15 +1,34 @@
+import assert from "node:assert/strict";
 import { sha256 } from "../../src/assets/digest.ts";
 import { cilium } from "../../src/plan/network/cilium.ts";
+import { flannel } from "../../src/plan/network/flannel.ts";
+import { allReleases } from "../../src/plan/network/network_providers.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, lab, labDefinition, machines, masters } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import { assertFastFailover, measurePowerCut } from "./failover.ts";
-import { assertHealthy, measureSeconds, now, onEach } from "./running_cluster.ts";
+import {
+  applyDefinition,
+  assertHealthy,
+  installCluster,
+  measureSeconds,
+  now,
+  onEach,
+} from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
-import { ServiceClient } from "./service_client.ts";
+import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 
-/** Tests pod networks other than flannel. */
+/** Tests the upgrade of a pod network, and networks other than flannel. */
 export const networkScenarios: readonly Scenario[] = [
+  {
+    id: "flannel-upgrade",
+    title: "Upgrade flannel",
+    what:
+      "A cluster keeps an older flannel until its definition names a version. Then `apply` upgrades it. Values with " +
+      "which flannel does not start are undone after the first node, and an edited ConfigMap is repaired. A pod uses a " +
+      "service all the time",
+    run: upgradeFlannel,
+  },
   {
     id: "cilium",
     title: "Cilium as the pod network",
@@ -21,6 +40,50 @@ export const networkScenarios: readonly Scenario[] = [
     run: testCilium,
   },
 ];
+
+async function upgradeFlannel(addMetric: AddMetric): Promise<void> {
+  const names = ["m0", "w0", "w1"];
+  const [current = "", older = ""] = allReleases(flannel).map(({ version }) => version);
+  const mirrors = JSON.parse(await lab("mirrors"));
+  const manifests = { flannel: mirrors.manifests.flannel.replace(current, older) };
+  await using admin = await installCluster(names, { mirrors: { ...mirrors, manifests } });
+  const definition = await labDefinition(admin.key, names);
+  const apply = (podNetwork?: object) => applyDefinition(admin, { ...definition, podNetwork });
+  const inFlannel = (...args: string[]) =>
+    expectSuccess(admin.kubectl("--namespace=kube-flannel", ...args));
+  const versions = async () =>
+    (await inFlannel("get", "pods", "--output=jsonpath={..spec.containers[0].image}")).match(
+      /(?<=:v)\S+/g,
+    );
+  const status = async () => (await admin.hakube("status", "cluster.json")).stdout;
+  const client = await ServiceClient.start(admin);
+  const start = now();
+
+  await expectSuccess(apply());
+  assert.deepEqual(await versions(), names.map(() => older));
+  assert.match(await status(), /flannel \S+ is newer than/);
+  assert.match(
+    (await apply({ values: { EnableNFTables: false } })).stderr,
+    /the definition names no version/,
+  );
+
+  addMetric("upgraded", await measureSeconds(() => expectSuccess(apply({ version: current }))));
+  assert.deepEqual(await versions(), names.map(() => current));
+  assert.match((await apply({ version: current })).stderr, /already matches the definition/);
+
+  const podOfWorker = () =>
+    inFlannel("get", "pods", "--field-selector=spec.nodeName=w0", "--output=name");
+  const before = await podOfWorker();
+  const failed = await apply({ version: current, values: { Backend: { VNI: "wrong" } } });
+  assert.match(failed.stderr, /flannel did not work .*, so it has the old ones again/);
+  assert.equal(await podOfWorker(), before);
+
+  await admin.define({ ...definition, podNetwork: { version: current } });
+  await inFlannel("patch", "configmap/kube-flannel-cfg", '--patch={"data":{"cni-conf.json":"{}"}}');
+  assert.match(await status(), /changed by hand: cni-conf.json in configmap\/kube-flannel-cfg/);
+  await expectSuccess(apply({ version: current }));
+  addServiceMetrics(addMetric, await client.assertNoOutage(start));
+}
 
 /** Only pods with the label `access: web` may use the web server. */
 const policy = {

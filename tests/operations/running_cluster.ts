@@ -3,6 +3,7 @@ import { Administrator, etcdctl, expectSuccess } from "../e2e/administrator.ts";
 import { HakubeProcess } from "../e2e/hakube_process.ts";
 import { addressOf, labDefinition, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
+import type { ProgramResult } from "../run_program.ts";
 
 /** Installs a cluster on fresh machines in the lab. @param changes to the lab's definition */
 export async function installCluster(
@@ -20,6 +21,15 @@ export async function installCluster(
     await admin[Symbol.asyncDispose]();
     throw error;
   }
+}
+
+/** Replaces the definition, renders it and applies it. */
+export async function applyDefinition(
+  admin: Administrator,
+  definition: object,
+): Promise<ProgramResult> {
+  await admin.define(definition);
+  return await admin.hakube("apply", "cluster.json", "--render", "--yes");
 }
 
 export interface LabSettings {
