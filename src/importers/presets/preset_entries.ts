@@ -91,3 +91,21 @@ export const gatewayApi: AddonInput = {
   },
   images: [],
 };
+
+/** It has a gateway for HTTP that routes of all namespaces can use, and serves Ingress objects too. */
+export const traefik: AddonInput = {
+  name: "traefik",
+  chart: {
+    url: "https://traefik.github.io/charts/traefik/traefik-41.5.0.tgz",
+    sha256: "30f8db73182019b2764179d7fc0a7efc9505670204f847ffc3a779bacaae3a1a",
+  },
+  namespace: "traefik",
+  values: {
+    deployment: { replicas: 2 },
+    providers: { kubernetesGateway: { enabled: true } },
+    gateway: { name: "traefik", listeners: { web: { namespacePolicy: { from: "All" } } } },
+    global: { checkNewVersion: false },
+    readinessProbe: soon,
+  },
+  images: ["docker.io/library/traefik:v3.7.13"],
+};

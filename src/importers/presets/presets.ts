@@ -3,14 +3,13 @@ import { quote } from "../../definition/quote.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { UsageError } from "../../errors.ts";
 import * as entries from "./preset_entries.ts";
-import { traefik } from "./traefik.ts";
 
 /** Entries for `addons` that hakube writes into a definition. From then on they are the user's. */
 const presets: Readonly<Record<string, (addresses: readonly string[]) => AddonInput[]>> = {
   "metrics-server": () => [entries.metricsServer],
   "local-storage": () => [entries.localPath, entries.defaultStorage],
   "metallb": (addresses) => [entries.metallb, entries.addressPool(addresses)],
-  "traefik": () => [entries.gatewayApi, traefik],
+  "traefik": () => [entries.gatewayApi, entries.traefik],
 };
 
 /** In the order in which they are written. */
