@@ -55,15 +55,17 @@ step() {
   fi
 }
 
-# hook NAME SECONDS FUNCTION: a step without a probe
+# hook NAME SECONDS FUNCTION: a step without a probe, so its function has to say if it changes something
 hook() {
   start_step "$1"
   if with_timeout "$2" "$3"; then
-    finish_step "$1" ok 0
+    finish_step "$1" "$(rm "$bundle/changed" 2>/dev/null && echo changed || echo ok)" 0
   else
     finish_step "$1" failed $? "$2"
   fi
 }
+
+note_change() { touch "$bundle/changed"; }
 
 # wait_step NAME SECONDS FUNCTION: a step that only waits or checks, so a user may stop the run in its waits
 wait_step() { may_stop=yes hook "$@"; }

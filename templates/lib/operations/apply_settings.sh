@@ -228,6 +228,7 @@ configure_kubelet() {
   if cmp --silent "$old" $kubelet_settings; then cp --archive "$old" $kubelet_settings; fi # keeps its time
   if change_kubelet_files; then has_new_files=yes; fi
   if ! remove_kubelet_flags && [ $has_new_files = no ] && may_fail in_new_shell runs_since kubelet "$(stat --format=%Y $kubelet_settings)"; then return 0; fi
+  note_change
   echo 'changed settings of the kubelet:'
   diff --unified=0 "$old" $kubelet_settings || true
   note_node_state

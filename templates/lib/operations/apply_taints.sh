@@ -22,7 +22,7 @@ taint_node() { # NODE CHANGE...
   for change in "${@:2}"; do
     if [[ $change != *- || "$present " == *" $change "* ]]; then changes+=("$change"); fi
   done
-  if [ ${#changes[@]} -gt 0 ]; then kubectl_admin taint node "$1" --overwrite "${changes[@]}"; fi
+  if [ ${#changes[@]} -gt 0 ]; then kubectl_admin taint node "$1" --overwrite "${changes[@]}" && note_change; fi
 }
 
 # flannel's own manifest does not tolerate NoExecute, so the node would lose its pod network.

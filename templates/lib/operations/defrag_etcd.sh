@@ -41,6 +41,7 @@ defrag_member() {
   [ "$free" -gt "$needed" ] || die "etcd needs $((needed >> 20)) MiB in /var/lib/etcd for a copy of its data, but only $((free >> 20)) MiB are free"
   give_up_leadership || echo 'this member stays the leader, so all API servers wait for it'
   etcd_client "$etcd_endpoint" defrag --command-timeout=10m
+  note_change
   wait_for 60 'the etcd member on this machine' members_are_healthy "$etcd_endpoint"
 }
 

@@ -20,6 +20,7 @@ drain_node() {
   # terminate, so there is nothing to drain. If the machine runs and only hakube cannot log in, the node is
   # drained.
   if [ "$(decision reached)" = no ] && wait_for 70 "$node to become not ready" is_not_ready "$node"; then return 0; fi
+  note_change
   if [ "$(decision force)" != yes ]; then
     end=$(in_seconds "$seconds")
     evict_pods "$node" "$seconds" || fail_drain "$node" "$seconds" "$end"

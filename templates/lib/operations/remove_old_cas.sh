@@ -54,6 +54,7 @@ wait_for_root_ca() { wait_for 110 'the controller manager to publish the new CA'
 new_ca_is_published() { [ "$(config_map kube-system kube-root-ca.crt 'ca\.crt')" = "$(<$pki/ca.crt)" ]; }
 
 restart_system_pods() {
+  note_change
   kubectl_admin --namespace=kube-system rollout restart daemonset,deployment
   if [ "${network_namespace-kube-system}" != kube-system ]; then
     kubectl_admin --namespace="$network_namespace" rollout restart daemonset,deployment

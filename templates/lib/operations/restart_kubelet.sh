@@ -13,6 +13,7 @@ restart_kubelet() {
     echo 'this machine has not joined the cluster yet; hakube install joins it'
     return 0
   fi
+  note_change
   restart_flannel
   systemctl restart kubelet
   wait_for 60 'the kubelet' systemctl is-active kubelet

@@ -13,6 +13,7 @@ stage() { cat >"$bundle/${1##*/}"; }
 
 store_settings() {
   upload_settings
+  note_change
   if ! runs_kube_proxy; then return 0; fi
   upload_kube_proxy
   # All at once, because a rollout would stop at a node that only the snapshot has. Existing Services keep their rules.

@@ -11,5 +11,6 @@ undo_settings_steps() {
 undo_settings() {
   if [ ! -e "$old_kubelet_configmap" ]; then return 0; fi
   retry_for 60 restore_configmap kubelet-config "$(<"$old_kubelet_configmap")"
+  note_change
   rm "$old_kubelet_configmap"
 }

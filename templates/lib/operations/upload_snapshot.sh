@@ -8,4 +8,5 @@ upload_snapshot_steps() {
 upload_snapshot() {
   [ -x /etc/hakube/snapshot.sh ] || die 'snapshots are in the definition, but not on this master yet: run hakube apply'
   /etc/hakube/snapshot.sh now
+  note_change
 }

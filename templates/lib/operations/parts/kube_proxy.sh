@@ -9,6 +9,7 @@ change_kube_proxy() {
     if [ "$needs_kube_proxy" = yes ]; then
       stage_configuration
       upload_kube_proxy
+      note_change
       wait_for 90 "kube-proxy on $node_name" kube_proxy_has_settled "$node_name"
       if has_crashed "$(kube_proxy_pods "$node_name")"; then die 'the new kube-proxy does not keep running'; fi
     fi
@@ -16,6 +17,7 @@ change_kube_proxy() {
   fi
   old=$(stored_configmap kube-proxy)
   nodes=$(other_kube_proxy_nodes)
+  note_change
   note_node_state
   upload_kube_proxy_settings
   if restart_kube_proxy "$node_name" && watch_node kube-proxy 15 && restart_other_kube_proxies "$nodes"; then return 0; fi
