@@ -7,12 +7,13 @@ import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { benchIdle } from "./idle_bench.ts";
 import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
+import { benchOffline } from "./offline_bench.ts";
 import { benchPack } from "./pack_bench.ts";
 import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
 
 /**
- * `deno task bench [render|install|idle|start|pack ...] [--write]` measures hakube and compares it with its targets and with
+ * `deno task bench [render|install|idle|start|pack|offline ...] [--write]` measures hakube and compares it with its targets and with
  * other tools. `--write` updates the tables in `docs/performance.md`. A missed target is not a failure, because other
  * programs on the machine affect every result.
  */
@@ -25,6 +26,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   install: benchInstall,
   pack: benchPack,
   idle: benchIdle,
+  offline: benchOffline,
 };
 
 function isPart(word: string): word is BenchPart {

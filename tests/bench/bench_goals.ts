@@ -52,6 +52,14 @@ export function startName(command: string, program: "binary" | "source"): string
 /** The name of the measurement of `pack`. */
 export const packName = "pack, 2 GB";
 
+/** The name of the measurement of its upload. */
+export const uploadName = "upload, 2 GB to 3 masters";
+
+/** The name of a measurement of a real installation. */
+export function offlineName(source: "mirror" | "pack"): string {
+  return `install, 5 nodes, from a ${source}`;
+}
+
 /** The median of one value over all runs. */
 function medianOf(samples: Samples, name: string, of: keyof Measurement): number | undefined {
   const measurements = samples.get(name);
@@ -173,6 +181,20 @@ export const benchGoals = {
       unit: "MB",
       atMost: maxMegabytes,
       measured: (samples) => maxMemory(samples, packName),
+    },
+    {
+      what: "upload, 2 GB, memory",
+      unit: "MB",
+      atMost: maxMegabytes,
+      measured: (samples) => maxMemory(samples, uploadName),
+    },
+  ],
+  offline: [
+    {
+      what: "`install` from a pack, relative to a mirror",
+      unit: "x",
+      atMost: 1.3,
+      measured: (samples) => ratio(samples, offlineName("pack"), offlineName("mirror")),
     },
   ],
   idle: [...idleGoals("status"), ...idleGoals("apply")],
