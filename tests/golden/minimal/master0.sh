@@ -490,6 +490,8 @@ tlsCipherSuites:
   - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
 protectKernelDefaults: true
 podPidsLimit: 4096
+shutdownGracePeriod: 30s
+shutdownGracePeriodCriticalPods: 10s
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
