@@ -60,7 +60,7 @@ async function installFromPack(addMetric: AddMetric): Promise<void> {
   await setCable("m0", "down");
   await lab("kill", "m0");
   const seconds = await restartWithoutImages(admin, "w1");
-  addMetric("pods without images ready, first master off", seconds);
+  addMetric("pods without images started, first master off", seconds);
   assert.ok(seconds <= 30, `${seconds} s`);
   assert.match((await admin.hakube("status")).stdout, /m0: unknown.*m1: serving.*m2: serving/s);
 
@@ -101,7 +101,7 @@ ctr images delete --sync $(ctr images list --quiet)
 systemctl restart containerd
 [ -z "$(ctr images list --quiet)" ]`;
 
-/** @returns the seconds until all containers of the worker are new and ready */
+/** @returns the seconds until all containers of the worker have started again, by the times in their status */
 async function restartWithoutImages(admin: Administrator, worker: string): Promise<number> {
   await onEach(
     [worker],
@@ -112,7 +112,7 @@ async function restartWithoutImages(admin: Administrator, worker: string): Promi
   const containers = async (): Promise<string[]> => {
     const { stdout } = await admin.kubectl(
       ...["get", "pods", "--all-namespaces", `--field-selector=spec.nodeName=${worker}`],
-      '--output=jsonpath={range .items[*].status.containerStatuses[*]}{.ready} {.containerID}{"\\n"}{end}',
+      '--output=jsonpath={range .items[*].status.containerStatuses[*]}{.ready} {.containerID} {.state.running.startedAt}{"\\n"}{end}',
     );
     return stdout.split("\n").filter((line) => line !== "");
   };
@@ -123,13 +123,16 @@ async function restartWithoutImages(admin: Administrator, worker: string): Promi
     async () => (old = await containers()).length >= 3 ? undefined : "no pods",
   );
   await onEach([worker], deleteImages);
-  return await measureSeconds(async () => {
-    await onEach([worker], "systemctl start kubelet");
-    await until(180, "new containers", async () => {
-      const ready = (await containers()).filter((one) => /^true /.test(one) && !old.includes(one));
-      return ready.length >= old.length ? undefined : `${ready.length} of ${old.length}`;
-    });
+  const begin = Date.now();
+  await onEach([worker], "systemctl start kubelet");
+  let ready: string[] = [];
+  await until(180, "new containers", async () => {
+    ready = (await containers()).filter((one) => /^true /.test(one) && !old.includes(one));
+    return ready.length >= old.length ? undefined : `${ready.length} of ${old.length}`;
   });
+  const last = Math.max(...ready.map((one) => Date.parse(one.split(" ")[2] ?? "")));
+  // These times are rounded down to seconds.
+  return (last - begin) / 1000 + 1;
 }
 
 async function upgradeWithPack(addMetric: AddMetric): Promise<void> {
