@@ -23,6 +23,7 @@ export function completeAddon(input: AddonInput, facts: Facts): Addon {
     secretFile: input.secretFile,
     images: input.images,
     once: input.once ?? defaults.once,
+    parallel: input.parallel ?? defaults.parallel,
     timeoutSeconds: timeoutSeconds(input.timeout ?? defaults.timeout),
   };
 }

@@ -191,6 +191,8 @@ export interface Addon {
   /** undefined: the definition does not say which images it needs. */
   readonly images: readonly string[] | undefined;
   readonly once: boolean;
+  /** Whether its first installation overlaps with those of its neighbors that have this too. */
+  readonly parallel: boolean;
   readonly timeoutSeconds: number;
 }
 

@@ -58,7 +58,7 @@ async function define(admin: Administrator, files: AddonFiles): Promise<void> {
 async function install(admin: Administrator): Promise<number> {
   let seconds = 0;
   const onEvent = (event: HakubeEvent): void => {
-    if (event.event !== "step-ended" || !/^(sources|addon-(?!web))/.test(event.step ?? "")) return;
+    if (event.event !== "step-ended" || !/^(sources|ready-|addon-(?!web))/.test(event.step ?? "")) return;
     printLine(`${event.step}: ${event.seconds} s`);
     seconds += event.seconds ?? 0;
   };

@@ -116,9 +116,25 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
     assert.equal((await site.differences())[0], 'add-on "slow" did not finish its last change');
   });
 
+  await test.step("parallel add-ons start together, and the next one waits for all", async () => {
+    const more = { namespace: "both", parallel: true, timeoutSeconds: 1 };
+    const quick = manifest("quick", [configMap("quick")], more);
+    const late = manifest("late", [deployment(1)], more);
+    const result = await site.apply([quick, late, manifest("after", [configMap("after")])]);
+    assert.equal(
+      stepsOf(result),
+      "addon-quick changed, addon-late changed, ready-quick ok, ready-late failed",
+    );
+    assert.match(result.stdout, /Deployment both\/web\nadd-on "late" did not become ready/);
+    assert.deepEqual((await site.differences()).slice(0, 2), [
+      'add-on "late" did not finish its last change',
+      'add-on "after" is not installed',
+    ]);
+  });
+
   await test.step("removal keeps data, and what others have or had", async () => {
     const other = manifest("other", [configMap("shared")]);
-    await apply([other], "slow flux shop");
+    await apply([other], "late quick slow flux shop");
     assert.equal(await left(), "configmap/flux configmap/shared persistentvolumeclaim/data");
     await site.kubectl("get configmap/foreign crd/carts.shop.example namespace/slow");
     assert.equal(await site.kubectl("get deployments -n slow -o name"), "");

@@ -64,6 +64,6 @@ export class AddonSite implements AsyncDisposable {
 
 /** The steps of add-ons in the output of a run, such as `addon-web changed`. */
 export function stepsOf({ stdout }: ProgramResult): string {
-  return [...stdout.matchAll(/"step":"((?:addon|remove)-[^"]+)".*"result":"(\w+)"/g)]
+  return [...stdout.matchAll(/"step":"((?:addon|ready|remove)-[^"]+)".*"result":"(\w+)"/g)]
     .map(([, step, result]) => `${step} ${result}`).join(", ");
 }

@@ -53,6 +53,7 @@ function settingsFile(definition: ClusterDefinition, addon: Addon): File {
     addon_kind: addon.kind,
     addon_namespace: addon.namespace,
     addon_once: addon.once ? "yes" : "no",
+    addon_parallel: addon.parallel ? "yes" : "no",
     addon_seconds: `${addon.timeoutSeconds}`,
     addon_file: sourceName(addon),
     addon_url: download?.url ?? "",

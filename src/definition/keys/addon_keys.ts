@@ -57,6 +57,12 @@ export const addonSchema = object({
     default: false,
     example: true,
   }),
+  parallel: optional(z.boolean(), {
+    meaning: "Install new neighbors with this key in order, and only then wait for them. " +
+      "Changes always wait.",
+    default: false,
+    example: true,
+  }),
   timeout: optional(text("duration"), {
     meaning: "How long it may take to become ready, from `10s` to `2h`.",
     default: "5m",

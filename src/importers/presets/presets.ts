@@ -35,5 +35,7 @@ export function presetEntries(
   names: readonly string[],
   addresses: readonly string[],
 ): AddonInput[] {
-  return names.flatMap((name) => presets[name]?.(addresses) ?? []);
+  // None needs the pods of another one to start.
+  return names.flatMap((name) => presets[name]?.(addresses) ?? [])
+    .map(({ name, ...entry }) => ({ name, parallel: true, ...entry }));
 }

@@ -8,15 +8,27 @@ use operations/parts/addon_charts.sh operations/parts/addon_manifests.sh
 readonly downloads=/var/lib/hakube/addons
 
 addons_steps() {
+  local one group=()
   trap 'rm -rf $downloads' EXIT
   wait_step api-server 300 wait_for_api_server
   hook      sources   1800 check_addons
   for one in $(decision names); do
+    if addon=$one is_parallel; then group+=("$one"); else end_group; fi
     addon=$one step "addon-$one" "$(addon=$one addon_time_limit)" addon_is_current apply_addon
   done
+  end_group
   for one in $(decision removed); do
     addon=$one step "remove-$one" 900 addon_is_removed remove_addon
   done
+}
+
+# Waits for the add-ons that were only started.
+end_group() {
+  local one
+  for one in "${group[@]}"; do
+    addon=$one hook "ready-$one" "$(addon=$one addon_time_limit)" finish_addon
+  done
+  group=()
 }
 
 # Reads the values of the add-on that is named by $addon.
@@ -26,6 +38,8 @@ load_addon() {
   . "$addon_files/settings.sh"
   if [ -f "$secret_file" ]; then read -r secret_digest _ < <(sha256sum "$secret_file"); fi
 }
+
+is_parallel() (load_addon && [ "$addon_parallel" = yes ])
 
 # Helm allows each hook the whole time, and a rollback needs it again.
 addon_time_limit() { load_addon && echo $((addon_seconds * 5 + 300)); }
@@ -70,6 +84,7 @@ assert_same_place() {
 
 addon_is_current() {
   local lasting described
+  if is_started; then return 0; fi
   load_addon
   read_records
   [ "$(recorded_setting once)" = "$addon_once" ] || fail_addon 'is new, or its key once has changed'
@@ -99,6 +114,28 @@ change_addon() {
   fetch_source
   use_namespace "$addon_namespace"
   if [ "$addon_kind" = chart ]; then apply_chart; else apply_manifest; fi
+}
+
+# A new add-on has no version to return to, and no old objects to delete. So its wait can come later.
+may_wait_later() { [ "$addon_parallel" = yes ] && [ -z "$(recorded settings)" ]; }
+
+wait_later() { touch "$downloads/$addon.started"; }
+
+is_started() { [ -e "$downloads/$addon.started" ]; }
+
+finish_addon() { if is_started; then with_addon_lock wait_for_started; fi; }
+
+wait_for_started() {
+  local revision=-
+  load_addon
+  read_records
+  # Another user may have changed or removed it in the meantime.
+  if [[ -z $(recorded settings) || $(recorded_setting digest) != - ]]; then return 0; fi
+  use_namespace "$addon_namespace"
+  wait_until_ready "$addon_seconds" "$(recorded objects)" ||
+    fail_addon "did not become ready within $addon_seconds s; its objects stay, and the next hakube apply continues"
+  if [ "$addon_kind" = chart ]; then revision=$(last_revision deployed); fi
+  write_record "$addon_digest" "$revision" "$(recorded objects)" "$(recorded found)"
 }
 
 # wait_until_ready SECONDS OBJECTS

@@ -4,23 +4,27 @@
 helm() { HOME=$downloads "$downloads/helm" --kubeconfig="$bundle/addons.conf" --namespace="$addon_namespace" "$@"; }
 
 apply_chart() {
-  local before objects values=("$addon_files/values.yaml")
+  local before objects waits=true values=("$addon_files/values.yaml")
   if [ -f "$secret_file" ]; then values+=("$secret_file"); fi
   create_namespace
   end_interrupted_release
   before=$(last_revision)
-  if [ -n "$before" ]; then protect_objects; fi
+  if [ -n "$before" ]; then protect_objects; elif may_wait_later; then waits=false; fi
   write_record - - "$(recorded objects)" ''
   echo "waiting for Helm to install $addon" >&2
   # The notes of a chart can contain its passwords.
   if ! helm upgrade --install "$addon" "$source_path" "${values[@]/#/--values=}" --reset-values \
-    --wait --timeout="${addon_seconds}s" >/dev/null; then
+    --wait=$waits --timeout="${addon_seconds}s" >/dev/null; then
     if [ "$(last_revision)" = "$before" ]; then fail_unchanged; fi
     fail_release
   fi
   echo "finished waiting for Helm to install $addon" >&2
   objects=$(release_objects)
   write_record - - "$(with_recorded "$objects")" ''
+  if [ $waits = false ]; then
+    wait_later
+    return
+  fi
   # Helm waits neither for Jobs nor for APIs.
   wait_until_ready "$addon_seconds" "$(awk '$2 ~ /^(Job|APIService)$/' <<<"$objects")" ||
     fail_addon "did not become ready within $addon_seconds s"

@@ -18,6 +18,10 @@ apply_manifest() {
   objects=$(existing_objects)
   write_record - - "$(with_recorded "$objects")" "$found"
   [ $is_applied = yes ] || fail_addon 'has objects that the API server refuses'
+  if may_wait_later; then
+    wait_later
+    return
+  fi
   wait_until_ready "$addon_seconds" "$objects" || fail_addon "did not become ready within $addon_seconds s"
   delete_objects "$(recorded objects | except "$objects")"
   write_record "$addon_digest" - "$objects" "$(lines "$found" | except "$(lines "$found" | except "$objects")")"
