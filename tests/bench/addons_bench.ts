@@ -1,31 +1,24 @@
 import assert from "node:assert/strict";
 import { parse } from "jsonc-parser";
 import { findCodeBlocks } from "../../scripts/command_lines/code_blocks.ts";
-import { printLine } from "../../scripts/print_line.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { type HakubeEvent, HakubeProcess } from "../e2e/hakube_process.ts";
-import { gateway, inNetwork, labDefinition } from "../e2e/lab.ts";
+import { gateway, inNetwork, labDefinition, labProgram } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import { AddonFiles } from "../operations/addon_files.ts";
 import { measureSeconds } from "../operations/running_cluster.ts";
+import { presetsName } from "./bench_goals.ts";
+import type { Measurement, Samples } from "./measure.ts";
 
-/**
- * Follows the guide in docs/addons.md on three machines in the lab, and measures what the presets add to the
- * installation. The lab does not build their programs, so this needs two arguments:
- *
- *   deno run -P=tests tests/bench/addons_bench.ts DIRECTORY REGISTRY
- *
- * DIRECTORY has the files that `hakube images` lists for the presets, named like their add-ons. REGISTRY is the URL of a
- * registry in the lab's network with their images and that of the guide.
- */
+/** See {@link benchAddons}. */
+export const presetsVariable = "HAKUBE_BENCH_PRESETS";
 
-const goalSeconds = 60;
 const machines = ["m0", "w0", "w1"];
 const network = gateway.replace(/\d+$/, "");
 const apply = ["apply", "cluster.json", "--render", "--yes", "--accept-new-host-keys"];
 
-const [directory, registry] = Deno.args;
-assert.ok(directory && registry, "usage: addons_bench.ts DIRECTORY REGISTRY");
+const registry = `${gateway}:5100`;
+
 const guide = await Deno.readTextFile(new URL("../../docs/addons.md", import.meta.url));
 const [addPresets = "", application = "", commands = ""] = findCodeBlocks(guide)
   .map(({ lines }) => lines.join("\n").replaceAll("10.20.0.", network));
@@ -41,7 +34,8 @@ async function define(admin: Administrator, files: AddonFiles): Promise<void> {
   for (const { name, chart, manifest } of addons) {
     if ((chart ?? manifest).url !== undefined) manifests[name] = await files.pinned(name);
   }
-  const images = { "docker.io": registry, "quay.io": registry, "registry.k8s.io": registry };
+  const url = `http://${registry}`;
+  const images = { "docker.io": url, "quay.io": url, "registry.k8s.io": url };
   await admin.define({
     ...base,
     addons: [...addons, { name: "web", manifest: "./web.yaml" }],
@@ -54,20 +48,17 @@ async function define(admin: Administrator, files: AddonFiles): Promise<void> {
   });
 }
 
-/** @returns the seconds of the steps for the presets */
-async function install(admin: Administrator): Promise<number> {
-  let seconds = 0;
-  const onEvent = (event: HakubeEvent): void => {
-    if (event.event !== "step-ended" || !/^(sources|ready-|addon-(?!web))/.test(event.step ?? "")) return;
-    printLine(`${event.step}: ${event.seconds} s`);
-    seconds += event.seconds ?? 0;
+/** @returns the seconds of the whole command, and of its steps for the presets */
+async function install(admin: Administrator): Promise<[whole: number, presets: number]> {
+  let presets = 0;
+  const onEvent = ({ event, step = "", seconds = 0 }: HakubeEvent): void => {
+    if (event === "step-ended" && /^(sources|ready-|addon-(?!web))/.test(step)) presets += seconds;
   };
   await expectSuccess(admin.hakube("render", "cluster.json"));
   const whole = await measureSeconds(() =>
     new HakubeProcess(admin.directory, apply, onEvent).expectExitCode(0)
   );
-  printLine(`the whole installation: ${whole.toFixed(0)} s`);
-  return seconds;
+  return [whole, presets];
 }
 
 async function useCluster(admin: Administrator): Promise<void> {
@@ -83,7 +74,7 @@ async function useCluster(admin: Administrator): Promise<void> {
   await expectSuccess(admin.hakube("status", "cluster.json"));
 }
 
-async function applyAgain(admin: Administrator): Promise<void> {
+async function applyAgain(admin: Administrator): Promise<number> {
   const releases = () =>
     expectSuccess(admin.kubectl("get", "secrets", "-A", "--selector=owner=helm", "--output=name"));
   const before = await releases();
@@ -91,17 +82,41 @@ async function applyAgain(admin: Administrator): Promise<void> {
     assert.match((await admin.hakube(...apply)).stderr, /already matches the definition/);
   });
   assert.equal(await releases(), before);
-  printLine(`apply without changes: ${seconds.toFixed(1)} s, no Helm upgrade`);
+  return seconds;
 }
 
-{
+/** Serves the storage of a registry in the lab's network. */
+async function serveImages(storage: string, directory: string): Promise<Deno.ChildProcess> {
+  const settings = {
+    version: "0.1",
+    storage: { filesystem: { rootdirectory: storage } },
+    http: { addr: registry },
+  };
+  await Deno.writeTextFile(`${directory}/registry.yml`, JSON.stringify(settings));
+  const args = ["net", "docker-registry", "serve", `${directory}/registry.yml`];
+  return new Deno.Command(labProgram, { args, stdout: "null", stderr: "null" }).spawn();
+}
+
+/**
+ * Follows the guide in docs/addons.md on three machines in the lab, and measures what the presets add to the
+ * installation. The lab does not build their programs, so `HAKUBE_BENCH_PRESETS` names a directory with:
+ *
+ * - `files/`: the files that `hakube images` lists for the presets, named like their add-ons
+ * - `registry/`: the storage of a docker-registry with their images, that of the guide, and the lab's
+ */
+export async function benchAddons(): Promise<Samples> {
+  const directory = Deno.env.get(presetsVariable);
+  assert.ok(directory, `set ${presetsVariable}, as tests/bench/addons_bench.ts describes it`);
   await using admin = await Administrator.withFreshMachines(machines);
-  await using files = await AddonFiles.serve(directory);
+  await using files = await AddonFiles.serve(`${directory}/files`);
+  await using _images = await serveImages(`${directory}/registry`, admin.directory);
   await define(admin, files);
-  const seconds = await install(admin);
-  printLine(`the presets: ${seconds.toFixed(0)} s; the goal is at most ${goalSeconds} s`);
+  const [whole, presets] = await install(admin);
   await useCluster(admin);
-  printLine("the application answers, and kubectl top works");
-  await applyAgain(admin);
-  if (seconds > goalSeconds) Deno.exitCode = 1;
+  const only = (wall: number): Measurement[] => [{ wall, cpu: NaN, megabytes: NaN }];
+  return new Map([
+    ["apply, 3 new nodes, presets and application", only(whole)],
+    [presetsName, only(presets)],
+    ["apply without changes, no Helm upgrade", only(await applyAgain(admin))],
+  ]);
 }

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { writeSection } from "../lab_runs/page_sections.ts";
+import { benchAddons, presetsVariable } from "./addons_bench.ts";
 import { benchGoals, type BenchPart } from "./bench_goals.ts";
 import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
@@ -13,9 +14,9 @@ import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
 
 /**
- * `deno task bench [render|install|idle|start|pack|offline ...] [--write]` measures hakube and compares it with its targets and with
- * other tools. `--write` updates the tables in `docs/performance.md`. A missed target is not a failure, because other
- * programs on the machine affect every result.
+ * `deno task bench [PART...] [--write]` measures hakube and compares it with its targets and with other tools. `--write`
+ * updates the tables in `docs/performance.md`. A missed target is not a failure, because other programs on the machine
+ * affect every result.
  */
 
 const page = fileURLToPath(new URL("../../docs/performance.md", import.meta.url));
@@ -27,6 +28,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   pack: benchPack,
   idle: benchIdle,
   offline: benchOffline,
+  addons: benchAddons,
 };
 
 function isPart(word: string): word is BenchPart {
@@ -39,7 +41,8 @@ function chosenParts(words: readonly string[]): readonly BenchPart[] {
   if (unknown.length > 0) {
     throw new Error(`unknown part: ${unknown.join(", ")}; available: ${all.join(", ")}`);
   }
-  return (words.length === 0 ? all : words).filter(isPart);
+  if (words.length > 0) return words.filter(isPart);
+  return all.filter(isPart).filter((part) => part !== "addons" || Deno.env.has(presetsVariable));
 }
 
 async function print(text: string): Promise<void> {
@@ -52,6 +55,7 @@ const programs = await findPrograms();
 // The test helpers use this variable to start hakube.
 if (programs.binary?.[0] !== undefined) Deno.env.set("HAKUBE_BIN", programs.binary[0]);
 const environment = `${await describeMachine()}; ${programs.description}`;
+if (!Deno.env.has(presetsVariable)) await print(`the part addons needs ${presetsVariable}`);
 for (const part of chosen) {
   await print(`${part} ...`);
   const samples = await parts[part](programs);

@@ -60,6 +60,9 @@ export function offlineName(source: "mirror" | "pack"): string {
   return `install, 5 nodes, from a ${source}`;
 }
 
+/** The name of the measurement of the presets. */
+export const presetsName = "of that, the steps of the four presets";
+
 /** The median of one value over all runs. */
 function medianOf(samples: Samples, name: string, of: keyof Measurement): number | undefined {
   const measurements = samples.get(name);
@@ -195,6 +198,14 @@ export const benchGoals = {
       unit: "x",
       atMost: 1.3,
       measured: (samples) => ratio(samples, offlineName("pack"), offlineName("mirror")),
+    },
+  ],
+  addons: [
+    {
+      what: "the four presets",
+      unit: "s",
+      atMost: 60,
+      measured: (samples) => medianOf(samples, presetsName, "wall"),
     },
   ],
   idle: [...idleGoals("status"), ...idleGoals("apply")],

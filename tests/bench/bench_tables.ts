@@ -31,13 +31,14 @@ export function samplesTable(samples: Samples): string {
   const rows = [...samples].map(([name, measurements]) => {
     const of = (key: keyof Measurement) => measurements.map((one) => one[key]);
     const wall = of("wall");
+    const known = (key: keyof Measurement, text: string) => of(key).some(isNaN) ? "–" : text;
     return [
       name,
       String(measurements.length),
       `${formatNumber(median(wall))} s`,
       `${formatNumber(Math.min(...wall))}–${formatNumber(Math.max(...wall))} s`,
-      `${formatNumber(median(of("cpu")))} s`,
-      `${Math.max(...of("megabytes")).toFixed(0)} MB`,
+      known("cpu", `${formatNumber(median(of("cpu")))} s`),
+      known("megabytes", `${Math.max(...of("megabytes")).toFixed(0)} MB`),
     ];
   });
   return markdownTable([["command", "runs", "time", "range", "CPU time", "memory"], ...rows]);
