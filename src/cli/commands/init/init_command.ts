@@ -69,10 +69,7 @@ function addAnswers(command: CommandUnknownOpts): void {
         ["yes", "no"],
       ),
     )
-    .option(
-      "--terraform <file>",
-      "read nodes from terraform output -json",
-    )
+    .option("--terraform <file>", "read nodes from terraform output -json")
     .addOption(
       new Option(
         "--masters-output <names>",
