@@ -54,12 +54,14 @@ const chosen = chosenParts(Deno.args.filter((word) => word !== "--write"));
 const programs = await findPrograms();
 // The test helpers use this variable to start hakube.
 if (programs.binary?.[0] !== undefined) Deno.env.set("HAKUBE_BIN", programs.binary[0]);
-const environment = `${await describeMachine()}; ${programs.description}`;
+const machine = `Measured on ${await describeMachine()}; ${programs.description}.`;
+await print(machine);
+if (write) await writeSection(page, "machine", machine);
 if (!Deno.env.has(presetsVariable)) await print(`the part addons needs ${presetsVariable}`);
 for (const part of chosen) {
   await print(`${part} ...`);
   const samples = await parts[part](programs);
-  const result = `Measured on ${environment}.\n\n${samplesTable(samples)}`;
+  const result = samplesTable(samples);
   await print(`\n${result}\n${goalsTable(benchGoals[part], samples)}`);
   if (write) await writeSection(page, part, result);
 }
