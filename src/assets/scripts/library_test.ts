@@ -162,7 +162,7 @@ Deno.test("a list of steps has only commands that list_steps replaces, and names
     for (const line of lines) {
       assert.match(
         line,
-        /^ +(?:(?:step|hook|wait_step|check|report|trap|if|for|addon=\S+ step) |fi$|done$)/,
+        /^ +(?:(?:step|hook|wait_step|check|report|trap|if|for|addon=\S+ (?:step|hook)) |fi$|done$)/,
         run.title,
       );
       const called = /^ {2}(?:step|hook|wait_step|check) +\S+ +\d+ +(.*)/.exec(line)?.[1];

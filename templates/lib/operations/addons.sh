@@ -8,27 +8,31 @@ use operations/parts/addon_charts.sh operations/parts/addon_manifests.sh
 readonly downloads=/var/lib/hakube/addons
 
 addons_steps() {
-  local one group=()
   trap 'rm -rf $downloads' EXIT
   wait_step api-server 300 wait_for_api_server
   hook      sources   1800 check_addons
-  for one in $(decision names); do
-    if addon=$one is_parallel; then group+=("$one"); else end_group; fi
-    addon=$one step "addon-$one" "$(addon=$one addon_time_limit)" addon_is_current apply_addon
+  for group in $(addon_groups); do
+    for one in ${group//,/ }; do
+      addon=$one step "addon-$one" "$(addon=$one addon_time_limit)" addon_is_current apply_addon
+    done
+    for one in ${group//,/ }; do
+      if (addon=$one is_parallel); then
+        addon=$one hook "ready-$one" "$(addon=$one addon_time_limit)" finish_addon
+      fi
+    done
   done
-  end_group
   for one in $(decision removed); do
     addon=$one step "remove-$one" 900 addon_is_removed remove_addon
   done
 }
 
-# Waits for the add-ons that were only started.
-end_group() {
-  local one
-  for one in "${group[@]}"; do
-    addon=$one hook "ready-$one" "$(addon=$one addon_time_limit)" finish_addon
+# Prints the names, with commas between neighbors that are both parallel.
+addon_groups() {
+  local addon last=no
+  for addon in $(decision names); do
+    if is_parallel && [ $last = yes ]; then printf ',%s' "$addon"; else printf ' %s' "$addon"; fi
+    last=$addon_parallel
   done
-  group=()
 }
 
 # Reads the values of the add-on that is named by $addon.
@@ -39,7 +43,7 @@ load_addon() {
   if [ -f "$secret_file" ]; then read -r secret_digest _ < <(sha256sum "$secret_file"); fi
 }
 
-is_parallel() (load_addon && [ "$addon_parallel" = yes ])
+is_parallel() { load_addon && [ "$addon_parallel" = yes ]; }
 
 # Helm allows each hook the whole time, and a rollback needs it again.
 addon_time_limit() { load_addon && echo $((addon_seconds * 5 + 300)); }

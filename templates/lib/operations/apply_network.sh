@@ -37,9 +37,10 @@ change_network() {
   local repaired cause
   repaired=$(with_label get "hakube/network=$(decision revision)" --output=name)
   save_old_network
+  echo "$node_name" >"$renewed_nodes"
   note_node_state
   note_reachable_pods
-  if in_new_shell try_network && in_new_shell spread_network $network_manifest; then
+  if in_new_shell try_network && in_new_shell spread_network $network_manifest reporting_nodes; then
     with_label delete "$(other_revisions)" --wait=false
     return 0
   fi
@@ -73,10 +74,10 @@ try_network() {
 
 # A tenth of the nodes at a time. A rollout of Kubernetes would stop at a node that is off. Such a node gets its new
 # pod when it returns.
-spread_network() { # MANIFEST
+spread_network() { # MANIFEST FUNCTION-THAT-PRINTS-NODES
   local nodes batch
   apply_paused "$1"
-  nodes=$(reporting_nodes)
+  nodes=$("$2")
   while read -ra batch; do
     renew_network_pods "${batch[@]}" </dev/null
   done < <(xargs --no-run-if-empty --max-args=$(($(wc --lines <<<"$nodes") / 10 + 1)) <<<"$nodes")
@@ -88,8 +89,11 @@ restore_network() { # OBJECTS-THAT-HAD-THE-NEW-REVISION
   echo "going back to the old $network_name"
   apply_paused "$old_network"
   if [ -z "$1" ]; then with_label delete "hakube/network=$(decision revision)" --wait=false; fi
-  spread_network "$old_network"
+  spread_network "$old_network" nodes_to_restore
 }
+
+# The pods on other nodes have never had the new network, so they need no restart.
+nodes_to_restore() { reporting_nodes | grep --line-regexp --fixed-strings --file="$renewed_nodes" || true; }
 
 # apply_paused MANIFEST [DAEMONSET...]: the DaemonSets replace a pod only when it is deleted. They get an annotation, by
 # which hakube sees an interrupted change. Those that are named run only on this node.

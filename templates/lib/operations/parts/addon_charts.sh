@@ -6,7 +6,11 @@ helm() { HOME=$downloads "$downloads/helm" --kubeconfig="$bundle/addons.conf" --
 apply_chart() {
   local before objects waits=true values=("$addon_files/values.yaml")
   if [ -f "$secret_file" ]; then values+=("$secret_file"); fi
-  create_namespace
+  # Flux, Argo CD or a person has installed it already.
+  if [[ $addon_once == yes && -z $(recorded settings) && -n $(last_revision) ]]; then
+    write_record "$addon_digest" - '' ''
+    return
+  fi
   end_interrupted_release
   before=$(last_revision)
   if [ -n "$before" ]; then protect_objects; elif may_wait_later; then waits=false; fi
@@ -14,7 +18,7 @@ apply_chart() {
   echo "waiting for Helm to install $addon" >&2
   # The notes of a chart can contain its passwords.
   if ! helm upgrade --install "$addon" "$source_path" "${values[@]/#/--values=}" --reset-values \
-    --wait=$waits --timeout="${addon_seconds}s" >/dev/null; then
+    --create-namespace --wait=$waits --timeout="${addon_seconds}s" >/dev/null; then
     if [ "$(last_revision)" = "$before" ]; then fail_unchanged; fi
     fail_release
   fi

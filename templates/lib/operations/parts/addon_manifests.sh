@@ -57,3 +57,10 @@ try_manifest() {
   if grep -vE "$passing" <<<"$refusals" >&2; then return 1; fi
   return 75
 }
+
+create_namespace() {
+  local found
+  if [ "$addon_namespace" = default ]; then return 0; fi
+  found=$(kube get namespace "$addon_namespace" --ignore-not-found --output=name)
+  if [ -z "$found" ]; then kube create namespace "$addon_namespace"; fi
+}

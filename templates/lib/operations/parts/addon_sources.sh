@@ -34,10 +34,3 @@ decode_source() {
     base64 --decode "$addon_files/base64/$file" | write "$addon_files/$file" 0600
   done
 }
-
-create_namespace() {
-  local found
-  if [ "$addon_namespace" = default ]; then return 0; fi
-  found=$(kube get namespace "$addon_namespace" --ignore-not-found --output=name)
-  if [ -z "$found" ]; then kube create namespace "$addon_namespace"; fi
-}

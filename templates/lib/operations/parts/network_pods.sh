@@ -23,8 +23,11 @@ network_pods() { # NODE...
       print $1, $2, $5 != "" ? "stopping" : !index(sets, " " $2 " " $3 " ") ? "old" : $7 ~ /BackOff|Invalid|Never/ ? "failing" : $6 == "True" ? "ready" : "starting" }'
 }
 
+readonly renewed_nodes=$bundle/renewed-nodes
+
 renew_network_pods() { # NODE...
   local pods old
+  printf '%s\n' "$@" >>"$renewed_nodes"
   pods=$(retry_for 60 network_pods "$@")
   mapfile -t old < <(awk '$3 == "old" || $3 == "failing" { print $1 }' <<<"$pods")
   if [ ${#old[@]} -gt 0 ]; then
