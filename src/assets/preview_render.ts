@@ -19,8 +19,9 @@ import {
 import type { ScriptRenderer } from "./render_script.ts";
 import { sshKeyComment } from "./shared_secrets.ts";
 
-/** A file that a render would write. */
-export interface PreviewedFile extends WrittenFile {
+/** A file that a render would write or delete. */
+export interface PreviewedFile extends Omit<WrittenFile, "change"> {
+  readonly change: WrittenFile["change"] | "deleted";
   readonly isSecret: boolean;
   /** Whether it is a script that someone has changed since its render. */
   readonly isEdited: boolean;
@@ -70,7 +71,12 @@ export async function previewRender(
       .replaceAll(/ssh-ed25519 [\w+/]+/g, (key) => newKeys.has(key) ? newKeyPlaceholder : key);
   const inventory = assetInventory(plan, sharedPaths(plan, renderer));
   const assetFiles = new Map(inventory.map((file) => [file.path, file]));
-  const sorted = report.written.toSorted((one, other) => one.path < other.path ? -1 : 1);
+  const deleted = report.pruned.map((
+    path,
+  ) => ({ path, change: "deleted", reason: "deleted" } as const));
+  const sorted = [...report.written, ...deleted].sort((one, other) =>
+    one.path < other.path ? -1 : 1
+  );
   return {
     report,
     onlyScripts,

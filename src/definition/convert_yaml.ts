@@ -106,8 +106,11 @@ class Converter {
   /** YAML reads `010` and `0x10` as numbers, and other programs read them differently. */
   #scalar({ type, value, source, range }: Scalar.Parsed): unknown {
     if (typeof value !== "number" || type !== "PLAIN" || jsonNumber.test(source)) return value;
+    const mode = /^0[0-7]{3}$/.test(source)
+      ? `; as the mode of a file, it is ${parseInt(source, 8)}`
+      : "";
     const [hint, result] = Number.isFinite(value)
-      ? [`write ${value}, or ${quote(source)} in quotes`, value]
+      ? [`write ${value}, or ${quote(source)} in quotes${mode}`, value]
       : [`write ${quote(source)} in quotes`, source];
     this.#report(range[0], `${source} is not a decimal number`, hint);
     return result;

@@ -152,7 +152,7 @@ export const preflightChecks = {
   ),
   "distribution-packages": info(
     "the distribution's packages, if there are mirrors",
-    "the node needs a source for them; see: hakube help pack",
+    "the node needs a source for them, or a pack with --distribution-mirror",
   ),
   "load-balancer-name": error(
     "a name for masterLoadBalancerAddress that every node can resolve",

@@ -122,6 +122,14 @@ export const usageErrors: readonly Provocation[] = [
   byCommand("addons add with needless addresses", [
     ...["addons", "add", cluster, "traefik", "--metallb-addresses=10.2.0.200"],
   ], site()),
+  byCommand("addons add with an alias", ["addons", "add", "-", "traefik"], {
+    stdin:
+      "masters: [10.2.0.10]\nx-a: &a [{ name: a, manifest: [{ apiVersion: v1, kind: A, metadata: { name: a } }] }]\naddons: *a\n",
+  }),
+  byCommand("addons add with another encoding", ["addons", "add", "-", "traefik"], {
+    stdin: "masters: [10.2.0.10] # \ufffd\n",
+  }),
+  byCommand("pack into the definition", ["pack", cluster, "-o", cluster, "--force"], site()),
   byCommand("invalid --ttl", [...kubeconfig, "--ttl", "1 day"], site()),
   byCommand("long --ttl of user data", ["user-data", cluster, "--ttl", "3d"], site()),
   byCommand(

@@ -11,7 +11,7 @@ import { styled } from "./terminal.ts";
 
 const differenceShape = z.object({
   path: z.string().describe("Path relative to the assets directory."),
-  change: z.enum(["new", "content", "mode"])
+  change: z.enum(["new", "content", "mode", "deleted"])
     .describe("`new` if the file does not exist yet, `mode` if only its mode would change."),
   text: z.string().describe("Text such as `would change, +3 -1`."),
   secret: z.boolean().describe("Whether the file is a secret. Its content is never shown."),

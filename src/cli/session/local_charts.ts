@@ -4,6 +4,7 @@ import type { LocalChart } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import { quote } from "../../definition/quote.ts";
 import type { Files } from "../../ports.ts";
+import { helmIgnore } from "./helm_ignore.ts";
 
 type ChartReader = Pick<Files, "read" | "stat" | "list">;
 
@@ -30,10 +31,12 @@ export async function readLocalCharts(
 async function readChart(root: string, files: ChartReader): Promise<LocalChart> {
   const found = new Map<string, Uint8Array>();
   const paths = [archivePath];
+  const isIgnored = helmIgnore(await readIgnoreFile(root, files));
   let size = 0;
   for (const path of paths) {
     const kind = (await files.stat(join(root, path)))?.kind;
     if (kind === undefined) return {};
+    if (path !== archivePath && isIgnored(path, kind === "directory")) continue;
     if (/[\p{Cc}\\]/u.test(path)) return { problem: `has a file with the name ${quote(path)}` };
     if (kind === "directory") {
       const names = (await files.list(join(root, path))).filter(isPartOfChart);
@@ -51,6 +54,13 @@ async function readChart(root: string, files: ChartReader): Promise<LocalChart> 
     found.set(path, bytes);
   }
   return { files: found };
+}
+
+async function readIgnoreFile(root: string, files: ChartReader): Promise<string> {
+  const path = join(root, ".helmignore");
+  if ((await files.stat(root))?.kind !== "directory") return "";
+  if ((await files.stat(path))?.kind !== "file") return "";
+  return new TextDecoder().decode(await files.read(path, maxFileSize));
 }
 
 /** Leaves out `.git`, `.env` and the files of editors. */

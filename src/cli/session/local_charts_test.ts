@@ -22,3 +22,14 @@ Deno.test("readLocalCharts() leaves out hidden files, and refuses links", async 
   files.edit("/site/web/templates/link", "a private key");
   assert.deepEqual(await read(), { problem: 'has a link: "templates/link"' });
 });
+
+Deno.test("readLocalCharts() leaves out what .helmignore names", async () => {
+  const files = new MemoryFiles();
+  await files.makeDirectory("/web/templates/ci", 0o755);
+  files.edit("/web/.helmignore", "# private\r\nsecrets.yaml\r\n*.key\nci/\n/a.yaml\nChart.yaml/\n");
+  const names = ["Chart.yaml", "secrets.yaml", "a.yaml", "templates/a.yaml", "templates/b.key"];
+  for (const name of [...names, "templates/ci/c.yaml"]) files.edit(`/web/${name}`, "text");
+  const chart = (await readLocalCharts(["./web"], "/", files)).get("./web");
+  const paths = [...chart?.files?.keys() ?? []];
+  assert.deepEqual(paths, [".helmignore", "Chart.yaml", "templates/a.yaml"]);
+});

@@ -108,8 +108,16 @@ function checkManifestFile(path: JsonPath, file: string, facts: DefinitionFacts)
   if (text === undefined) return error("is not a file", sourceHint(file));
   if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
   if (/[\0\ufffd]/.test(text)) return error("is not text", 'for an archive, use the key "chart"');
-  const hasSecret = text.split(/^---/m)
-    .some((part) => /^kind: *Secret\b/m.test(part) && /^(?:data|stringData):\s+\w/m.test(part));
+  if (
+    !/\bkind["']?\s*:/.test(text) ||
+    /^kind: *Kustomization\b/m.test(text) && !/^metadata:/m.test(text)
+  ) {
+    return error("has no Kubernetes objects", "for kustomize, name a file with its output");
+  }
+  const hasSecret = text.split(/^---/m).some((part) =>
+    /(?:^|[{,]\s*)"?kind"?: *["']?Secret\b/m.test(part) &&
+    /\b(?:data|stringData)"?:\s+[{\s]*["'\w.]/.test(part)
+  );
   if (!hasSecret) return [];
   const message = `manifest ${quote(file)} has a Secret, but hakube diff and inspect show it`;
   return [warningAt(path, "addon-secret", message, "move the Secret into secretFile")];

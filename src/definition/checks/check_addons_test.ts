@@ -42,7 +42,14 @@ Deno.test("local charts and manifests are checked", () => {
     rules({ name: "web", manifest: "./web.yaml" }, { fileText: () => text });
   assert.equal(manifest("kind: Secret\nmetadata: {}\n---\nkind: ConfigMap\ndata:\n  a: b\n"), "");
   assert.equal(manifest("kind: Secret\nstringData:\n  a: b\n"), "warning:addon-secret /manifest");
-  for (const text of [undefined, "\n", "\0"]) assert.equal(manifest(text), "addon-file /manifest");
+  for (const text of [undefined, "\n", "\0", "<html>404", "kind: Kustomization\n"]) {
+    assert.equal(manifest(text), "addon-file /manifest");
+  }
+  for (
+    const text of ["kind: Secret\nstringData: { a: b }", '{ "kind": "Secret", "data": {"a": ""} }']
+  ) {
+    assert.equal(manifest(text), "warning:addon-secret /manifest");
+  }
   const chart = (path: string, ...bytes: number[]) =>
     rules({ name: "web", chart: "./web" }, {
       localChart: () => ({ files: new Map([[path, new Uint8Array(bytes)]]) }),

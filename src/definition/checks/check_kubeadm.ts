@@ -52,6 +52,7 @@ const sharedKubeletSettings: readonly string[] = [
     "failCgroupV1",
   ],
   ...["tlsCertFile", "tlsPrivateKeyFile", "serverTLSBootstrap", "rotateCertificates"],
+  "registerWithTaints",
 ];
 
 function checkOwnKubelet(
@@ -67,7 +68,7 @@ function checkOwnKubelet(
         [...root, key],
         "reserved-setting",
         `${key} cannot differ between nodes`,
-        `move it to kubeadm.${name}`,
+        key === "registerWithTaints" ? "use taints of the node" : `move it to kubeadm.${name}`,
       )
     ),
     ...checkValue([], goType(name), document, { ...context, root, name }),

@@ -97,6 +97,14 @@ function checkFeatures(
   );
 }
 
+/** Programs in Go, such as flannel, read the keys of JSON in any case. */
+function asWritten(values: unknown, [key, ...rest]: readonly string[]): string[] {
+  if (key === undefined) return [];
+  const names = isObject(values) ? Object.keys(values) : [];
+  const name = names.findLast((one) => one.toLowerCase() === key.toLowerCase()) ?? key;
+  return [name, ...asWritten(valueAt(values, [name]), rest)];
+}
+
 function checkValues(
   { podNetwork: { values = {} } = {} }: DefinitionDraft,
   name: string,
@@ -104,7 +112,7 @@ function checkValues(
 ): Finding[] {
   const path = ["podNetwork", "values"];
   const reserved = Object.entries(reservedValues).flatMap(([setting, instead]) => {
-    const keys = setting.split(".");
+    const keys = asWritten(values, setting.split("."));
     // A text in place of an object would replace all its keys.
     const depth = keys.findIndex((_, index) =>
       !isObject(valueAt(values, keys.slice(0, index + 1)))

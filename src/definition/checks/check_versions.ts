@@ -76,7 +76,9 @@ function checkEtcd(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const version = draft.etcdVersion;
   if (version === undefined) return [];
   const recommended = findRelease(draft, facts)?.etcd;
-  const hint = `remove it${recommended === undefined ? "" : `, or write ${quote(recommended)}`}`;
+  const hint = `remove it${
+    recommended === undefined || recommended === version ? "" : `, or write ${quote(recommended)}`
+  }`;
   if (compareVersions(version, oldestEtcd) < 0) {
     const message = `etcdVersion ${quote(version)} is older than ${oldestEtcd}, the oldest ` +
       "version that kubeadm accepts";

@@ -33,5 +33,5 @@ function parseRange(word: string): [first: string, last: string] {
   const isRange = more.length === 0 && end !== "" && isAddress(first) && isAddress(last) &&
     isIpv4(first) === isIpv4(last) && addressNumber(first) <= addressNumber(last);
   if (isRange) return [first, last];
-  throw new UsageError(`${quote(word)} is not an address or a range`, [example]);
+  throw new UsageError(`${quote(word)} is neither an address nor FIRST-LAST`, [example]);
 }

@@ -33,7 +33,7 @@ function hint({ status, reason }: DownloadFailure): string {
   if (status === undefined) {
     return /certificate/i.test(reason)
       ? "if the server or your proxy has its own CA, add it to trustedCAs in the definition"
-      : "check the network of this computer; if it needs a proxy, set HTTPS_PROXY and HTTP_PROXY";
+      : "check the network of this computer, and its proxy in HTTPS_PROXY and HTTP_PROXY";
   }
   if (status === 401) return "if the mirror needs a login, check its credentialsFile";
   if (status === 429 || status >= 500) return "try again later";

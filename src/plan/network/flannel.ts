@@ -65,6 +65,7 @@ export const flannel: NetworkProvider = {
     ),
     "Backend.Type": "hakube uses VXLAN, or WireGuard with podNetwork.encryption",
     "Backend.MTU": "use podNetworkMTU",
+    "Backend.Port": "hakube checks and opens only the default port",
     "Backend.PSK": "boot scripts are not kept secret",
   },
   adapt,

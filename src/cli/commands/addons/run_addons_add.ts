@@ -3,16 +3,20 @@ import { allNodes, type ClusterDefinition } from "../../../definition/cluster_de
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
 import { UsageError } from "../../../errors.ts";
-import { appendAddons } from "../../../importers/presets/append_addons.ts";
+import { insertAddons } from "../../../importers/presets/insert_addons.ts";
 import { parsePoolAddresses } from "../../../importers/presets/pool_addresses.ts";
-import { parsePresets, presetEntries } from "../../../importers/presets/presets.ts";
+import { parsePresets, presetEntries, presetNames } from "../../../importers/presets/presets.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { checkDefinitionText, readDefinitionText } from "../../session/load_cluster.ts";
+import {
+  checkDefinitionText,
+  type DefinitionText,
+  readDefinitionText,
+} from "../../session/load_cluster.ts";
 
 export const addonsAddedDocument = jsonDocument("AddonsAdded", {
   commands: ["addons add"],
@@ -37,8 +41,7 @@ export async function runAddonsAdd(
   const { definition } = await checkDefinitionText(old, ports, how);
   const entries = missingEntries(definition, presets, options.metallbAddresses);
   const added = entries.map(({ name }) => name);
-  const { format } = parseDefinition(old.text, old.file);
-  const text = added.length === 0 ? old.text : appendAddons(old.text, format, entries);
+  const text = added.length === 0 ? old.text : withEntries(old, definition, entries);
   await checkDefinitionText({ ...old, text }, ports, how);
   if (path !== "-" && added.length > 0) {
     await ports.files.overwrite(path, new TextEncoder().encode(text), 0o644);
@@ -55,6 +58,26 @@ export async function runAddonsAdd(
       ? safe`${path} has these add-ons already, and stays as it is\n`
       : safe`added ${added.join(", ")} to ${path}\nNext: ${next}\n`,
   );
+}
+
+/** The presets come before the user's own add-ons, which may need them. */
+function withEntries(
+  { text, file }: DefinitionText,
+  { addons }: ClusterDefinition,
+  entries: readonly AddonInput[],
+): string {
+  const ofPresets = presetEntries(presetNames, []).map(({ name }) => name);
+  const position = addons.findLastIndex(({ name }) => ofPresets.includes(name)) + 1;
+  if (text.includes("\ufffd")) {
+    throw new UsageError(`${file} has characters that are not UTF-8, and would lose them`, [
+      "save it as UTF-8",
+    ]);
+  }
+  const result = insertAddons(text, parseDefinition(text, file).format, entries, position);
+  if (result !== undefined) return result;
+  throw new UsageError(`the add-ons of ${file} come from an alias, so hakube cannot add to them`, [
+    "write them as a list below the key addons",
+  ]);
 }
 
 /** An entry that the definition has is the user's, even if a newer hakube would write another version. */

@@ -1,7 +1,7 @@
 import type { InspectedCertificate } from "../../../assets/inspection/inspect_certificates.ts";
 import type { InspectedNode, Inspection } from "../../../assets/inspection/inspect_cluster.ts";
 import type { NodeGroup } from "../../../assets/inspection/node_groups.ts";
-import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { formatEndpoint } from "../../../definition/endpoint.ts";
 import { hookKinds } from "../../../definition/hook_references.ts";
@@ -42,6 +42,7 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
     ["networks", describeNetworks(definition, network)],
     ...settingsFacts(definition),
     ...addonFacts(definition),
+    ...packFacts(definition),
     [
       "assets",
       filesToRender === 0
@@ -52,6 +53,10 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
     ],
     ...editedNote(inspection).map((line): [string, string] => ["edited", line]),
   ];
+}
+
+function packFacts({ pack }: ClusterDefinition): [string, string][] {
+  return pack === undefined ? [] : [["pack", `${pack.file}, sha256 ${pack.sha256}`]];
 }
 
 /** Says that `--allow-edited` would run other code than is shown. @returns no line if no script was edited */

@@ -47,7 +47,7 @@ export async function runPack(
   const scope = packScope(definition, options);
   const path = options.output ?? `${definition.clusterName}-${definition.kubernetesVersion}.tar`;
   const replace = options.force ?? false;
-  await assertWritable(ports.files, path, replace);
+  await assertWritable(ports.files, path, replace, definitionPath);
   // The keys for snapshots need not be on this computer.
   const withoutSnapshots = { ...definition, snapshots: undefined };
   const credentials = await readCredentials(withoutSnapshots, definitionPath, context);
@@ -105,12 +105,22 @@ function withRoute(
 }
 
 /** Checks the path before the downloads start. */
-async function assertWritable(files: Files, path: string, replace: boolean): Promise<void> {
+async function assertWritable(
+  files: Files,
+  path: string,
+  replace: boolean,
+  definitionPath: string,
+): Promise<void> {
   const kind = path === "" ? undefined : (await files.stat(path))?.kind;
   const isInDirectory = dirname(path) === "." || await files.stat(dirname(path)) !== undefined;
   if (/^-?$|\/$/.test(path) || !isInDirectory || (kind !== undefined && kind !== "file")) {
     throw new UsageError(`--output ${quote(path)} is not a file in an existing directory`, [
       "name a regular file, for example site.tar",
+    ]);
+  }
+  if (kind !== undefined && await files.realPath(path) === await files.realPath(definitionPath)) {
+    throw new UsageError(`--output ${quote(path)} is the definition`, [
+      "name another file, for example site.tar",
     ]);
   }
   if (kind !== undefined && !replace) throw fileExistsError(path);

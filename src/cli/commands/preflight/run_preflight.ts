@@ -10,6 +10,7 @@ import { ignoredChecks, parseIgnoredChecks } from "../../../preflight/preflight_
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 import { printPreflightReport } from "../../output/preflight_view.ts";
+import { warn } from "../../output/terminal.ts";
 import { plainWork } from "../../session/connect_masters.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
 import { packFile } from "../../session/pack_file.ts";
@@ -61,7 +62,11 @@ async function checkLocalPack(
   const { files, clock } = context.ports;
   const { pack } = plan.definition;
   const file = packFile(plan.definition, path, context) ?? "";
-  if (pack === undefined || await files.stat(file) === undefined) return undefined;
+  if (pack === undefined) return undefined;
+  if (await files.stat(file) === undefined) {
+    warn(context.terminal, `the pack ${file} does not exist; new masters need it`);
+    return undefined;
+  }
   using work = plainWork(options, context);
   const checked = await checkPackFile(file, pack.sha256, work);
   return await checkContents(plan, localPack(checked, files), clock.now());

@@ -1,0 +1,97 @@
+import { parseTree } from "jsonc-parser";
+import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLSeq } from "yaml";
+import { jsoncToYaml } from "../../definition/jsonc_to_yaml.ts";
+import type { AddonInput } from "../../definition/keys/addon_keys.ts";
+import { formatNested } from "../draft.ts";
+
+/**
+ * Adds entries to `addons`. The rest of the text stays as it is.
+ * @param text of a valid definition
+ * @param position how many of its entries stay before the new ones
+ * @returns undefined if its entries are written somewhere else, behind an alias
+ */
+export function insertAddons(
+  text: string,
+  format: "json" | "yaml",
+  entries: readonly AddonInput[],
+  position: number,
+): string | undefined {
+  const edit = (format === "json" ? jsonEdit : yamlEdit)(text, entries, position);
+  if (edit === undefined) return undefined;
+  const [offset, length, content] = edit;
+  const lines = text.includes("\r\n") ? content.replaceAll(/\r?\n/g, "\r\n") : content;
+  return text.slice(0, offset) + lines + text.slice(offset + length);
+}
+
+type Edit = readonly [offset: number, length: number, content: string];
+
+function jsonEdit(text: string, entries: readonly AddonInput[], position: number): Edit {
+  // The parser would take a byte order mark for an error.
+  const properties = parseTree(text.replace(/^\ufeff/, " "))?.children ?? [];
+  const list = properties.find(({ children }) => children?.[0]?.value === "addons")?.children?.[1];
+  const whole = formatNested(entries, "  ");
+  const endOf = ({ offset = 0, length = 0 } = {}): number => offset + length;
+  if (list === undefined) return [endOf(properties.at(-1)), 0, `,\n  "addons": ${whole}`];
+  if (list.type !== "array") return [list.offset, list.length, whole];
+  return inBrackets(list.offset, list.children?.map(endOf) ?? [], entries, position);
+}
+
+/** @param ends of the entries that the list has */
+function inBrackets(
+  start: number,
+  ends: readonly number[],
+  entries: readonly AddonInput[],
+  position: number,
+): Edit {
+  const items = entries.map((entry) => `\n    ${formatNested(entry, "    ")}`).join(",");
+  const previous = ends[position - 1];
+  if (previous !== undefined) return [previous, 0, `,${items}`];
+  return [start + 1, 0, ends.length > 0 ? `${items},` : items];
+}
+
+function yamlEdit(
+  text: string,
+  entries: readonly AddonInput[],
+  position: number,
+): Edit | undefined {
+  const document = parseDocument(text, { merge: true });
+  const root = document.contents;
+  if (!isMap(root)) return undefined;
+  const pair = root.items.find(({ key }) => isScalar(key) && key.value === "addons");
+  const [block, list] = [jsoncToYaml(formatNested(entries, "  ")), pair?.value];
+  const [start, end] = list?.range ?? root.range;
+  if (isSeq(list) && list.items.length > 0) {
+    if (list.flow) return inBrackets(start, endsOf(list), entries, position);
+    const previous = endsOf(list)[position - 1] ?? pair?.key.range[1] ?? 0;
+    return afterLine(text, previous, indent(block, columnOf(text, start)));
+  }
+  if (document.toJS().addons?.length > 0) return undefined;
+  if (root.flow) {
+    const whole = JSON.stringify(entries);
+    return pair ? [start, end - start, whole] : [start + 1, 0, ` addons: ${whole},`];
+  }
+  const column = columnOf(text, root.range[0]);
+  if (!pair) return afterLine(text, end, indent(`addons:\n${indent(block, 2)}`, column));
+  // The value is empty, and goes. A comment after it stays.
+  const [offset, , lines] = afterLine(text, end, indent(block, column + 2));
+  const from = text.slice(0, start).trimEnd().length;
+  return [from, offset - from, text.slice(start === end ? from : end, offset) + lines];
+}
+
+function endsOf({ items }: YAMLSeq): number[] {
+  return items.map((item) => isNode(item) ? item.range?.[1] ?? 0 : 0);
+}
+
+function columnOf(text: string, offset: number): number {
+  return text.slice(text.lastIndexOf("\n", offset) + 1, offset).replace("\ufeff", "").length;
+}
+
+/** Adds lines after the one in which a key or a value ends. */
+function afterLine(text: string, end: number, lines: string): Edit {
+  const lineEnd = text.indexOf("\n", text.slice(0, end).trimEnd().length);
+  return lineEnd < 0 ? [text.length, 0, `\n${lines}`] : [lineEnd + 1, 0, lines];
+}
+
+function indent(lines: string, columns: number): string {
+  return lines.replaceAll(/^(?=.)/gm, " ".repeat(columns));
+}
