@@ -55,9 +55,6 @@ const yamlTexts: Readonly<Record<string, string>> = {
     "defaults: &gpu { sshPort: 22 }\nworkers: [{ <<: *gpus, privateIP: 10.88.0.20 }]",
   "values that look right":
     "clusterName: l\u0430b\nkubernetesVersion: 1.30\nsshLoginKey: $HOME/key",
-  "no node for applications": "clusterName: Lab",
-  "only nodes with taints":
-    "workers: [{ privateIP: 10.88.0.20, taints: [{ key: a, effect: NoSchedule }] }]\nclusterName: Lab",
   "two pod networks": "podNetwork: { provider: flannel }\nhooks: { networkProvider: cilium }",
   "a misspelled pod network": "podNetwork: { provider: flanel }",
   "settings for an unknown pod network": "podNetwork: { provider: none, version: 1.0.0 }",

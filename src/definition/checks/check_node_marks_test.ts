@@ -33,3 +33,13 @@ Deno.test("checkNodeMarks() rejects taints that Kubernetes sets, and duplicate t
 Deno.test("checkNodeMarks() accepts schedulable only for masters", () => {
   deepEqual(workerRules({ schedulable: true }), ["schedulable-worker /workers/0/schedulable"]);
 });
+
+Deno.test("a definition gets a warning if no node can run applications", () => {
+  const masters = ["10.88.0.10", "10.88.0.11", "10.88.0.12"];
+  const rules = (workers: object[]) => brokenRules({ masters, workers, autoscaling: undefined });
+  deepEqual(rules([]), ["warning:no-room-for-pods /masters"]);
+  const tainted = (effect: string) =>
+    rules([{ privateIP: "10.88.0.20", taints: [{ key: "a", effect }] }]);
+  deepEqual(tainted("NoSchedule"), ["warning:no-room-for-pods /workers/0"]);
+  deepEqual(tainted("PreferNoSchedule"), []);
+});
