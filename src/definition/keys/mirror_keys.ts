@@ -9,8 +9,8 @@ const access = {
     example: "./certificates/mirror-ca.pem",
   }),
   credentialsFile: optional(text("key-path"), {
-    meaning: "File with `user:password` and mode 0600, next to the definition or in `~/`. Only " +
-      "`hakube install` and `hakube pack` read it.",
+    meaning: "File with `user:password` and mode 0600, next to the definition or in `~/`. " +
+      "`hakube render` does not need it.",
     example: "~/.config/mirror.login",
   }),
 };

@@ -112,8 +112,8 @@ export const hooksSchema = object({
     fixed: true,
   }),
   cloudProviderConfig: optional(text("key-path").nullable(), {
-    meaning: "Configuration of the cloud provider: a file with mode 0600. Only `hakube install` " +
-      "reads it, and stores it as the Secret `cloud-config` in `kube-system`.",
+    meaning: "Configuration of the cloud provider: a file with mode 0600. `hakube install` " +
+      "stores it as the Secret `cloud-config` in `kube-system`.",
     example: "./cloud.conf",
   }),
   cloudControllerManager: optional(hook, {
