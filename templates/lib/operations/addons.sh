@@ -30,7 +30,7 @@ addons_steps() {
 addon_groups() {
   local addon last=no
   for addon in $(decision names); do
-    if is_parallel && [ $last = yes ]; then printf ',%s' "$addon"; else printf ' %s' "$addon"; fi
+    if is_parallel && [ "$last" = yes ]; then printf ',%s' "$addon"; else printf ' %s' "$addon"; fi
     last=$addon_parallel
   done
 }
