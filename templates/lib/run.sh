@@ -65,7 +65,7 @@ hook() {
   fi
 }
 
-note_change() { touch "$bundle/changed"; }
+note_change() { if [ -d "$bundle" ]; then touch "$bundle/changed"; fi; } # a function can also be called by hand
 
 # wait_step NAME SECONDS FUNCTION: a step that only waits or checks, so a user may stop the run in its waits
 wait_step() { may_stop=yes hook "$@"; }
