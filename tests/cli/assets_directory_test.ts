@@ -24,6 +24,7 @@ async function refused(files: ProgramFiles, ...args: string[]): Promise<string> 
 
 const masters = (network: string) => [
   ...["--quiet", "--masters", `${network}.11-13`, "--address", `${network}.10`],
+  "--schedulable=yes",
 ];
 const caKey = "assets/pki/kubernetes/ca.key";
 

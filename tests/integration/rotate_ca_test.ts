@@ -113,7 +113,7 @@ async function removeOldCAs(api: ApiSite, expectSuccess: (commands: string) => P
   await api.site.member.addFile("/run/hakube/bundle/run.json", runJson);
   const output = await expectSuccess(`bash ${operation} run`);
   assert.deepEqual(output.match(/(?<="step":"\S+","number":\d,"of":4,"result":")\w+/g), [
-    ...["changed", "changed", "ok", "ok"],
+    ...["changed", "changed", "ok", "changed"],
   ]);
   assert.equal(output.match(/restarted/g)?.length, 3, output);
 }

@@ -55,7 +55,7 @@ export const olderNames: Readonly<Record<string, OlderNames>> = {
       "nodes[].membership": { autoscaled: "extra" },
     },
   },
-  Diff: { fields: { unreachable: "silent" } },
+  Diff: { fields: { unreachable: "silent" }, values: { "files[].change": { deleted: "content" } } },
   DrillPlan: { fields: { downSeconds: "awaySeconds" } },
   DrillReport: {
     fields: {
