@@ -52,7 +52,7 @@ Deno.test("definitionPage() describes every key once, and lists the keys that ca
     .map(({ path }) => path.replace("masters[].", ""));
   assert.deepEqual(rows.toSorted(), paths.toSorted());
   assert.match(tables, /\| a list; each entry is an IP address or a DNS name \| none \|/);
-  assert.match(fixed, /^- `serviceCIDR`$[^]*^- `encryptionAtRest`, after [^]*^- `taints`$/m);
+  assert.match(fixed, /^- `serviceCIDR`$[^]*^- `encryptionAtRest`, after [^]*^- `privateIP`$/m);
   assert.doesNotMatch(fixed, /`audit`|`labels`/);
 });
 

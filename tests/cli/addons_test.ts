@@ -81,6 +81,8 @@ Deno.test("a changed file of an add-on is in diff and in the plan", async () => 
   const plan = await cluster.hakube("apply", "--dry-run", "--render");
   assert.match(plan.stderr, /change web: it has another manifest/);
   assert.match((await cluster.hakube("inspect")).stdout, /add-ons +web/);
+  await cluster.define({ addons: undefined });
+  assert.match((await cluster.hakube("diff")).stdout, /web\/manifest\.yaml: would be deleted$/m);
 });
 
 Deno.test("commands that apply no add-on do not need its secret file", async () => {

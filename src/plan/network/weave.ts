@@ -35,7 +35,11 @@ export const weave: NetworkProvider = {
   workloads: ["daemonset/weave-net"],
   expectedText: ({ podNetworkCIDR }) => podNetworkCIDR,
   features: [],
-  reservedValues: { IPALLOC_RANGE: "use podNetworkCIDR", WEAVE_MTU: "use podNetworkMTU" },
+  reservedValues: {
+    IPALLOC_RANGE: "use podNetworkCIDR",
+    WEAVE_MTU: "use podNetworkMTU",
+    WEAVE_PASSWORD: "boot scripts are not kept secret",
+  },
   customize: (definition) => ({
     manifest: file,
     patches: [{ patch: toYamlValue(rangePatch(definition)) }],
