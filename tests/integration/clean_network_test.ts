@@ -7,7 +7,6 @@ import { makeNodeNamespace } from "./node_namespace.ts";
 
 /** Objects that a pod network and kube-proxy leave behind, and others that belong to the machine itself. */
 const leftovers = `
-set -e
 ip link add cni0 type bridge
 ip link add flannel.1 type bridge
 ip link add cali0123456789a type veth peer name own1
@@ -30,12 +29,14 @@ touch /run/cilium/cgroupv2/cgroup.procs
 
 const inspect = `
 ip -oneline link show | awk -F': ' '{ print $2 }'
-iptables-nft-save | grep -v '^#'
+iptables-nft-save | sed '/^#/d'
 nft list tables
-find /etc/cni/net.d /run/flannel /run/cilium -type f
+ip route
+find /etc/cni /run/{flannel,cilium} /var/log/calico -type f 2>/dev/null || true
 `;
 
-Deno.test("clean removes the cluster's network interfaces and firewall rules, and no others", async () => {
+/** Cleans a node on which these commands have run. @returns what the node has afterwards */
+async function cleanAfter(commands: string): Promise<string> {
   const plan = await planSample("ha");
   const [master] = plan.nodes;
   assert.ok(master);
@@ -47,9 +48,14 @@ if bash /run/script.sh network_is_gone; then echo "nothing was there" >&2; exit 
 bash /run/script.sh remove_network
 bash /run/script.sh network_is_gone
 `;
-  await Deno.writeTextFile(`${node.directory}/run/test.sh`, `${leftovers}${clean}${inspect}`);
+  await Deno.writeTextFile(`${node.directory}/run/test.sh`, `set -e${commands}${clean}${inspect}`);
   const { code, stdout, stderr } = await node.shell("unshare --net bash /run/test.sh");
   assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+Deno.test("clean removes the cluster's network interfaces and firewall rules, and no others", async () => {
+  const stdout = await cleanAfter(leftovers);
   for (const kept of ["own0", ":OWN", "-A PREROUTING -s 192.0.2.1/32", "table ip own"]) {
     assert.ok(stdout.includes(kept), `${kept} is gone: ${stdout}`);
   }
@@ -67,4 +73,41 @@ bash /run/script.sh network_is_gone
   ) {
     assert.ok(!stdout.includes(removed), `${removed} is left: ${stdout}`);
   }
+});
+
+Deno.test("clean removes Calico's routes, tables, logs and rules in built-in chains", async () => {
+  const left = await cleanAfter(`
+ip link set lo up
+ip route add blackhole 10.244.7.0/26 proto 80
+ip route add blackhole 192.0.2.0/24
+iptables-nft -A FORWARD -m comment --comment cali:0123456789abcdef -m mark --mark 0x10000/0x10000 -j ACCEPT
+nft add table ip calico
+nft add table arp calico-arp
+mkdir -p /var/log/calico/cni
+touch /var/log/calico/cni/cni.log
+`);
+  assert.doesNotMatch(left, /cali|10\.244/);
+  assert.match(left, /blackhole 192\.0\.2\.0/);
+});
+
+Deno.test("clean removes Weave's rules in built-in chains", async () => {
+  const left = await cleanAfter(`
+iptables-nft -A INPUT -p tcp --dport 6784 -m comment --comment "Block non-local access to Weave Net control port" -j DROP
+iptables-nft -A FORWARD -o weave -j DROP
+iptables-nft -A FORWARD -i weave ! -o weave -j ACCEPT
+iptables-nft -A FORWARD -o weaver0 -j DROP
+`);
+  assert.deepEqual(left.match(/^-A .*/gm), ["-A FORWARD -o weaver0 -j DROP"]);
+});
+
+// Not every kernel has Open vSwitch, so a bridge and a script stand in for the device and the plugin.
+Deno.test("clean lets Weave's plugin delete the datapath", async () => {
+  const left = await cleanAfter(`
+ip link add datapath type bridge
+mount -t tmpfs none /opt
+mkdir -p /opt/cni/bin
+echo 'ip link delete "$2" && echo "the plugin ran $*"' >/opt/cni/bin/weave-net
+chmod +x /opt/cni/bin/weave-net
+`);
+  assert.match(left, /^the plugin ran delete-datapath datapath$/m);
 });

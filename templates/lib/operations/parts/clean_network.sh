@@ -4,8 +4,11 @@
 
 readonly cluster_interface='cni0|flannel(-v6)?\.[0-9]+|flannel-wg(-v6)?|vxlan\.calico|cali[0-9a-f]+|cilium_[a-z0-9_]+|lxc[0-9a-f]{12}|lxc_health|weave|datapath|vethwe-.*|kube-ipvs0|nodelocaldns'
 # Matches lines of iptables-save: the cluster's chains, the rules in them, and jumps to them.
-readonly cluster_rule='(^:|^-A | -[jg] )(KUBE-|CNI-|FLANNEL-|cali-|CILIUM_|OLD_CILIUM_|WEAVE)'
-readonly cluster_table=' (kube-proxy|kube-network-policies|flannel-ipv[46])$'
+readonly cluster_chain='(^:|^-A | -[jg] )(KUBE-|CNI-|FLANNEL-|cali-|CILIUM_|OLD_CILIUM_|WEAVE)'
+# Calico and Weave also accept and drop packets directly in the built-in chains.
+readonly cluster_rule=$cluster_chain'| --comment "(cali:|Block non-local access to Weave Net )|^-A FORWARD -[io] weave '
+readonly cluster_table=' (kube-proxy|kube-network-policies|flannel-ipv[46]|calico(-arp)?)$'
+readonly calico_protocol=80 # marks its routes
 
 network_is_gone() {
   local variant
@@ -14,6 +17,7 @@ network_is_gone() {
     [ -z "$(cluster_rules "$variant")" ] || die "$variant still has rules of the cluster"
   done
   [ -z "$(cluster_tables)" ] || die "nftables still has these tables:$(cluster_tables)"
+  [ -z "$(calico_routes)" ] || die "these routes still exist: $(calico_routes | paste --serial --delimiters=,)"
   [ -z "$(network_paths)" ] || die "these files still exist: $(network_paths | paste --serial --delimiters=' ')"
 }
 
@@ -33,10 +37,13 @@ cluster_rules() { "$1-save" 2>/dev/null | grep --extended-regexp "$cluster_rule"
 
 cluster_tables() { if command -v nft >/dev/null; then nft list tables | grep --extended-regexp "$cluster_table" || true; fi; }
 
+# Its blackhole routes belong to no interface. They would swallow packets for the pods of the next cluster.
+calico_routes() { ip -4 route show table all proto $calico_protocol; }
+
 # The pod network's configuration and state, and the programs that it has copied to the machine
 network_paths() {
   {
-    find /etc/cni/net.d /var/lib/{cni,calico,weave} /run/{flannel,calico,cilium} -mindepth 1 -maxdepth 1
+    find /etc/cni/net.d /var/lib/{cni,calico,weave} /var/log/calico /run/{flannel,calico,cilium} -mindepth 1 -maxdepth 1
     find /opt/cni/bin /etc/sysctl.d -regextype posix-extended -regex '.*/(flannel|calico(-ipam)?|weave-.*|.*cilium.*)'
   } 2>/dev/null || true
 }
@@ -46,11 +53,14 @@ remove_network() {
   for directory in /run/cilium/cgroupv2 /run/calico/cgroup; do
     if mountpoint --quiet $directory; then umount $directory; fi
   done
+  # ip cannot delete a device of Open vSwitch. Weave's plugin can, so this comes before the files.
+  if ip link show datapath &>/dev/null && [ -x /opt/cni/bin/weave-net ]; then /opt/cni/bin/weave-net delete-datapath datapath; fi
   network_paths | xargs --delimiter='\n' --no-run-if-empty rm -r
   for interface in $(cluster_interfaces); do
     # If one end of a veth pair is deleted, the other one disappears too.
     ip link delete "$interface" || [ ! -e "/sys/class/net/$interface" ]
   done
+  if [ -n "$(calico_routes)" ]; then ip -4 route flush table all proto $calico_protocol; fi
   for variant in $(iptables_variants); do
     if [ -z "$(cluster_rules "$variant")" ]; then continue; fi
     "$variant-save" | grep --invert-match --extended-regexp "$cluster_rule" | "$variant-restore"
