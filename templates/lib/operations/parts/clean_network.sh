@@ -38,7 +38,7 @@ cluster_rules() { "$1-save" 2>/dev/null | grep --extended-regexp "$cluster_rule"
 cluster_tables() { if command -v nft >/dev/null; then nft list tables | grep --extended-regexp "$cluster_table" || true; fi; }
 
 # Its blackhole routes belong to no interface. They would swallow packets for the pods of the next cluster.
-calico_routes() { ip -4 route show table all proto $calico_protocol; }
+calico_routes() { ip -4 route show table all type blackhole proto $calico_protocol; }
 
 # The pod network's configuration and state, and the programs that it has copied to the machine
 network_paths() {
@@ -60,7 +60,7 @@ remove_network() {
     # If one end of a veth pair is deleted, the other one disappears too.
     ip link delete "$interface" || [ ! -e "/sys/class/net/$interface" ]
   done
-  if [ -n "$(calico_routes)" ]; then ip -4 route flush table all proto $calico_protocol; fi
+  if [ -n "$(calico_routes)" ]; then ip -4 route flush table all type blackhole proto $calico_protocol; fi
   for variant in $(iptables_variants); do
     if [ -z "$(cluster_rules "$variant")" ]; then continue; fi
     "$variant-save" | grep --invert-match --extended-regexp "$cluster_rule" | "$variant-restore"
