@@ -33,6 +33,10 @@ async function fullSite(): Promise<EtcdSite> {
   const { code, stderr } = await site.member.run("/bin/bash", "-c", etcdctl + fill);
   assert.equal(code, 0);
   assert.match(stderr, /database space exceeded/);
+  // The last value may have left room for a small one.
+  await site.member.shell("echo ETCD_QUOTA_BACKEND_BYTES=2097152 >>/etc/etcd/etcd.env");
+  await site.member.kill();
+  await site.member.start();
   return site;
 }
 
