@@ -52,7 +52,7 @@ function checkUnusedMtu({ podNetworkMTU }: DefinitionDraft): Finding[] {
 }
 
 function notTestedWarning(draft: DefinitionDraft, name: string): Finding {
-  const message = `hakube has not been tested with ${name} yet`;
+  const message = `hakube is not tested regularly with ${name}`;
   const hint = `to use a tested pod network, write ${quote(defaultNetworkProvider)}`;
   return warningAt(providerPath(draft), "network-not-tested", message, hint);
 }
