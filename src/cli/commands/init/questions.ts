@@ -64,7 +64,7 @@ const versions = releases.map(({ newestPatch }) => newestPatch).toReversed();
 /** The first one is the default. Weave is missing because new clusters should not start with a discontinued network. */
 const networks: Readonly<Record<string, string>> = {
   flannel: "flannel: simple, tested with hakube",
-  calico: "calico: network policies (not tested with hakube yet)",
+  calico: "calico: network policies (not tested regularly)",
   cilium: "cilium: network policies, tested with hakube",
   none: "none: install another pod network yourself",
 };
