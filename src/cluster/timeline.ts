@@ -4,7 +4,7 @@ import type { Clock } from "../ports.ts";
 import type { LauncherSession } from "../runs/launcher.ts";
 import { findLastRun, readLog } from "../runs/read_log.ts";
 import type { RunRecord } from "../runs/follow_run.ts";
-import { SecretMask } from "../runs/bundle.ts";
+import { SecretMask } from "../runs/secret_mask.ts";
 
 /** `unfinished`: still running, or interrupted by a reboot. */
 export type Outcome = "ok" | "changed" | "failed" | "unfinished";

@@ -11,7 +11,6 @@ import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { addonSecretsDirectory, secretValues } from "../plan/addons/addon_secrets.ts";
 import { hostsToml } from "../plan/containerd_config.ts";
 import {
   assetPaths,
@@ -211,111 +210,4 @@ function findCredentials(
 
 function encode(text: string): Uint8Array {
   return new TextEncoder().encode(text);
-}
-
-/** Shorter pieces reveal nothing, and would match ordinary text too often. */
-const minPieceLength = 16;
-
-/** Longer pieces are split. */
-const maxPieceLength = 4096;
-
-const minPasswordLength = 6;
-
-/** For a password in base64. Anything shorter could be part of a word. */
-const minEncodedLength = 8;
-
-const replacement = "[secret]";
-
-/** The program `base64` wraps its output at this column. */
-const base64Columns = 76;
-
-/** Hides known secrets in text, in plain form and in base64, on one line or several. */
-export class SecretMask {
-  readonly #pattern: RegExp | undefined;
-  /** How many characters at the end of a text may be the start of a secret that continues after it. */
-  readonly reach: number;
-
-  /**
-   * @param secrets whole files: PEM keys, and documents that contain them
-   * @param passwords also hidden inside lines and inside base64, unless they are very short
-   */
-  constructor(secrets: Iterable<string>, passwords: Iterable<string> = []) {
-    const pieces = new Set<string>();
-    for (const password of passwords) {
-      if (password.length < minPasswordLength) continue;
-      for (const piece of [password, ...encodedInside(password)]) pieces.add(piece);
-    }
-    for (const secret of secrets) {
-      for (const piece of splitSecret(secret)) pieces.add(piece);
-    }
-    const longestFirst = [...pieces].sort((a, b) => b.length - a.length);
-    this.reach = Math.max(0, (longestFirst[0]?.length ?? 0) - 1);
-    if (pieces.size === 0) return;
-    this.#pattern = new RegExp(longestFirst.map((piece) => RegExp.escape(piece)).join("|"), "g");
-  }
-
-  /** @param text a line, or several */
-  hide(text: string): string {
-    return this.#pattern === undefined ? text : text.replaceAll(this.#pattern, replacement);
-  }
-}
-
-/**
- * Creates a mask for everything secret that a run receives.
- * @param secrets the secret files in its bundle
- * @param credentials the logins whose passwords these files contain
- */
-export function createSecretMask(
-  secrets: ReadonlyMap<string, Uint8Array>,
-  credentials: ReadonlyMap<string, Credentials>,
-): SecretMask {
-  const decoder = new TextDecoder();
-  const files = [...secrets.values()].map((bytes) => decoder.decode(bytes));
-  const passwords = [...credentials.values()].map(({ password }) => password);
-  const values = [...secrets].filter(([path]) => path.startsWith(addonSecretsDirectory))
-    .flatMap(([, bytes]) => secretValues(decoder.decode(bytes)));
-  return new SecretMask(files, [...passwords, ...values]);
-}
-
-/** Returns the lines of a secret that are long enough, the keys in them, and its base64. */
-function* splitSecret(secret: string): Generator<string> {
-  for (const line of secret.split("\n")) {
-    const piece = line.trim();
-    if (piece.length < minPieceLength || piece.startsWith("-----")) continue;
-    yield* splitPiece(piece);
-    for (const [word] of piece.matchAll(/[A-Za-z0-9+/_-]{20,}=*/g)) {
-      if (looksRandom(word)) yield* splitPiece(word);
-    }
-  }
-  // The end of the base64 depends on what follows the secret.
-  const encoded = Buffer.from(secret).toString("base64").slice(0, -4);
-  for (let at = 0; at < encoded.length; at += base64Columns) {
-    const line = encoded.slice(at, at + base64Columns);
-    if (line.length >= minPieceLength) yield line;
-  }
-  if (encoded.length >= minPieceLength && encoded.length <= maxPieceLength) yield encoded;
-}
-
-/** Splits a long piece, so that each part is found even if the rest is missing. */
-function* splitPiece(piece: string): Generator<string> {
-  for (let at = 0; at < piece.length; at += maxPieceLength) {
-    const part = piece.slice(at, at + maxPieceLength);
-    if (part.length >= minPieceLength) yield part;
-  }
-}
-
-/** Distinguishes a key in a document, as in `secret: …`, from names such as `apiserver.config.k8s.io`. */
-function looksRandom(word: string): boolean {
-  return /[a-z]/.test(word) && /[A-Z]/.test(word) && /[0-9]/.test(word);
-}
-
-/** Returns the base64 of a text inside a longer one, as in `Authorization: Basic …`, for all three alignments. */
-function* encodedInside(text: string): Generator<string> {
-  for (const before of [0, 1, 2]) {
-    const bytes = Buffer.from("\0".repeat(before) + text);
-    // The first and last characters depend on the neighboring bytes.
-    const from = Math.ceil(before * 8 / 6);
-    const piece = bytes.toString("base64").slice(from, Math.floor(bytes.length * 8 / 6));
-    if (piece.length >= minEncodedLength) yield piece;
-  }
 }

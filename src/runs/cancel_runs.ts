@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, HakubeError } from "../errors.ts";
-import { SecretMask } from "./bundle.ts";
 import type { ConnectedNode, ConnectedNodes } from "./connect_nodes.ts";
 import type { RunRecord } from "./follow_run.ts";
 import { readLog } from "./read_log.ts";
+import { SecretMask } from "./secret_mask.ts";
 
 export const nodeRunSchema = z.object({
   node: z.string().describe("Name of the node."),

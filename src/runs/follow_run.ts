@@ -5,8 +5,8 @@ import { AssetsError, HakubeError } from "../errors.ts";
 import { parseJson } from "../json.ts";
 import type { FileAppender, Files } from "../ports.ts";
 import { cleanLine } from "../safe_text.ts";
-import { SecretMask } from "./bundle.ts";
 import type { OnFact, OnProgress } from "./run_events.ts";
+import { SecretMask } from "./secret_mask.ts";
 
 /** How many lines of output the summary of a failed node shows. */
 const keptLines = 10;

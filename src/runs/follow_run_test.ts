@@ -4,7 +4,6 @@ import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
 import { denoFiles } from "../adapters/deno_files.ts";
 import { AssetsError } from "../errors.ts";
 import type { FileAppender, Files } from "../ports.ts";
-import { SecretMask } from "./bundle.ts";
 import {
   logLine,
   NodeLog,
@@ -14,6 +13,7 @@ import {
   type RunRecord,
 } from "./follow_run.ts";
 import type { ProgressEvent } from "./run_events.ts";
+import { SecretMask } from "./secret_mask.ts";
 
 const token = "abcdef.0123456789abcdef";
 const place = { step: "etcd", number: 1, of: 2 };

@@ -7,9 +7,10 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import { isIssuedPerRun } from "../plan/plan_secrets.ts";
-import { bundleSecrets, createSecretMask, type SecretMask, type SecretSources } from "./bundle.ts";
+import { bundleSecrets, type SecretSources } from "./bundle.ts";
 import { type RunOutput, RunOutputParser } from "./follow_run.ts";
 import type { LauncherSession, NodeFacts } from "./launcher.ts";
+import { createSecretMask, type SecretMask } from "./secret_mask.ts";
 
 /** A run whose log is on the node. */
 export interface LoggedRun {

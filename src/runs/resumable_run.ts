@@ -4,16 +4,7 @@ import type { Semaphore } from "../concurrency.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
 import type { ClusterPlan, PlannedSecret } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
-import {
-  type Bundle,
-  bundleSecrets,
-  createSecretMask,
-  packBundle,
-  runIdentity,
-  type RunSettings,
-  SecretMask,
-  type UserSecrets,
-} from "./bundle.ts";
+import { type Bundle, bundleSecrets, packBundle, runIdentity, type RunSettings, type UserSecrets } from "./bundle.ts";
 import {
   type ConnectedNode,
   pauseSeconds,
@@ -30,6 +21,7 @@ import {
   withLogFailure,
 } from "./node_outcome.ts";
 import type { NodeOutcome, OnFact, OnProgress } from "./run_events.ts";
+import { createSecretMask, SecretMask } from "./secret_mask.ts";
 
 /** Give up after this many interruptions in a row with no new step completed. */
 const maxRestarts = 5;

@@ -9,12 +9,13 @@ import { SeededRandom } from "../../tests/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
-import { type RunSettings, SecretMask } from "./bundle.ts";
+import type { RunSettings } from "./bundle.ts";
 import { ConnectedNode } from "./connect_nodes.ts";
 import { NodeLog, RunFollower } from "./follow_run.ts";
 import type { NodeFacts } from "./launcher.ts";
 import { ResumableRun } from "./resumable_run.ts";
 import type { ProgressEvent } from "./run_events.ts";
+import { SecretMask } from "./secret_mask.ts";
 
 /** How one launcher behaves: the facts it reports, its answer, and the run's output. */
 interface LauncherCall {

@@ -1,12 +1,12 @@
 import { parseKeyText, readKeyFile } from "../../src/adapters/ssh2/key_file.ts";
 import { semaphore } from "../../src/concurrency.ts";
 import { ConnectionError } from "../../src/errors.ts";
-import { SecretMask } from "../../src/runs/bundle.ts";
 import { assertSameCluster, type ConnectedNode, reconnect } from "../../src/runs/connect_nodes.ts";
 import { type LauncherAnswer, LauncherSession } from "../../src/runs/launcher.ts";
 import { readLastScript, readLog } from "../../src/runs/read_log.ts";
 import { startAsRoot } from "../../src/runs/remote_script.ts";
 import { otherRunError } from "../../src/runs/resumable_run.ts";
+import { SecretMask } from "../../src/runs/secret_mask.ts";
 import { expandPath } from "../../src/ssh/expand_value.ts";
 import { assertValidUser, parseJumpHops, parseSeconds } from "../../src/ssh/route_settings.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";

@@ -12,7 +12,7 @@ import { KnownHosts } from "../../src/ssh/known_hosts.ts";
 import { LoginResolver } from "../../src/ssh/resolve_login.ts";
 import { SshConfig } from "../../src/ssh/ssh_config.ts";
 import { RunOutputParser } from "../../src/runs/follow_run.ts";
-import { SecretMask } from "../../src/runs/bundle.ts";
+import { SecretMask } from "../../src/runs/secret_mask.ts";
 import { readSafely } from "./reading.ts";
 
 /** Checks that a megabyte of any input is read within seconds. So no parser may need quadratic time. */

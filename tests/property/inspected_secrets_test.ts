@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { parseKeyText } from "../../src/adapters/ssh2/key_file.ts";
 import { createEd25519KeyFile } from "../../src/assets/openssh_key.ts";
 import { RunOutputParser } from "../../src/runs/follow_run.ts";
-import { SecretMask } from "../../src/runs/bundle.ts";
+import { SecretMask } from "../../src/runs/secret_mask.ts";
 import { LoginPasswords, PasswordStore } from "../../src/ssh/login_passwords.ts";
 
 const secret = "correct-horse-battery-staple";
