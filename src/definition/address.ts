@@ -23,11 +23,6 @@ export function isAddress(text: string): boolean {
   return isIpv4(text) || isIpv6(text);
 }
 
-/** Returns a host as it is written in a URL: IPv6 addresses are in brackets. */
-export function urlHost(host: string): string {
-  return isIpv6(host) ? `[${host}]` : host;
-}
-
 /** Brings all IPv6 addresses in a text into their normal form (RFC 5952), so that equal ones have the same text. */
 export function normalizeAddresses(text: string): string {
   return text.split(/([,/[\]])/)

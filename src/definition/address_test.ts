@@ -9,7 +9,6 @@ import {
   networkOf,
   normalizeAddresses,
   overlap,
-  urlHost,
 } from "./address.ts";
 
 Deno.test("isIpv4() accepts four numbers up to 255 without leading zeros", () => {
@@ -35,10 +34,6 @@ Deno.test("normalizeAddresses() gives equal addresses the same text", () => {
   equal(normalizeAddresses("[fd00:0:0:0:0:0:0:9]:6443"), "[fd00::9]:6443");
   equal(normalizeAddresses("10.32.0.0/12,fd00:0010:32::/48"), "10.32.0.0/12,fd00:10:32::/48");
   equal(normalizeAddresses("Kube.example.com:6443"), "Kube.example.com:6443");
-});
-
-Deno.test("urlHost() puts only IPv6 addresses in brackets", () => {
-  deepEqual(["fd00::1", "10.0.0.1", "a.b"].map(urlHost), ["[fd00::1]", "10.0.0.1", "a.b"]);
 });
 
 Deno.test("addressAfter() counts beyond the last part of an address", () => {

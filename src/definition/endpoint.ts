@@ -1,4 +1,3 @@
-import { urlHost } from "./address.ts";
 import type { Endpoint, NodeDefinition } from "./cluster_definition.ts";
 
 /** The port of the API servers, and the default port of the load balancer. */
@@ -11,6 +10,12 @@ export const localEndpoint = "127.0.0.1:7443";
 export function parseEndpoint(text: string): Endpoint {
   const [, host = "", port] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(text.toLowerCase()) ?? [];
   return { host, port: port === undefined ? apiServerPort : Number(port) };
+}
+
+/** Returns a host as it is written in a URL: IPv6 addresses are in brackets. */
+export function urlHost(host: string): string {
+  // Not isIpv6(): it loads zod, which would slow down the start of every command.
+  return /^[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*$/i.test(host) ? `[${host}]` : host;
 }
 
 /** Formats an address with a port: `10.0.0.9:6443`, `[fd00::9]:6443`. */

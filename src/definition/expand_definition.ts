@@ -1,5 +1,5 @@
-import { isAddress, urlHost } from "./address.ts";
-import { localEndpoint } from "./endpoint.ts";
+import { isAddress } from "./address.ts";
+import { localEndpoint, urlHost } from "./endpoint.ts";
 import { isObject } from "../json.ts";
 
 /**

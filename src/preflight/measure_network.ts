@@ -1,4 +1,5 @@
-import { isIpv4, urlHost } from "../definition/address.ts";
+import { isIpv4 } from "../definition/address.ts";
+import { urlHost } from "../definition/endpoint.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Random } from "../ports.ts";
 import type { MeasureOptions } from "./measure_node.ts";

@@ -4,7 +4,14 @@ import type { Semaphore } from "../concurrency.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
 import type { ClusterPlan, PlannedSecret } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
-import { type Bundle, bundleSecrets, packBundle, runIdentity, type RunSettings, type UserSecrets } from "./bundle.ts";
+import {
+  type Bundle,
+  bundleSecrets,
+  packBundle,
+  runIdentity,
+  type RunSettings,
+  type UserSecrets,
+} from "./bundle.ts";
 import {
   type ConnectedNode,
   pauseSeconds,

@@ -1,11 +1,11 @@
-import { expandAddress, urlHost } from "../../definition/address.ts";
+import { expandAddress } from "../../definition/address.ts";
 import {
   allNodes,
   type ClusterDefinition,
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
-import { formatEndpoint } from "../../definition/endpoint.ts";
+import { formatEndpoint, urlHost } from "../../definition/endpoint.ts";
 import { apiServiceIP } from "../../plan/api_proxy.ts";
 import { autoscalingSigner, autoscalingUser } from "../../plan/autoscaling.ts";
 import { cloudConfigSecret } from "../../plan/cloud/aws_cloud_controller_manager.ts";

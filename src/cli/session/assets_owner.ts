@@ -1,7 +1,6 @@
 import { join } from "node:path";
-import { urlHost } from "../../definition/address.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { formatEndpoint } from "../../definition/endpoint.ts";
+import { formatEndpoint, urlHost } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject, parseJson } from "../../json.ts";
 import { assetPaths, scriptPath } from "../../plan/plan.ts";

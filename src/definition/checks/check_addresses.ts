@@ -1,4 +1,4 @@
-import { contains, unreachableRanges, urlHost } from "../address.ts";
+import { contains, unreachableRanges } from "../address.ts";
 import { definitionDefaults } from "../definition_defaults.ts";
 import {
   addressesOf,
@@ -8,7 +8,7 @@ import {
   type NodeDraft,
 } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
-import { parseEndpoint } from "../endpoint.ts";
+import { parseEndpoint, urlHost } from "../endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { quote } from "../quote.ts";

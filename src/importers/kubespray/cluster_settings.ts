@@ -1,4 +1,4 @@
-import { urlHost } from "../../definition/address.ts";
+import { urlHost } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
 import type { Draft } from "../draft.ts";

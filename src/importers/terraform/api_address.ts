@@ -1,5 +1,5 @@
-import { isIpv6, urlHost } from "../../definition/address.ts";
-import { formatEndpoint, parseEndpoint } from "../../definition/endpoint.ts";
+import { isIpv6 } from "../../definition/address.ts";
+import { formatEndpoint, parseEndpoint, urlHost } from "../../definition/endpoint.ts";
 import { isLocalAddress, machineAddress } from "../find_addresses.ts";
 import type { DraftNode } from "../node_names.ts";
 import { type ChoiceContext, chooseReading } from "./choose_output.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { z } from "zod";
-import { urlHost } from "../../definition/address.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { urlHost } from "../../definition/endpoint.ts";
 import { mirrorPort } from "../../plan/site/pack_server.ts";
 import type { SshConnection } from "../../ports.ts";
 import { RequestSession } from "../../runs/request_session.ts";

@@ -1,5 +1,5 @@
-import { urlHost } from "../../definition/address.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { urlHost } from "../../definition/endpoint.ts";
 import type { MirrorLogin, PlannedFile, PlannedSecret, SecretSource } from "../plan.ts";
 import { nodePaths } from "../node_paths.ts";
 import { mirrorPort, mirrorServerFiles } from "./pack_server.ts";

@@ -1,5 +1,5 @@
-import { urlHost } from "../../definition/address.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { urlHost } from "../../definition/endpoint.ts";
 import { nodePaths } from "../node_paths.ts";
 import type { PlannedFile } from "../plan.ts";
 

@@ -1,6 +1,6 @@
 import { basename, parse } from "node:path";
-import { urlHost } from "../../../definition/address.ts";
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
+import { urlHost } from "../../../definition/endpoint.ts";
 import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
 import { releases } from "../../../plan/release_catalog.ts";
 import type { Choice } from "../../../ports.ts";
