@@ -13,6 +13,9 @@ const minPasswordLength = 6;
 /** For a password in base64. Anything shorter could be part of a word. */
 const minEncodedLength = 8;
 
+/** No piece is shorter. */
+const startLength = Math.min(minPieceLength, minPasswordLength, minEncodedLength);
+
 const replacement = "[secret]";
 
 /** The program `base64` wraps its output at this column. */
@@ -20,7 +23,8 @@ const base64Columns = 76;
 
 /** Hides known secrets in text, in plain form and in base64, on one line or several. */
 export class SecretMask {
-  readonly #longestFirst: readonly string[];
+  /** Pieces by their start, longest first. A pattern of them all is slow to compile, and each node has its own. */
+  readonly #pieces: ReadonlyMap<string, readonly string[]>;
   /** How many characters at the end of a text may be the start of a secret that continues after it. */
   readonly reach: number;
 
@@ -37,17 +41,27 @@ export class SecretMask {
     for (const secret of secrets) {
       for (const piece of splitSecret(secret)) pieces.add(piece);
     }
-    this.#longestFirst = [...pieces].sort((a, b) => b.length - a.length);
-    this.reach = Math.max(0, (this.#longestFirst[0]?.length ?? 0) - 1);
+    const longestFirst = [...pieces].sort((a, b) => b.length - a.length);
+    this.reach = Math.max(0, (longestFirst[0]?.length ?? 0) - 1);
+    this.#pieces = Map.groupBy(longestFirst, (piece) => piece.slice(0, startLength));
   }
 
   /** @param text a line, or several */
   hide(text: string): string {
-    // A pattern of all pieces is slow to compile, and each node has its own.
-    const found = this.#longestFirst.filter((piece) => text.includes(piece));
-    if (found.length === 0) return text;
-    const pattern = new RegExp(found.map((piece) => RegExp.escape(piece)).join("|"), "g");
-    return text.replaceAll(pattern, replacement);
+    let hidden = "";
+    let copied = 0;
+    for (let at = 0; at + startLength <= text.length;) {
+      const found = this.#pieces.get(text.slice(at, at + startLength))
+        ?.find((piece) => text.startsWith(piece, at));
+      if (found === undefined) {
+        at++;
+      } else {
+        hidden += text.slice(copied, at) + replacement;
+        at += found.length;
+        copied = at;
+      }
+    }
+    return hidden + text.slice(copied);
   }
 }
 
