@@ -49,6 +49,8 @@ export interface RunContext extends ReconnectOptions {
   readonly leave: AbortSignal;
   /** Limits how many bundles are uploaded at a time. */
   readonly upload: Semaphore;
+  /** Limits for how many nodes certificates are made at a time. Each takes threads, and their memory. */
+  readonly signing: Semaphore;
   readonly onEvent: OnProgress;
 }
 
@@ -87,10 +89,9 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
     return { node, log: log.path, changed, step, lastLines };
   };
   try {
-    const secrets = await bundleSecrets(context.plan, run.secrets, {
-      ...context,
-      ...context.userSecrets,
-    });
+    const secrets = await context.signing(() =>
+      bundleSecrets(context.plan, run.secrets, { ...context, ...context.userSecrets })
+    );
     mask = createSecretMask(secrets, context.userSecrets.credentials);
     follower = new RunFollower({ node, mask, log, onFact, onEvent: context.onEvent });
     const resumable = new ResumableRun(context, {

@@ -107,6 +107,7 @@ async function createContext(events: ProgressEvent[]) {
     leave: never,
     reconnectSeconds: 600,
     upload: semaphore(1),
+    signing: semaphore(1),
     connecting: semaphore(1),
     onEvent: (event: ProgressEvent) => void events.push(event),
     onFact: () => Promise.resolve(),

@@ -81,6 +81,7 @@ export class ScriptRuns implements AsyncDisposable {
       files: options.ports.files,
       stopRuns: stopRuns.signal,
       upload: semaphore(options.concurrency),
+      signing: semaphore(1),
       connecting: semaphore(options.concurrency),
     };
     const runs = new ScriptRuns(options, {
