@@ -109,6 +109,9 @@ apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: systemd
 failCgroupV1: false
+# The disk of the machines is that of the host, which may have less than 15 % free.
+evictionHard: { memory.available: 100Mi, nodefs.available: 1Gi, imagefs.available: 1Gi }
+imageGCHighThresholdPercent: 100
 END
 }
 
