@@ -251,6 +251,9 @@ Deno.test("the launcher keeps who started a change, and the secrets' history aft
   assert.deepEqual(await run("a-renew-1", "true", "ann@one"), ["ann@one", "0a:0b:1"]);
   assert.deepEqual(await run("a-renew-2", "false", "bob@two"), ["bob@two", "0a:0b:1"]);
   assert.deepEqual(await run("a-verify-3", "true", "cy@three"), ["bob@two", "0a:0b:3"]);
+  for (const phase of ["stop-control-plane", "clean"]) {
+    assert.equal((await run(`a-${phase}-4`, "true", "cy@three"))[0], "bob@two");
+  }
   await node.shell(`cd /var/lib/hakube; echo '{"cut' | tee last-change.json secret-history`);
   assert.deepEqual(await kept(), [undefined, ""]);
 });

@@ -103,8 +103,8 @@ async function assertRefusals({ admin }: SnapshotCluster): Promise<void> {
   await Deno.writeFile(file, bytes);
   const commands: [string[], number, RegExp][] = [
     [["etcd", "restore", "damaged.db", "--confirm", "lab"], 4, /damaged/],
-    [restore.slice(0, 4), 2, /--confirm lab/],
-    [[...restore.slice(0, 5), "prod"], 2, /"prod" is not the name/],
+    [["etcd", "restore", "snapshot.db"], 2, /--confirm lab/],
+    [["etcd", "restore", "snapshot.db", "--confirm", "prod"], 2, /"prod" is not the name/],
     [["etcd", "snapshot", "snapshot.db"], 2, /exists/],
     [["etcd", "recover", "m0", "--confirm", "lab"], 7, /still has quorum: 3 of 3/],
     [["etcd", "recover", "w0", "--confirm", "lab"], 2, /is a worker/],

@@ -201,8 +201,8 @@ start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
   rm -f "$full" "$run/stop" # a request to stop may have arrived after the last run had ended
   write_after_run "$1" "$log"
   TZ=UTC printf '{"runId":"%s","scriptSha256":"%s","startedAt":"%(%FT%TZ)T","startedBy":"%s"}\n' "$1" "$2" -1 "$5" >"$current"
-  # The next plan names who changed the cluster last. `verify` changes nothing, and `clean` leaves no files.
-  if [[ ! $1 =~ -(verify|clean)- ]]; then printf '%s\n' "$(<"$current")" >"$last_change" || true; fi
+  # The next plan names who changed the cluster last. `verify` changes nothing, and a reset leaves no files.
+  if [[ ! $1 =~ -(verify|stop-control-plane|clean)- ]]; then printf '%s\n' "$(<"$current")" >"$last_change" || true; fi
   save_boot_script # before the run starts: a short run may have deleted the bundle by the next request
   if ! "start_with_$runner" "$1" "$log"; then
     umount --lazy "$bundle"
