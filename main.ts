@@ -8,6 +8,7 @@ import { terminalPrompter } from "./src/adapters/terminal_prompter.ts";
 import { type CliContext, endingSignals } from "./src/cli/cli_context.ts";
 import { runProgram } from "./src/cli/program.ts";
 import { processTerminal } from "./src/cli/output/terminal.ts";
+import { onSignals } from "./src/adapters/process_signals.ts";
 
 /** The entry point, and the only place that connects the program to the outside world. */
 
@@ -24,13 +25,7 @@ const context: CliContext = {
   openTerminal: processTerminal,
   readInput: (maxBytes) => readStream(Deno.stdin.readable, maxBytes),
   startedBy: () => `${Deno.env.get("USER") ?? "unknown"}@${hostname()}`,
-  onInterrupt: (handler) => {
-    const listeners = endingSignals.map((signal) => [signal, () => handler(signal)] as const);
-    for (const [signal, listener] of listeners) Deno.addSignalListener(signal, listener);
-    return () => {
-      for (const [signal, listener] of listeners) Deno.removeSignalListener(signal, listener);
-    };
-  },
+  onInterrupt: (handler) => onSignals(endingSignals, handler),
   exit: (code) => Deno.exit(code),
   environment: (name) => Deno.env.get(name),
 };

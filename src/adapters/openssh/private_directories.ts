@@ -1,5 +1,6 @@
 import type { Lock } from "../../ports.ts";
-import { denoFiles, tryLockFile } from "../deno_files.ts";
+import { denoFiles } from "../deno_files.ts";
+import { tryLockFile } from "../file_locks.ts";
 
 const prefix = "hakube-ssh-";
 
