@@ -164,6 +164,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/preflight_sources_test.ts": [...node, "curl", "gpg"],
   "tests/integration/signing_key_test.ts": ["gpg"],
   "tests/integration/swap_test.ts": node,
+  "tests/integration/every_write_test.ts": [...node],
   "tests/integration/file_system_test.ts": ["strace", ...node],
   "tests/integration/has_loaded_test.ts": [...node],
   "tests/integration/hidden_failures_test.ts": [...node, "openssl"],

@@ -2,82 +2,17 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { valueAt } from "../../src/definition/json_path.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { kubeadmMachine, memberList } from "../fakes/kubeadm_machine.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { memberList } from "../fakes/kubeadm_machine.ts";
 import { typingPrompter } from "../fakes/typing_prompter.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
 import { documentsIn } from "../json_documents.ts";
+import { adoptableCluster } from "../fakes/adoptable_cluster.ts";
 
 /** Tests `hakube adopt` with simulated nodes. */
 
 const adopt = ["adopt", "/other/cluster.json"];
 
-/** A cluster that answers like one of kubeadm, and a definition with only its first master. */
-async function kubeadmCluster(
-  machine: Parameters<typeof kubeadmMachine>[0] = {},
-  configuration: object = {},
-): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.install();
-  const pki = async (path: string) =>
-    new TextDecoder().decode(await cluster.files.read(`/site/assets/pki/${path}`));
-  const nodes = [...cluster.nodes.values()].map(({ definition }) => definition);
-  const { etcdVersion } = cluster.plan.definition;
-  const documents = {
-    cluster: stringify({
-      clusterName: "old",
-      controlPlaneEndpoint: "10.88.0.9:6443",
-      etcd: { local: { dataDir: "/var/lib/etcd" } },
-      networking: {
-        dnsDomain: "cluster.local",
-        podSubnet: "10.244.0.0/16",
-        serviceSubnet: "10.96.0.0/12",
-      },
-      ...configuration,
-    }),
-    kubelet: "cgroupDriver: systemd",
-    kubeProxy: "",
-  };
-  const items = [
-    ["kubeadm-config", { ClusterConfiguration: documents.cluster }],
-    ["kubelet-config", { kubelet: documents.kubelet }],
-  ].map(([name, data]) => ({ kind: "ConfigMap", metadata: { name }, data }));
-  cluster.answers = {
-    keys: {
-      kubernetesCA: await pki("kubernetes/ca.crt"),
-      kubernetesCAKey: await pki("kubernetes/ca.key"),
-      etcdCA: await pki("etcd/ca.pem"),
-      etcdCAKey: await pki("etcd/ca-key.pem"),
-      frontProxyCA: await pki("kubernetes/front-proxy-ca.crt"),
-      frontProxyCAKey: await pki("kubernetes/front-proxy-ca.key"),
-      serviceAccountKey: await pki("kubernetes/sa.key"),
-    },
-    adoption: kubeadmMachine({
-      etcdVersion: JSON.stringify({ etcdserver: etcdVersion }),
-      masters: "node/m0\nnode/m1\nnode/m2\n",
-      ...machine,
-    }),
-    settings: { manifests: "compared", controlPlane: "", given: "", network: "", ...documents },
-    stored: { objects: JSON.stringify({ items }), upgrading: "" },
-  };
-  const [first, ...others] = nodes.map(({ nodeName, privateIP }) => ({
-    nodeName,
-    privateIP,
-    sshHostKey: validHostKey,
-  }));
-  cluster.files.directories.set("/other", 0o755);
-  cluster.files.edit(
-    "/other/cluster.json",
-    JSON.stringify({
-      masters: [first],
-      workers: others,
-      ignorePreflight: ["sources", "etcd-disk", "load-balancer"],
-    }),
-  );
-  return cluster;
-}
-
 Deno.test("adopt asks once, moves etcd one master after another, then installs and changes settings", async () => {
-  const cluster = await kubeadmCluster();
+  const cluster = await adoptableCluster();
   const prompter = typingPrompter(["yes"]);
   const { code, stdout } = await cluster.run([...adopt, "--json"], { prompter });
   assert.equal(code, 0, stdout);
@@ -98,7 +33,7 @@ Deno.test("adopt asks once, moves etcd one master after another, then installs a
 });
 
 Deno.test("adopt --dry-run writes no file, and runs nothing", async () => {
-  const cluster = await kubeadmCluster();
+  const cluster = await adoptableCluster();
   const before = await cluster.files.read("/other/cluster.json");
   const { code, stderr } = await cluster.run([...adopt, "--dry-run"], {});
   assert.equal(code, 0, stderr);
@@ -110,24 +45,24 @@ Deno.test("adopt --dry-run writes no file, and runs nothing", async () => {
 
 Deno.test("adopt refuses a cluster before the first change", async () => {
   const command = ["etcd", "--quota-backend-bytes=8000000000"];
-  const otherEtcd = await kubeadmCluster({
+  const otherEtcd = await adoptableCluster({
     etcd: stringify({ metadata: { name: "etcd" }, spec: { containers: [{ command }] } }),
   });
-  const editedKubelet = await kubeadmCluster({ kubelet: "maxPods: 250" });
-  const otherKubelet = await kubeadmCluster();
+  const editedKubelet = await adoptableCluster({ kubelet: "maxPods: 250" });
+  const otherKubelet = await adoptableCluster();
   Object.assign(otherKubelet.nodes.get("w0") ?? {}, { kubernetesVersion: "1.35.0" });
-  const noSystemd = await kubeadmCluster();
+  const noSystemd = await adoptableCluster();
   noSystemd.machines = { systemd: false };
-  const addedFlag = await kubeadmCluster();
+  const addedFlag = await adoptableCluster();
   addedFlag.damages.add({ node: "m2", from: "compared", to: "-    - --v=5\ncompared" });
-  const changedFlag = await kubeadmCluster();
+  const changedFlag = await adoptableCluster();
   changedFlag.damages.add({
     node: "m1",
     from: "compared",
     to: "-    - --audit-log-maxage=1\ncompared",
   })
     .add({ node: "m1", from: /(?<=audit-log-maxage=)30/g, to: "1" });
-  const unreadable = await kubeadmCluster();
+  const unreadable = await adoptableCluster();
   Object.assign(unreadable.answers, { stored: { objects: "", upgrading: "" } });
   const cases = [
     [addedFlag, /would be lost\n.*m2: --v=5 in /],
@@ -147,7 +82,7 @@ Deno.test("adopt refuses a cluster before the first change", async () => {
 
 Deno.test("adopt refuses a master with two addresses before it writes a definition", async () => {
   const etcdMembers = memberList({ m0: "10.88.0.10", m1: "10.88.0.111", m2: "10.88.0.12" });
-  const cluster = await kubeadmCluster({ etcdMembers });
+  const cluster = await adoptableCluster({ etcdMembers });
   const { code, stderr } = await cluster.run([...adopt, "--yes"], {});
   assert.match(
     stderr,
@@ -165,7 +100,7 @@ Deno.test("adopt keeps OIDC and an own file with keys, and says what it leaves t
     ],
     extraVolumes: [{ name: "enc", hostPath: "/etc/enc", mountPath: "/etc/enc", readOnly: true }],
   };
-  const cluster = await kubeadmCluster({}, {
+  const cluster = await adoptableCluster({}, {
     apiServer: { ...apiServer, certSANs: ["127.0.0.1", "localhost"] },
   });
   const { code, stdout } = await cluster.run([...adopt, "--yes", "--json"], {});

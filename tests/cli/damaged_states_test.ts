@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import type { CommandUnknownOpts } from "@commander-js/extra-typings";
-import type { CommandContext } from "../../src/cli/cli_context.ts";
-import { buildProgram } from "../../src/cli/program.ts";
 import { rules } from "../../src/cluster/rules/rules.ts";
 import type { ClusterStatus } from "../../src/cluster/cluster_status.ts";
 import { exitCodes } from "../../src/errors.ts";
@@ -14,9 +11,9 @@ import {
   type Group,
   rulesWithoutRow,
 } from "../fakes/damaged_states.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { allCommands } from "../fakes/all_commands.ts";
 
 /**
  * Shows every damaged state to every command that logs in to a cluster, so that commands cannot disagree. This file has
@@ -73,18 +70,12 @@ const withoutColumn: Readonly<Record<string, string>> = {
   "etcd verify": "restores a file next to the cluster",
 };
 
-function commandsWithLogin(parent: CommandUnknownOpts, name = ""): string[] {
-  return parent.commands.flatMap((command) => {
-    const words = `${name} ${command.name()}`.trim();
-    const logsIn = command.options.some(({ long }) => long === "--ssh-transport");
-    return [...logsIn ? [words] : [], ...commandsWithLogin(command, words)];
-  });
-}
-
 Deno.test("the table of damaged states has every command that logs in", () => {
-  const program = buildProgram({ terminal: new FakeTerminal() } as unknown as CommandContext);
+  const withLogin = [...allCommands()].flatMap(([name, { options }]) =>
+    options.some(({ long }) => long === "--ssh-transport") ? [name] : []
+  );
   const known = Object.keys({ ...columns, ...withoutColumn });
-  assert.deepEqual(commandsWithLogin(program).filter((name) => !known.includes(name)), []);
+  assert.deepEqual(withLogin.filter((name) => !known.includes(name)), []);
   const named = damagedStates.flatMap(({ except = {} }) => Object.keys(except));
   assert.deepEqual(named.filter((name) => !(name in columns)), []);
 });

@@ -107,6 +107,8 @@ export class SimulatedCluster {
   readonly cordoned = new Set<string>();
   /** The run that fails. */
   failing: string | undefined;
+  /** What a run prints. */
+  output: (bundle: ReadonlyMap<string, string>) => string = () => "";
   /** What all machines report to the preflight checks. */
   machines: Partial<MachineFacts> = {};
   /** Other answers to requests about the state of the cluster. */
@@ -426,7 +428,7 @@ export class SimulatedCluster {
             command.endsWith(" hakube-pack") && this.runPackProgram
               ? await this.runPackProgram(nodeName, command)
               : channelTo(await start(nodeName, command), this.received),
-          interactive: () => Promise.reject(new Error("unexpected interactive shell")),
+          interactive: () => Promise.resolve({ code: 0, signal: undefined }),
           [Symbol.asyncDispose]: () => Promise.resolve(),
         });
       },
@@ -485,10 +487,11 @@ export class SimulatedCluster {
     const answer = async (bytes: Uint8Array): Promise<Output> => {
       // The bundle follows the request.
       if (new TextDecoder().decode(bytes).startsWith("start ")) return { pieces: [] };
-      const end = await this.#runScript(name, await unpack(bytes))
+      const bundle = await unpack(bytes);
+      const end = await this.#runScript(name, bundle)
         ? { event: "end", result: "success", exit: "0" }
         : { event: "end", result: "exit-code", exit: "1" };
-      return { pieces: [{ hakube: "started" }, "\x1e", end], isLast: true };
+      return { pieces: [{ hakube: "started" }, `${this.output(bundle)}\x1e`, end], isLast: true };
     };
     return { greeting, answer };
   }
