@@ -19,6 +19,7 @@ END
 program systemctl <<'END'
 case "$*" in
   'restart hakube-mirror')
+    mkdir -p /run/hakube-mirror
     setsid $(sed -n 's/^ExecStart=//p' /etc/systemd/system/hakube-mirror.service) >>/run/nginx.log 2>&1 </dev/null &
     date --utc >/run/started
     ;;

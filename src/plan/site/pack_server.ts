@@ -27,7 +27,7 @@ function configuration({ privateIP }: NodeDefinition): string {
   const names = [...manifestSuffixes.values()].map((suffix) => `$uri.${suffix}`);
   return `# Written by hakube.
 daemon off;
-pid /run/hakube-mirror.pid;
+pid /run/hakube-mirror/nginx.pid;
 error_log stderr;
 # Downloads get one processor at most. etcd runs here too.
 worker_processes 1;
@@ -75,9 +75,29 @@ RestartSec=2
 # etcd goes first.
 CPUWeight=20
 IOWeight=20
+# nginx starts as root to read its key. Its workers, which answer the requests, are an ordinary user.
+CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_KILL CAP_SETGID CAP_SETUID
+NoNewPrivileges=yes
+RuntimeDirectory=hakube-mirror
+ProtectSystem=strict
+ReadWritePaths=-/var/lib/nginx -/var/log/nginx
+InaccessiblePaths=-/etc/kubernetes -/etc/etcd -/var/lib/etcd -/var/lib/hakube -/run/containerd
 ProtectHome=yes
-ProtectSystem=full
-ReadOnlyPaths=${nodePaths.mirrorStore}
+PrivateTmp=yes
+PrivateDevices=yes
+ProtectClock=yes
+ProtectControlGroups=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+ProtectProc=invisible
+RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+LockPersonality=yes
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
 
 [Install]
 WantedBy=multi-user.target
