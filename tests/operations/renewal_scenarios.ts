@@ -36,7 +36,7 @@ async function renew(admin: Administrator, addMetric: AddMetric): Promise<void> 
   assertNothingLost(report);
   assert.deepEqual(report.failed, []);
   const again = await admin.hakube("certs", "renew", "--yes");
-  assert.match(again.stderr, /3 of 3 nodes ok, nothing changed/);
+  assert.match(again.stderr, /5 of 5 nodes ok, nothing changed/);
 }
 
 /** Makes all certificates expire within a day, as they would a year after the installation. */
