@@ -152,6 +152,25 @@ Deno.test("layerFindings() restricts each library to one folder", () => {
   assert.deepEqual(findingsIn("src/plan/b.ts", 'import "ssh2-other";'), []);
 });
 
+Deno.test("layerFindings() allows parsers only in src/formats", () => {
+  const parsers = [
+    'import { parse } from "yaml";',
+    'import * as yaml from "npm:yaml@2";',
+    'import { isMap, parseDocument as read } from "yaml";',
+    'await import("yaml");',
+    'import { parseTree } from "jsonc-parser";',
+    'import { extract } from "tar-stream";',
+    'import { gunzipSync } from "node:zlib";',
+    'JSON.parse("1");',
+    'new DecompressionStream("gzip");',
+  ];
+  for (const code of parsers) {
+    assert.deepEqual(findingsIn("src/formats/b.ts", code), []);
+    assert.match(findingsIn("src/cli/output/b.ts", code).join(), /^1 \[parsers\]/, code);
+  }
+  assert.deepEqual(findingsIn("src/plan/b.ts", 'import { isMap, type Lexer } from "yaml";'), []);
+});
+
 Deno.test("layerFindings() allows access to the outside only in adapters, cli and main", () => {
   const effects = [
     "Deno.exit(1);",

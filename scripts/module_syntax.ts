@@ -6,6 +6,8 @@ import { isName, isNode, type Node, nodesIn, position } from "./syntax_nodes.ts"
 export interface ImportSyntax {
   /** undefined if it is computed at run time. */
   readonly specifier: string | undefined;
+  /** The values that it takes, without types. `*` stands for the whole module. */
+  readonly values: readonly string[];
   readonly line: number;
 }
 
@@ -92,7 +94,15 @@ function importsOf(node: Node): ImportSyntax[] {
   const { source } = node;
   if (!importTypes.includes(node.type) || !isNode(source)) return [];
   const value = source["value"];
-  return [{ specifier: typeof value === "string" ? value : undefined, ...position(node) }];
+  const specifier = typeof value === "string" ? value : undefined;
+  return [{ specifier, values: importedValues(node), ...position(node) }];
+}
+
+function importedValues(node: Node): string[] {
+  if (node.type === "TSImportType" || node["importKind"] === "type") return [];
+  if (node.type !== "ImportDeclaration") return ["*"];
+  return (node["specifiers"] as Node[]).filter(({ importKind }) => importKind !== "type")
+    .map(({ imported }) => isName(imported) ? String(imported["name"]) : "*");
 }
 
 function namesOf(node: Node): NameSyntax[] {

@@ -1,12 +1,3 @@
-/** Parses JSON. @returns undefined when it is not valid */
-export function parseJson(content: Uint8Array | string): unknown {
-  try {
-    return JSON.parse(typeof content === "string" ? content : new TextDecoder().decode(content));
-  } catch {
-    return undefined;
-  }
-}
-
 /** Whether a JSON value is an object, not a list or null. */
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);

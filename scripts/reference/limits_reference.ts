@@ -1,33 +1,38 @@
 import { maxConfigSize } from "../../src/cli/session/user_secrets.ts";
+import { formatLimit, maxFileSize, maxHookSize } from "../../src/definition/limits.ts";
 import {
-  formatLimit,
   maxAliasValues,
+  maxArchiveEntries,
   maxDepth,
-  maxFileSize,
-  maxHookSize,
+  maxJsonValues,
   maxTokens,
-} from "../../src/definition/limits.ts";
+  maxUnpackedSize,
+} from "../../src/formats/limits.ts";
 import {
   inventoryFormat,
-  maxLevels,
   maxNodes,
   maxOutputs,
   type OutputFormat,
   terraformFormat,
 } from "../../src/importers/input_limits.ts";
+import { maxJsonLevels } from "../../src/formats/limits.ts";
 import { kubeconfigLimits } from "../../src/kubeconfig/kubeconfig_limits.ts";
 import { table } from "./markdown.ts";
 
 const size = formatLimit;
 const count = (number: number): string => number.toLocaleString("en-US");
 const ofImport = ({ maxMebibytes, maxValues }: OutputFormat): string =>
-  `${maxMebibytes} MiB, ${count(maxValues)} values, ${maxLevels} levels, ${count(maxNodes)} nodes`;
-const { mebibytes, tokens, aliases } = kubeconfigLimits;
+  `${maxMebibytes} MiB, ${count(maxValues)} values, ${maxJsonLevels} levels, ${
+    count(maxNodes)
+  } nodes`;
+const { mebibytes, tokens } = kubeconfigLimits;
 
 /** One row for each input. Import the constant that the code checks. */
 const limits: readonly (readonly [input: string, limit: string])[] = [
   ["definition", `${size(maxFileSize)}, ${count(maxTokens)} tokens, ${maxDepth} levels`],
   ["what aliases add", `${count(maxAliasValues)} keys and values, ${size(maxFileSize)} of text`],
+  ["JSON from a node or a server", `${count(maxJsonValues)} values, ${maxJsonLevels} levels`],
+  ["archive of a chart", `${size(maxUnpackedSize)} unpacked, ${count(maxArchiveEntries)} files`],
   ["each hook", size(maxHookSize)],
   ["each file with CAs", size(maxFileSize)],
   ["`hooks.cloudProviderConfig`", size(maxConfigSize)],
@@ -35,7 +40,7 @@ const limits: readonly (readonly [input: string, limit: string])[] = [
   ["`init --terraform`", `${ofImport(terraformFormat)}, ${count(maxOutputs)} outputs`],
   [
     "each kubeconfig",
-    `${mebibytes} MiB, ${count(tokens)} tokens, ${count(aliases)} aliases of a value`,
+    `${mebibytes} MiB, ${count(tokens)} tokens`,
   ],
 ];
 

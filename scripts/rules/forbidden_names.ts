@@ -5,6 +5,9 @@ export interface LibraryHome {
   readonly home: string;
 }
 
+/** The only folder that may call a parser, because its functions have the limits. */
+export const parsersHome = "src/formats/";
+
 /** Only one part of the program uses each of these libraries, so that it is easy to replace. */
 export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("commander|@commander-js/extra-typings"), home: "src/cli/" },
@@ -16,8 +19,29 @@ export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("diff"), home: "src/cli/output/" },
   { library: specifierPattern("age-encryption"), home: "src/assets/archive/" },
   { library: specifierPattern("@noble/ciphers"), home: "src/snapshots/" },
-  { library: specifierPattern("xz-decompress"), home: "src/pack/" },
+  { library: specifierPattern("xz-decompress"), home: parsersHome },
 ];
+
+/** What other folders may take from the libraries that can parse: ways to write, and to look at what was parsed. */
+const harmlessImports: readonly (readonly [library: RegExp, allowed: RegExp])[] = [
+  [specifierPattern("yaml"), /^(is[A-Z]\w+|visit|stringify|Document)$/],
+  [
+    specifierPattern("jsonc-parser"),
+    /^(applyEdits|createScanner|findNodeAtLocation|printParseErrorCode|stripComments)$/,
+  ],
+  [specifierPattern("tar-stream"), /^pack$/],
+  [specifierPattern("(?:node:)?zlib"), /^gzipSync$/],
+];
+
+/** Whether an imported value can read YAML, JSON or an archive. */
+export function isParserImport(specifier: string, value: string): boolean {
+  return harmlessImports.some(([library, allowed]) =>
+    library.test(specifier) && !allowed.test(value)
+  );
+}
+
+/** The global names that can do the same. */
+export const parserNames: readonly string[] = ["JSON.parse", "DecompressionStream"];
 
 function specifierPattern(library: string): RegExp {
   return new RegExp(`^(?:npm:/?)?(?:${library})(?:[@/]|$)`);

@@ -2,7 +2,14 @@ import { posix } from "node:path";
 import type { Finding } from "../finding.ts";
 import { type ModuleSyntax, parseModule } from "../module_syntax.ts";
 import { isTest, type SourceFile } from "../source_file.ts";
-import { forbiddenName, isIoModule, libraryHomes } from "./forbidden_names.ts";
+import {
+  forbiddenName,
+  isIoModule,
+  isParserImport,
+  libraryHomes,
+  parserNames,
+  parsersHome,
+} from "./forbidden_names.ts";
 
 /**
  * The program from the bottom up. A room is a folder, or a few files. It may import itself and every room on a lower
@@ -24,7 +31,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
       "version",
     ].map((name) => `src/${name}.ts`),
   },
-  { catalog: ["src/catalog/"] },
+  { catalog: ["src/catalog/"], formats: [parsersHome] },
   { definition: ["src/definition/"] },
   { plan: ["src/plan/"] },
   { assets: ["src/assets/"] },
@@ -101,6 +108,7 @@ function moduleFindings({ path, room, syntax }: Module): Finding[] {
     ...importFindings(path, room, syntax, report),
     ...nameFindings(room, syntax, report),
     ...exportFindings(syntax, report),
+    ...path.startsWith(parsersHome) ? [] : parserFindings(syntax, report),
   ];
 }
 
@@ -170,6 +178,17 @@ function nameFindings(room: Room, { names }: ModuleSyntax, report: Report): Find
     const reason = forbiddenName(name, isPure);
     return reason === undefined ? [] : [report(line, "effects", `${room.name} ${reason}: ${name}`)];
   });
+}
+
+function parserFindings({ imports, names }: ModuleSyntax, report: Report): Finding[] {
+  const imported = imports.flatMap(({ specifier = "", values, line }) =>
+    values.filter((value) => isParserImport(specifier, value))
+      .map((value) => ({ name: `${value} of ${specifier}`, line }))
+  );
+  return [...imported, ...names.filter(({ name }) => parserNames.includes(name))]
+    .map(({ name, line }) =>
+      report(line, "parsers", `only ${parsersHome} uses ${name}: call its readers`)
+    );
 }
 
 function exportFindings({ defaultExport, reExport }: ModuleSyntax, report: Report): Finding[] {

@@ -1,10 +1,6 @@
 import { Buffer } from "node:buffer";
-import { gunzipSync } from "node:zlib";
-import { extract } from "tar-stream";
 import { sha256 } from "./digest.ts";
-
-/** In bytes. Helm refuses a chart with more than 100 MiB. A small archive can unpack to gigabytes. */
-const maxUnpackedSize = 100 * 2 ** 20;
+import { unpackTgz } from "../formats/read_archive.ts";
 
 /**
  * Describes a binary file of an add-on, so that a diff can show what changes in it. An archive becomes the text of its
@@ -23,21 +19,12 @@ function summary(bytes: Uint8Array): string {
 }
 
 async function archiveText(bytes: Uint8Array): Promise<string> {
-  const tar = gunzipSync(bytes, { maxOutputLength: maxUnpackedSize });
-  const archive = extract();
-  archive.end(tar);
   const texts: string[] = [];
-  for await (const entry of archive) {
-    if (entry.header.type !== "file") {
-      entry.resume();
-      continue;
-    }
-    const content = Buffer.concat(await Array.fromAsync(entry as AsyncIterable<Uint8Array>));
+  for (const { header, bytes: content } of await unpackTgz(bytes)) {
+    if (header.type !== "file") continue;
     const text = content.includes(0) ? summary(content) : content.toString();
     // Each line has the name of its file, because a diff shows only a few lines around a change.
-    const lines = text.replace(/\n$/, "").split("\n").map((line) =>
-      `${entry.header.name}: ${line}\n`
-    );
+    const lines = text.replace(/\n$/, "").split("\n").map((line) => `${header.name}: ${line}\n`);
     texts.push(lines.join(""));
   }
   return texts.join("");

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { Versions } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";

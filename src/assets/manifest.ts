@@ -1,7 +1,8 @@
 import { join, posix } from "node:path";
 import { z } from "zod";
 import { AssetsError } from "../errors.ts";
-import { parseJson, sortKeys } from "../json.ts";
+import { sortKeys } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
 import { assertNotNewer, versionsSchema } from "./versions.ts";

@@ -34,6 +34,7 @@ import { errorAt, type Finding, limitProblems, maxProblems, toProblem } from "./
 import { toPointer } from "./json_path.ts";
 import type { ParsedDefinition } from "./parse_definition.ts";
 import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./schema_findings.ts";
+import { whenApplied } from "./checks/when_applied.ts";
 
 /** A valid definition and its warnings. */
 export interface CheckedDefinition {
@@ -164,7 +165,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkDirectories(draft),
     ...checkHooks(draft, facts),
     ...checkAddons(draft, facts),
-    ...checkEncoding(draft),
+    ...checkEncoding(draft).map((error) => whenApplied(error, facts)),
     ...checkCloud(draft, facts),
     ...checkNetworkProvider(draft, facts),
     ...checkLoadBalancer(draft),

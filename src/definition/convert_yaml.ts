@@ -7,7 +7,8 @@ import {
   type ParsedNode,
   type Scalar,
 } from "yaml";
-import { formatLimit, maxAliasValues, maxDepth, maxFileSize } from "./limits.ts";
+import { formatLimit, maxFileSize } from "./limits.ts";
+import { maxAliasValues, maxDepth } from "../formats/limits.ts";
 import { quote } from "../text.ts";
 import { closestMatch } from "./suggest.ts";
 import { type SyntaxError, type SyntaxTree, tooDeep, type TreeNode } from "./syntax_tree.ts";

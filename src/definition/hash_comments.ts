@@ -1,5 +1,5 @@
 import { createScanner } from "jsonc-parser";
-import { endOfFile, unknownToken } from "./jsonc_tokens.ts";
+import { endOfFile, unknownToken } from "../formats/jsonc_tokens.ts";
 
 /** Turns comments that start with `#`, as in YAML, into `//` comments. */
 export function hashCommentsToJsonc(text: string): { text: string; count: number } {

@@ -1,6 +1,7 @@
 import { createScanner } from "jsonc-parser";
-import { parseDocument, visit } from "yaml";
-import { blockComment, endOfFile, lineComment } from "./jsonc_tokens.ts";
+import { visit } from "yaml";
+import { blockComment, endOfFile, lineComment } from "../formats/jsonc_tokens.ts";
+import { parseYamlSyntax } from "../formats/yaml_syntax.ts";
 
 /** Longer lists and objects get one line per entry. */
 const maxLineLength = 90;
@@ -9,7 +10,10 @@ const maxLineLength = 90;
 export function jsoncToYaml(text: string): string {
   // JSON is YAML, apart from its comments.
   const json = hashComments(text);
-  const document = parseDocument(json, { schema: "core", compat: "yaml-1.1" });
+  const [document] = parseYamlSyntax(json).documents ?? [];
+  if (document === undefined) throw new Error("the JSON is empty or too large");
+  // Text that YAML 1.1 would read as another type keeps its quotes.
+  document.setSchema("1.2", { compat: "yaml-1.1" });
   visit(document, {
     Collection(_key, node) {
       const [start, end] = node.range ?? [0, 0];

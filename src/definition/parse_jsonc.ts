@@ -1,17 +1,11 @@
-import {
-  createScanner,
-  type ParseError,
-  parseTree,
-  printParseErrorCode,
-  stripComments,
-} from "jsonc-parser";
+import { createScanner, type ParseError, printParseErrorCode, stripComments } from "jsonc-parser";
 import { maxProblems } from "./finding.ts";
 import { blankHashComments } from "./hash_comments.ts";
-import { closeBrace, closeBracket, endOfFile, openBrace, openBracket } from "./jsonc_tokens.ts";
-import { maxDepth, maxTokens } from "./limits.ts";
+import { openBrace, openBracket } from "../formats/jsonc_tokens.ts";
 import { quote } from "../text.ts";
 import { type SyntaxError, type SyntaxTree, tooDeep, tooManyTokens } from "./syntax_tree.ts";
 import { straightenJson } from "./typography.ts";
+import { findJsonExcess, parseJsonSyntax } from "../formats/read_json.ts";
 
 /** A message that starts with "expected" is followed by what was found instead. */
 const parserMessages: Readonly<Record<string, string>> = {
@@ -35,12 +29,13 @@ const parserMessages: Readonly<Record<string, string>> = {
 
 /** Parses JSON with comments and trailing commas. */
 export function parseJsonc(text: string): SyntaxTree {
-  const rejected = checkSize(text);
-  if (rejected !== undefined) return rejected;
+  const excess = findJsonExcess(text);
+  if (excess !== undefined) {
+    return (excess.of === "levels" ? tooDeep : tooManyTokens)(excess.offset);
+  }
   const { text: straight, errors: typography } = straightenJson(withoutMark(text));
   const { text: json, first } = blankHashComments(straight);
-  const reported: ParseError[] = [];
-  const root = parseTree(json, reported, { allowTrailingComma: true });
+  const { root, errors: reported } = parseJsonSyntax(json);
   // If the end of the text is missing, the parser reports every open brace at the same offset.
   const errors = reported.filter(({ offset }, index) => offset !== reported[index - 1]?.offset)
     .map((error, index) => ({
@@ -94,18 +89,4 @@ function withoutMark(text: string): string {
 export function isJson(text: string): boolean {
   const first: number = createScanner(withoutMark(text), true).scan();
   return first === openBrace || first === openBracket;
-}
-
-/** Rejects texts that would exhaust the stack or the memory of the parser. */
-function checkSize(text: string): SyntaxTree | undefined {
-  const scanner = createScanner(text, true);
-  let depth = 0;
-  for (let tokens = 0; tokens < maxTokens; tokens++) {
-    const token: number = scanner.scan();
-    if (token === endOfFile) return undefined;
-    if (token === openBrace || token === openBracket) depth++;
-    else if (token === closeBrace || token === closeBracket) depth = Math.max(0, depth - 1);
-    if (depth > maxDepth) return tooDeep(scanner.getTokenOffset());
-  }
-  return tooManyTokens(scanner.getTokenOffset());
 }

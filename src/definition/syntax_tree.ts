@@ -2,7 +2,8 @@ import type { Node } from "jsonc-parser";
 import type { Problem } from "../errors.ts";
 import { maxProblems, type Position } from "./finding.ts";
 import { type JsonPath, toPointer } from "./json_path.ts";
-import { formatLimit, maxDepth, maxFileSize, maxTokens } from "./limits.ts";
+import { formatLimit, maxFileSize } from "./limits.ts";
+import { maxDepth, maxTokens } from "../formats/limits.ts";
 import { quote } from "../text.ts";
 
 /** The syntax tree of a definition. JSON and YAML have the same one. */

@@ -1,5 +1,5 @@
 import { createScanner } from "jsonc-parser";
-import { endOfFile, unknownToken } from "./jsonc_tokens.ts";
+import { endOfFile, unknownToken } from "../formats/jsonc_tokens.ts";
 import type { SyntaxError } from "./syntax_tree.ts";
 
 /** What word processors, chats and web pages put in place of spaces and quotes. */

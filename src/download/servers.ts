@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
 import { isLoopback } from "../definition/image_name.ts";
 import { quote } from "../text.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { Credentials } from "../plan/site/mirror_access.ts";
 import { bypassesProxy, noProxy } from "../plan/site/proxy.ts";
 import { HttpFailure, type HttpResponse, type Ports } from "../ports.ts";

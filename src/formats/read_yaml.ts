@@ -1,58 +1,166 @@
-import { type Document, isScalar, Lexer, LineCounter, parseAllDocuments, visit } from "yaml";
-import { maxDepth, maxTokens } from "./limits.ts";
+import { type Document, isAlias, isScalar, isSeq, type ParsedNode, type YAMLMap } from "yaml";
+import { isObject } from "../json.ts";
+import { maxAliasText, maxAliasValues, maxDepth } from "./limits.ts";
+import { parseYamlSyntax, withLineFeeds, yamlCauses, type YamlOptions } from "./yaml_syntax.ts";
 
 /** The documents that are not empty, or the end of a sentence about the text. It never quotes the text, which may be secret. */
 export type YamlContent =
-  | { readonly documents: readonly unknown[]; readonly problem?: undefined }
-  | { readonly documents?: undefined; readonly problem: string };
-
-/**
- * Reads YAML that other people or a node have written. The time grows only with the length of the text, and code can
- * recurse into the result safely.
- */
-export function readYaml(text: string, tokens = maxTokens): YamlContent {
-  if (!new Lexer().lex(text).drop(tokens).next().done) {
-    return { problem: `has more than ${tokens} YAML tokens` };
+  | {
+    readonly documents: readonly unknown[];
+    /** The line in which each document starts. */
+    readonly lines: readonly number[];
+    readonly problem?: undefined;
+    readonly kind?: undefined;
   }
-  const lineCounter = new LineCounter();
-  const parsed = parseAllDocuments(text, {
-    lineCounter,
-    logLevel: "silent",
-    prettyErrors: false,
-    resolveKnownTags: false,
-    // The parser would compare each key with all others.
-    uniqueKeys: false,
-  });
+  | {
+    readonly documents?: undefined;
+    readonly lines?: undefined;
+    readonly problem: string;
+    /** `strict`: the specification forbids it, but Go's library may accept it. */
+    readonly kind: "invalid" | "duplicate-key" | "too-large" | "strict";
+  };
+
+/** Reads YAML into plain values. Code can recurse into them safely. */
+export function readYaml(original: string, options: YamlOptions = {}): YamlContent {
+  const text = withLineFeeds(original, options);
+  const lineAt = lineCounter(text);
+  const { documents: parsed, excess } = parseYamlSyntax(text, options);
+  if (excess !== undefined) {
+    const unit = excess.of === "tokens" ? "YAML tokens" : excess.of;
+    return { problem: `has more than ${excess.limit} ${unit}`, kind: "too-large" };
+  }
+  const [values, documents, lines] = [new YamlValues(), [] as unknown[], [] as number[]];
   try {
-    const [offset] = parsed.flatMap((one) => one.errors[0]?.pos[0] ?? repeatedKeys(one));
-    if (offset !== undefined) {
-      return { problem: `is not valid YAML in line ${lineCounter.linePos(offset).line}` };
+    for (const document of parsed) {
+      assertNoError(document, text);
+      const value = values.ofDocument(document);
+      if (value === null) continue;
+      documents.push(value);
+      lines.push(lineAt(document.contents?.range[0] ?? 0));
     }
-    const documents = parsed.map((one): unknown => one.toJS()).filter((one) => one !== null);
-    return documents.some((one) => isDeeperThan(maxDepth, one))
-      ? { problem: `has more than ${maxDepth} levels, or an alias in its own anchor` }
-      : { documents };
-  } catch {
-    return { problem: "has an alias without an anchor, or too many aliases" };
+    return { documents, lines };
+  } catch (error) {
+    if (!(error instanceof YamlProblem)) throw error;
+    const problem = `is not valid YAML in line ${lineAt(error.offset)}: ${error.message}`;
+    return { problem, kind: error.kind };
   }
 }
 
-/** @returns their offsets */
-function repeatedKeys(document: Document.Parsed): number[] {
-  const offsets: number[] = [];
-  visit(document, {
-    Map(_, { items }) {
-      const seen = new Set<unknown>();
-      for (const key of items.map(({ key }) => key).filter(isScalar)) {
-        if (seen.has(key.value)) offsets.push(key.range?.[0] ?? 0);
-        seen.add(key.value);
-      }
-    },
-  });
-  return offsets;
+/** Converts a document from `parseYamlSyntax()`. Of equal keys, the last one wins. */
+export function documentValue(
+  document: Document.Parsed | undefined,
+): { readonly value?: unknown; readonly problem?: string } {
+  try {
+    return { value: document && new YamlValues(true).ofDocument(document) };
+  } catch (error) {
+    if (error instanceof YamlProblem) return { problem: error.message };
+    throw error;
+  }
 }
 
-function isDeeperThan(levels: number, value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  return levels === 0 || Object.values(value).some((one) => isDeeperThan(levels - 1, one));
+class YamlProblem extends Error {
+  constructor(
+    readonly offset: number,
+    cause: string,
+    readonly kind: NonNullable<YamlContent["kind"]> = "invalid",
+  ) {
+    super(cause);
+  }
+}
+
+function assertNoError({ errors: [error] }: Document.Parsed, text: string): void {
+  if (error === undefined) return;
+  const { code, message, pos: [offset] } = error;
+  if (code === "RESOURCE_EXHAUSTION") throw new YamlProblem(offset, tooDeep, "too-large");
+  // Go's library accepts any indentation inside of quotes and brackets.
+  const isStrict = /^Missing closing|sufficiently indented/.test(message) &&
+    /["'\]}]/.test(text.slice(offset));
+  const cause = yamlCauses[code] ?? "check the indentation and the quotes";
+  throw new YamlProblem(offset, cause, isStrict ? "strict" : "invalid");
+}
+
+const tooDeep = `it has more than ${maxDepth} levels`;
+
+/** The library's own conversion searches the document for each alias, which takes quadratic time. */
+class YamlValues {
+  /** An anchor has no value while it is being converted. */
+  readonly #anchors = new Map<string, { value?: unknown }>();
+  readonly #added = { values: 0, characters: 0 };
+
+  constructor(readonly allowsDuplicates = false) {}
+
+  ofDocument({ contents }: Document.Parsed): unknown {
+    this.#anchors.clear();
+    return this.#convert(contents, 1);
+  }
+
+  #convert(node: ParsedNode | null, depth: number): unknown {
+    if (node === null) return null;
+    const [offset] = node.range;
+    if (isAlias(node)) return this.#alias(node.source, depth, offset);
+    if (depth > maxDepth && !isScalar(node)) throw new YamlProblem(offset, tooDeep, "too-large");
+    const anchored: { value?: unknown } = {};
+    if (node.anchor !== undefined) this.#anchors.set(node.anchor, anchored);
+    return anchored.value = isScalar(node)
+      ? node.value ?? null
+      : isSeq(node)
+      ? node.items.map((item) => this.#convert(item, depth + 1))
+      : this.#object(node, depth);
+  }
+
+  /** Own keys win over merged ones, and an earlier object over a later one: https://yaml.org/type/merge.html */
+  #object({ items }: YAMLMap.Parsed, depth: number): object {
+    const [own, merged] = [new Map<string, unknown>(), new Map<string, unknown>()];
+    for (const { key, value } of items) {
+      const [offset] = key.range;
+      const [name, item] = [this.#convert(key, depth + 1), this.#convert(value, depth + 1)];
+      if (isScalar(key) && key.type === "PLAIN" && key.source === "<<") {
+        for (const object of [item].flat()) {
+          if (!isObject(object)) throw new YamlProblem(offset, '"<<" can only merge objects');
+          for (const entry of Object.entries(object)) {
+            if (!merged.has(entry[0])) merged.set(...entry);
+          }
+        }
+      } else if (typeof name === "object" && name !== null) {
+        throw new YamlProblem(offset, 'put text that starts with "[" or "{" in quotes');
+      } else if (own.has(String(name)) && !this.allowsDuplicates) {
+        throw new YamlProblem(offset, "the object has this key twice", "duplicate-key");
+      } else own.set(String(name), item);
+    }
+    return Object.fromEntries([...merged, ...own]);
+  }
+
+  #alias(name: string, depth: number, offset: number): unknown {
+    const anchored = this.#anchors.get(name);
+    if (anchored?.value !== undefined) {
+      this.#count(anchored.value, depth, offset);
+      return anchored.value;
+    }
+    const cause = anchored === undefined
+      ? 'an alias has no anchor; put text that starts with "*" in quotes'
+      : "an alias is inside its own anchor";
+    throw new YamlProblem(offset, cause);
+  }
+
+  /** Counts what an alias adds, and stops at the first limit. */
+  #count(value: unknown, depth: number, offset: number): void {
+    if (typeof value === "string") this.#added.characters += value.length;
+    if (++this.#added.values > maxAliasValues || this.#added.characters > maxAliasText) {
+      throw new YamlProblem(offset, "its aliases repeat too much", "too-large");
+    }
+    if (typeof value !== "object" || value === null) return;
+    if (depth > maxDepth) throw new YamlProblem(offset, tooDeep, "too-large");
+    for (const item of Array.isArray(value) ? value : Object.entries(value).flat()) {
+      this.#count(item, depth + 1, offset);
+    }
+  }
+}
+
+/** @returns a function that finds the line of an offset. It must get the offsets in rising order */
+function lineCounter(text: string): (offset: number) => number {
+  let [line, next] = [1, text.indexOf("\n")];
+  return (offset) => {
+    for (; next >= 0 && next < offset; next = text.indexOf("\n", next + 1)) line++;
+    return line;
+  };
 }

@@ -25,9 +25,6 @@ export const terraformFormat: OutputFormat = {
   maxValues: 500_000,
 };
 
-/** Deeper values could exhaust the stack. */
-export const maxLevels = 100;
-
 /** The largest range for pods has room for this many. */
 export const maxNodes = 65_536;
 

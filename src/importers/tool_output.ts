@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
 import { stripComments } from "jsonc-parser";
 import { UsageError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { measureJson, parseJson } from "../formats/read_json.ts";
 import type { Files } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
-import { limitError, maxLevels, type OutputFormat } from "./input_limits.ts";
+import { limitError, type OutputFormat } from "./input_limits.ts";
 
 interface InputPorts {
   readonly files: Pick<Files, "stat" | "readChunks">;
@@ -52,7 +52,8 @@ type Parsed = { readonly value: unknown; readonly reason: string | undefined };
  */
 export function parseToolOutput(text: string, source: string, format: OutputFormat): Parsed {
   const json = text.length <= maxEditedLength ? stripComments(text, " ").trim() : text.trim();
-  const isComplete = assertLimits(json, source, format);
+  const { excess, isComplete } = measureJson(json, format.maxValues);
+  if (excess !== undefined) throw limitError(source, excess);
   const value = isComplete ? parseJson(json) : undefined;
   return { value, reason: value === undefined ? whyInvalid(json, isComplete) : undefined };
 }
@@ -69,36 +70,4 @@ function whyInvalid(text: string, isComplete: boolean): string {
   return /^\}\r?\n\s{0,9}\S/m.test(text)
     ? "it has other text after the JSON"
     : "the JSON is invalid";
-}
-
-/**
- * Counts before anything is parsed, because a parser would need gigabytes for millions of values.
- * @returns whether all brackets are closed
- * @throws UsageError
- */
-function assertLimits(json: string, source: string, { maxValues }: OutputFormat): boolean {
-  let level = 0;
-  let values = 0;
-  const structure = /["[\]{},]/g;
-  while (structure.test(json)) {
-    const character = json[structure.lastIndex - 1];
-    if (character === '"') structure.lastIndex = endOfString(json, structure.lastIndex);
-    else if (character === "]" || character === "}") level--;
-    else {
-      if (character !== ",") level++;
-      if (level > maxLevels) throw limitError(source, `${maxLevels} levels`);
-      if (++values > maxValues) throw limitError(source, `${maxValues} values`);
-    }
-    if (level < 0) break;
-  }
-  return level <= 0;
-}
-
-/** @returns the position after the closing quote */
-function endOfString(json: string, start: number): number {
-  for (let at = start; at < json.length; at++) {
-    if (json[at] === '"') return at + 1;
-    if (json[at] === "\\") at++;
-  }
-  return json.length;
 }

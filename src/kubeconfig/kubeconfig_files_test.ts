@@ -118,10 +118,11 @@ const refused: readonly (readonly [text: string, cause: RegExp])[] = [
   ],
   ["users: *secret", /an alias/],
   ["a: &a [*a]", /an alias/],
-  [`a0: &a0 x\n${bomb.join("")}`, /more than 1000 times/],
+  [`a0: &a0 x\n${bomb.join("")}`, /aliases repeat too much/],
   ["users:\n- name: admin@lab\n  user: &a {}\n- user: *a\n", /without changing other entries/],
   ["#".repeat(8 * 2 ** 20 + 1), /the limit is 8 MiB/],
-  ["[".repeat(2 ** 20), /the limit is 300000 YAML tokens/],
+  ["[".repeat(2 ** 20), /the limit is 64 levels/],
+  ["- a\n".repeat(2 ** 17), /the limit is 300000 YAML tokens/],
 ];
 
 Deno.test("mergeIntoFile() names the cause of a refusal, but no value", async () => {

@@ -1,8 +1,10 @@
-import { type Document, Lexer, LineCounter, parseAllDocuments, type Tags } from "yaml";
+import type { Document } from "yaml";
 import { z } from "zod";
 import { quote } from "../text.ts";
 import { UsageError } from "../errors.ts";
 import { kubeconfigLimits } from "./kubeconfig_limits.ts";
+import { parseYamlSyntax, withLineFeeds } from "../formats/yaml_syntax.ts";
+import { documentValue } from "../formats/read_yaml.ts";
 
 /** The key that has the settings, in the entries of each list. */
 export const entryKeys = { clusters: "cluster", users: "user", contexts: "context" } as const;
@@ -51,19 +53,21 @@ export interface ParsedKubeconfig {
  * @throws UsageError without the text of the file, because it contains secrets
  */
 export function parseKubeconfig(text: string, path: string): ParsedKubeconfig {
-  // All these end a line for kubectl. The offsets stay the same.
-  const source = text.replace(/\r(?!\n)|[\x85\u2028\u2029]/g, "\n");
-  if (!new Lexer().lex(source).drop(kubeconfigLimits.tokens).next().done) {
-    throw tooLarge(path, `${kubeconfigLimits.tokens} YAML tokens`);
+  const options = { rules: "kubernetes", tokens: kubeconfigLimits.tokens } as const;
+  const { documents, excess } = parseYamlSyntax(text, options);
+  if (excess !== undefined) {
+    throw tooLarge(path, `${excess.limit} ${excess.of === "tokens" ? "YAML tokens" : excess.of}`);
   }
-  const lineCounter = new LineCounter();
-  const [document] = parseAllDocuments(source, { ...kubectlRules, lineCounter });
+  const [document] = documents;
   const [error] = document?.errors ?? [];
   if (error !== undefined) {
     const cause = error.code === "TAB_AS_INDENT" ? "is indented with a tab" : "is not valid YAML";
-    throw invalidKubeconfig(path, `line ${lineCounter.linePos(error.pos[0]).line} ${cause}`);
+    const line = withLineFeeds(text, options).slice(0, error.pos[0]).split("\n").length;
+    throw invalidKubeconfig(path, `line ${line} ${cause}`);
   }
-  const data = plainData(document, path) ?? {};
+  const { value, problem } = documentValue(document);
+  if (problem !== undefined) throw invalidKubeconfig(path, problem);
+  const data = (value ?? {}) as KubeconfigData;
   const [issue] = kubeconfigSchema.safeParse(data).error?.issues ?? [];
   if (issue === undefined) return { path, text, document, data };
   const place = z.core.toDotPath(issue.path) || "the whole file";
@@ -79,31 +83,6 @@ function describeIssue(issue: z.core.$ZodIssue): string {
     string: "text",
   };
   return `must be ${types[issue.expected] ?? "a map"}`;
-}
-
-const kubectlRules = {
-  schema: "yaml-1.1",
-  // Dates, and numbers such as 1:30, are text for kubectl.
-  customTags: (tags: Tags): Tags =>
-    tags.filter((tag) =>
-      typeof tag === "string" ||
-      (tag.format !== "TIME" && !/:(timestamp|binary|omap|pairs|set)$/.test(tag.tag))
-    ),
-  uniqueKeys: false,
-  prettyErrors: false,
-  logLevel: "error",
-} as const;
-
-function plainData(document: Document | undefined, path: string): KubeconfigData | undefined {
-  try {
-    const data = document?.toJS({ maxAliasCount: kubeconfigLimits.aliases });
-    // Fails if an alias is a part of its own anchor.
-    JSON.stringify(data);
-    return data;
-  } catch {
-    const limit = `repeats a value more than ${kubeconfigLimits.aliases} times`;
-    throw invalidKubeconfig(path, `an alias (*) or a merge key (<<) is wrong, or ${limit}`);
-  }
 }
 
 export const otherFileHint =

@@ -28,8 +28,6 @@ export interface Operation {
   readonly rescues?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
   readonly installsKeys?: boolean;
-  /** Nodes may download something, so it needs the logins for mirrors. Boot scripts and settings always do. */
-  readonly downloads?: boolean;
   /** Only then does it need the secret files of add-ons. */
   readonly appliesAddons?: boolean;
   /** The user needs no warning about certificates that expire. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { PreconditionError } from "../errors.ts";
-import { isObject, parseJson } from "../json.ts";
+import { isObject } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import { type LoadedPart, textPart } from "./parts.ts";
 
 /** The name of the index. It is the first entry of the tar file, so a reader can refuse a file without reading on. */

@@ -30,6 +30,8 @@ import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import type { Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import { mirrorLoginText } from "./mirror_login.ts";
+import { type HakubeError } from "../errors.ts";
+import { type SecretFile } from "../plan/secret_files.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
 export interface RunSettings {
@@ -99,6 +101,22 @@ export interface UserSecrets {
   readonly cloudConfig?: Uint8Array | undefined;
   /** The secret files of add-ons, by name of the add-on. */
   readonly addonFiles?: ReadonlyMap<string, Uint8Array> | undefined;
+  /** The files that are missing or broken. */
+  readonly unusable?: readonly UnusableSecret[];
+}
+
+/** A secret file that hakube could not read. Code that needs it throws the error. */
+export interface UnusableSecret extends SecretFile {
+  /** Its path on this computer. */
+  readonly file: string;
+  readonly error: HakubeError;
+}
+
+/** Whether hakube has the user's file from which a secret comes, if there is one. */
+export function isAvailable({ source }: PlannedSecret, secrets: UserSecrets): boolean {
+  if (source.kind === "addon-file") return secrets.addonFiles?.has(source.addon) ?? false;
+  if (source.kind === "cloud-config") return secrets.cloudConfig !== undefined;
+  return !("credentialsFile" in source) || secrets.credentials.has(source.credentialsFile);
 }
 
 export interface SecretSources extends UserSecrets {
@@ -199,13 +217,15 @@ function wasRead(bytes: Uint8Array | undefined, what: string): Uint8Array {
   return bytes;
 }
 
-function findCredentials(
+/** @throws UsageError if the file is missing or broken */
+export function findCredentials(
   { credentialsFile }: { readonly credentialsFile: string },
-  { credentials }: SecretSources,
+  { credentials, unusable = [] }: UserSecrets,
 ): Credentials {
   const found = credentials.get(credentialsFile);
-  if (found === undefined) throw new Error(`the login in ${credentialsFile} was not read`);
-  return found;
+  if (found !== undefined) return found;
+  throw unusable.find(({ reference }) => reference === credentialsFile)?.error ??
+    new Error(`the login in ${credentialsFile} was not read`);
 }
 
 function encode(text: string): Uint8Array {

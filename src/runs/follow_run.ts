@@ -2,7 +2,7 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import { formatCount } from "../text.ts";
 import { AssetsError, HakubeError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { FileAppender, Files } from "../ports.ts";
 import { cleanLine } from "../safe_text.ts";
 import type { OnFact, OnProgress } from "./run_events.ts";

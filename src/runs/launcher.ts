@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { ConnectionError, PreconditionError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { SshChannel, SshConnection } from "../ports.ts";
 import type { Bundle } from "./bundle.ts";
 import { type LineReader, type RemoteSession, startAsRoot, withTimeout } from "./remote_script.ts";

@@ -5,10 +5,9 @@ import { sha256 } from "../assets/digest.ts";
 import { withDeadline } from "../deadline.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
-import { addonSecrets } from "../plan/addons/addon_secrets.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import { isIssuedPerRun } from "../plan/plan_secrets.ts";
-import { bundleSecrets, type SecretSources } from "./bundle.ts";
+import { bundleSecrets, isAvailable, type SecretSources } from "./bundle.ts";
 import { type RunOutput, RunOutputParser } from "./follow_run.ts";
 import type { LauncherSession, NodeFacts } from "./launcher.ts";
 import { createSecretMask, type SecretMask } from "./secret_mask.ts";
@@ -69,13 +68,9 @@ export async function createNodeMask(
   },
 ): Promise<SecretMask> {
   const { secrets } = getNodePlan(plan, node.nodeName);
-  const { credentials, cloudConfig } = sources;
-  const kept = [...secrets, ...addonSecrets(plan.definition)].filter(({ source }) => {
-    if (source.kind === "addon-file") return sources.addonFiles?.has(source.addon) ?? false;
-    if (isIssuedPerRun(source)) return false;
-    if (source.kind === "cloud-config") return cloudConfig !== undefined;
-    return !("credentialsFile" in source) || credentials.has(source.credentialsFile);
-  });
+  const kept = secrets.filter((secret) =>
+    !isIssuedPerRun(secret.source) && isAvailable(secret, sources)
+  );
   const { directory } = sources.assets;
   const read = async (path: string) => {
     const bytes = await sources.assets.read(path);
@@ -88,7 +83,7 @@ export async function createNodeMask(
     read,
     readLine: async (path: string) => new TextDecoder().decode(await read(path)).trimEnd(),
   };
-  return createSecretMask(await bundleSecrets(plan, kept, { ...sources, assets }), credentials);
+  return createSecretMask(await bundleSecrets(plan, kept, { ...sources, assets }), sources);
 }
 
 /** In bytes. It leaves room for the largest hooks. */

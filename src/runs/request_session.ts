@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { withDeadline } from "../deadline.ts";
 import { ConnectionError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";
 import { type RemoteScript, type RemoteSession, startAsRoot } from "./remote_script.ts";
 

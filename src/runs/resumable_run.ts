@@ -95,7 +95,7 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
       bundleSecrets(context.plan, run.secrets, { ...context, ...context.userSecrets })
     );
     const history = await context.secretGuard.admit(connected, settings().phase, run.secrets);
-    mask = createSecretMask(secrets, context.userSecrets.credentials);
+    mask = createSecretMask(secrets, context.userSecrets);
     follower = new RunFollower({ node, mask, log, onFact, onEvent: context.onEvent });
     const resumable = new ResumableRun(context, {
       connected,

@@ -7,7 +7,7 @@ import { addonSecrets } from "../plan/addons/addon_secrets.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
 import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
-import type { RunSettings, UserSecrets } from "./bundle.ts";
+import { isAvailable, type RunSettings, type UserSecrets } from "./bundle.ts";
 import {
   type ConnectedNode,
   type ConnectedNodes,
@@ -175,7 +175,7 @@ export class ScriptRuns implements AsyncDisposable {
     inputs: ScriptInputs = {},
     onFact: OnFact = () => {},
   ): Promise<NodeOutcome> {
-    const { plan, scripts } = this.#options;
+    const { plan, scripts, userSecrets } = this.#options;
     const nodePlan = getNodePlan(plan, nodeName);
     return await this.runScript(nodeName, {
       phase: operation,
@@ -185,7 +185,8 @@ export class ScriptRuns implements AsyncDisposable {
       secrets: [
         ...operationSecrets(operation, nodePlan),
         ...operation === "addons" ? addonSecrets(plan.definition) : [],
-      ],
+        // An operation that cannot do without one of the user's files has checked it in its plan.
+      ].filter((secret) => isAvailable(secret, userSecrets)),
       onFact,
     });
   }

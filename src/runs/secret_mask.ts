@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import { addonSecretsDirectory, secretValues } from "../plan/addons/addon_secrets.ts";
-import type { Credentials } from "../plan/site/mirror_access.ts";
+import { secretValues } from "../plan/addons/addon_secrets.ts";
+import type { UserSecrets } from "./bundle.ts";
 
 /** Shorter pieces reveal nothing, and would match ordinary text too often. */
 const minPieceLength = 16;
@@ -68,20 +68,30 @@ export class SecretMask {
 }
 
 /**
- * Creates a mask for everything secret that a run receives.
- * @param secrets the secret files in its bundle
- * @param credentials the logins whose passwords these files contain
+ * Creates the mask for a node's output, in a run or in its log.
+ * @param secrets the secret files in the node's bundle
+ * @param userSecrets are hidden even if this run does not get them, because the node may have them from another one
  */
 export function createSecretMask(
   secrets: ReadonlyMap<string, Uint8Array>,
-  credentials: ReadonlyMap<string, Credentials>,
+  { credentials, cloudConfig = new Uint8Array(), addonFiles = new Map() }: UserSecrets,
 ): SecretMask {
-  const decoder = new TextDecoder();
-  const files = [...secrets.values()].map((bytes) => decoder.decode(bytes));
+  const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+  const ofAddons = [...addonFiles.values()].map(decode);
   const passwords = [...credentials.values()].map(({ password }) => password);
-  const values = [...secrets].filter(([path]) => path.startsWith(addonSecretsDirectory))
-    .flatMap(([, bytes]) => secretValues(decoder.decode(bytes)));
-  return new SecretMask(files, [...passwords, ...values]);
+  return new SecretMask(
+    [...[...secrets.values(), cloudConfig].map(decode), ...ofAddons],
+    [...passwords, ...passwordsIn(decode(cloudConfig)), ...ofAddons.flatMap(secretValues)],
+  );
+}
+
+/** Each cloud has its own format: INI, YAML or JSON. Its other values, such as a region, are needed to read a log. */
+function passwordsIn(configuration: string): string[] {
+  return configuration.split("\n").flatMap((line) => {
+    const separator = line.search(/[=:]/);
+    if (separator < 0 || !/pass|secret|token|key/i.test(line.slice(0, separator))) return [];
+    return [line.slice(separator + 1).trim().replace(/^["']|["']?,?$/g, "")];
+  });
 }
 
 /** Returns the lines of a secret that are long enough, the keys in them, and its base64. */

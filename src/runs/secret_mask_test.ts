@@ -72,7 +72,7 @@ Deno.test("SecretMask.hide() hides a key in a document, but not the names in it"
 
 Deno.test("createSecretMask() hides a password in an HTTP basic authorization header", () => {
   const credentials = new Map([["login", { user: "mirror", password: "correct-horse" }]]);
-  const both = createSecretMask(new Map(), credentials);
+  const both = createSecretMask(new Map(), { credentials });
   for (const user of ["m", "mi", "mir", "mirror"]) {
     const basic = Buffer.from(`${user}:correct-horse`).toString("base64");
     const hidden = both.hide(`> Authorization: Basic ${basic}`);

@@ -19,6 +19,7 @@ import type { LiveCluster } from "../cluster/live_cluster.ts";
 import { listBucket, readPage } from "./list_bucket.ts";
 import { type OnBytes, SnapshotSession } from "./snapshot_session.ts";
 import { transferProgress } from "./transfer_progress.ts";
+import { findCredentials } from "../runs/bundle.ts";
 
 type BucketAccess = Pick<LiveCluster, "plan" | "masters" | "userSecrets" | "ports" | "say"> & {
   readonly programs: Programs;
@@ -96,8 +97,8 @@ async function readBucket<Result>(
 ): Promise<Result> {
   const { s3 } = assertBucket(definition);
   const [master] = masters;
-  const credentials = userSecrets.credentials.get(s3.credentialsFile);
-  if (master === undefined || credentials === undefined) throw new Error("no master or no login");
+  const credentials = findCredentials(s3, userSecrets);
+  if (master === undefined) throw new Error("no master");
   const { connection, node } = master;
   const program = await programs.program("snapshot");
   await using remote = await SnapshotSession.open(connection, program, node.nodeName);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { updateHint } from "../assets/versions.ts";
 import { AssetsError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { Files } from "../ports.ts";
 
 const snapshotRecord = z.object({

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { withDeadline } from "../deadline.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
-import { parseJson } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";
 import type { Claim } from "../runs/launcher.ts";
 import { type RemoteScript, type RemoteSession, startAsRoot } from "../runs/remote_script.ts";

@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
-import { isObject, parseJson } from "../json.ts";
+import { isObject } from "../json.ts";
+import { parseJson } from "../formats/read_json.ts";
 import type { EncryptionKey } from "../plan/secret_documents.ts";
 import { isPlainObject, objectData, secretType } from "./protobuf.ts";
 

@@ -12,6 +12,7 @@ import { benchOffline } from "./offline_bench.ts";
 import { benchPack } from "./pack_bench.ts";
 import { benchRender } from "./render_bench.ts";
 import { benchStart } from "./start_bench.ts";
+import { benchLimits } from "./limits_bench.ts";
 
 /**
  * `deno task bench [PART...] [--write]` measures hakube and compares it with its targets and with other tools. `--write`
@@ -25,6 +26,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   start: benchStart,
   render: benchRender,
   install: benchInstall,
+  limits: benchLimits,
   pack: benchPack,
   idle: benchIdle,
   offline: benchOffline,

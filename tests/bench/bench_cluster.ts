@@ -5,7 +5,7 @@ import { until } from "../e2e/timeline.ts";
 import { inheritedDefinition } from "../operations/inherited_cluster.ts";
 
 /** The release that `deno task bench:apply` compares the current code with. */
-export const comparedCommit = "efc52e53";
+export const comparedCommit = "32fa728d";
 
 /**
  * Installs three masters and two workers in the lab, with a definition that the release accepts too.

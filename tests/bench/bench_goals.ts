@@ -63,6 +63,22 @@ export function offlineName(source: "mirror" | "pack"): string {
 /** The name of the measurement of the presets. */
 export const presetsName = "of that, the steps of the four presets";
 
+/** The limits that `validate` is tried past. */
+export const limitInputs = ["size", "tokens", "levels", "aliases", "archive"] as const;
+
+/** What a manifest can have many of. */
+export const growingInputs = ["objects", "keys"] as const;
+
+/** The name of a measurement past a limit. */
+export function limitName(input: typeof limitInputs[number]): string {
+  return `validate, past the limit for ${input}`;
+}
+
+/** The name of a measurement of a large manifest. */
+export function sizeName(input: typeof growingInputs[number], factor: 1 | 10): string {
+  return `validate, ${{ objects: 900, keys: 5000 }[input] * factor} ${input}`;
+}
+
 /** The median of one value over all runs. */
 function medianOf(samples: Samples, name: string, of: keyof Measurement): number | undefined {
   const measurements = samples.get(name);
@@ -207,6 +223,20 @@ export const benchGoals = {
       atMost: 60,
       measured: (samples) => medianOf(samples, presetsName, "wall"),
     },
+  ],
+  limits: [
+    ...limitInputs.map((input): Goal => ({
+      what: `refusal past the limit for ${input}`,
+      unit: "s",
+      atMost: 2,
+      measured: (samples) => medianOf(samples, limitName(input), "wall"),
+    })),
+    ...growingInputs.map((input): Goal => ({
+      what: `ten times the ${input}`,
+      unit: "x",
+      atMost: 12,
+      measured: (samples) => ratio(samples, sizeName(input, 10), sizeName(input, 1)),
+    })),
   ],
   idle: [...idleGoals("status"), ...idleGoals("apply")],
   start: [

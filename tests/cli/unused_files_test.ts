@@ -1,75 +1,167 @@
 import assert from "node:assert/strict";
+import { z } from "zod";
+import { definitionSchema } from "../../src/definition/definition_schema.ts";
+import { formsOf } from "../../src/definition/keys/schema_at.ts";
 import { secretFile } from "../errors/provocation.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
 
-/** Other people edit the files of hooks and add-ons. That must not stop a backup, a restore, a login or `status`. */
+/** Other people edit the files that a definition names. That must not stop a backup, a restore, a login or `status`. */
 
-const files = {
-  "hook.sh": "echo without a last line feed",
-  "web.yaml": "kind: ConfigMap\n",
-  "chart/Chart.yaml": "name: shop\n",
-  "chart/templates/a.yaml": "kind: Service\n",
-  "chart/z.bin": "\0",
-  "secret.yaml": "password: only-for-the-shop\n",
+const object = (kind: string) => `{ apiVersion: v1, kind: ${kind}, metadata: { name: a } }\n`;
+
+/** By the key that names them. */
+const rows: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  preinstall: { "hook.sh": "echo without a last line feed" },
+  postinstall: { "after.sh": "true\n" },
+  networkProvider: { "network.sh": "true\n" },
+  cloudControllerManager: { "cloud.sh": "true\n" },
+  cloudProviderConfig: { "cloud.conf": "[Global]\n" },
+  manifest: { "web.yaml": object("ConfigMap") },
+  chart: {
+    "chart/Chart.yaml": "{ apiVersion: v2, name: shop, version: 1.0.0 }\n",
+    "chart/templates/a.yaml": object("Service"),
+    "chart/z.bin": "\0",
+  },
+  secretFile: { "secret.yaml": "password: only-for-the-shop\n" },
+  credentialsFile: { "login": "user:password-of-the-servers\n" },
+};
+
+const withoutRow = {
+  provider: "is another name for the hook networkProvider",
+  file: "is the pack, which exists nowhere in pack_mirror_test.ts after its upload",
+  sshLoginKey: "is what a login needs",
+  ca: "is a setting of the nodes, like the definition itself",
+  trustedCAs: "is a setting of the nodes too",
+  apiServerFiles: "are settings of the API servers",
+};
+
+const server = { url: "https://mirror.example/files", credentialsFile: "./login" };
+const keys = {
+  hooks: {
+    preinstall: "./hook.sh",
+    postinstall: "./after.sh",
+    networkProvider: "./network.sh",
+    cloudProvider: "external",
+    cloudControllerManager: "./cloud.sh",
+    cloudProviderConfig: "./cloud.conf",
+  },
+  mirrors: { kubernetesPackages: server, etcdReleases: server },
+  addons: [
+    { name: "web", manifest: "./web.yaml" },
+    { name: "shop", chart: "./chart", secretFile: "./secret.yaml" },
+  ],
 };
 
 const commands = [
   "status",
   "kubeconfig",
+  "ssh m0 -- true",
+  "logs m0",
+  "cancel",
   "certs list",
   "certs renew --dry-run",
+  "assets export /site/copy.age --force --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
   "etcd snapshot --force",
   "etcd restore /site/lab.db --dry-run",
+  "etcd verify /site/lab.db",
+  "etcd recover m0 --dry-run",
   "etcd defrag --dry-run",
 ];
 
-async function clusterWithFiles(): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.install();
-  cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
-  await cluster.files.makeDirectory("/site/chart/templates", 0o755);
-  for (const [name, text] of Object.entries(files)) {
-    secretFile(cluster.files, `/site/${name}`, text);
-  }
-  await cluster.edit({
-    hooks: { preinstall: "./hook.sh" },
-    addons: [{ name: "web", manifest: "./web.yaml" }, {
-      name: "shop",
-      chart: "./chart",
-      secretFile: "./secret.yaml",
-    }],
+/** The keys of the schema whose value can be a path. */
+function keysWithFiles(schema: z.core.$ZodType, key = ""): string[] {
+  return formsOf(schema).flatMap((form): string[] => {
+    if (form instanceof z.ZodArray) return keysWithFiles(form.element, key);
+    if (form instanceof z.ZodRecord) return keysWithFiles(form.valueType, key);
+    if (form instanceof z.ZodObject) {
+      return Object.entries(form.shape)
+        .flatMap(([name, inner]) => keysWithFiles(inner, key === "apiServerFiles" ? key : name));
+    }
+    const { format = "" } = form._zod.def as { format?: string };
+    return ["key-path", "hook-reference"].includes(format) ? [key] : [];
   });
-  return cluster;
 }
 
-Deno.test("commands that run no hook and no add-on work while their files are missing, changed or broken", async () => {
-  const cluster = await clusterWithFiles();
-  const run = (line: string) => cluster.hakube(...line.split(" "));
-  const codes = new Map<string, number>();
-  for (const line of commands) codes.set(line, (await run(line)).code);
-  assert.deepEqual([...codes].filter(([, code]) => code !== 0).map(([line]) => line), ["status"]);
-  const damages = { missing: undefined, changed: "kind: Other\n", broken: "\0" };
-  for (const [damage, text] of Object.entries(damages)) {
-    for (const name of Object.keys(files)) {
+Deno.test("the table of unused files has every key that names a file", () => {
+  assert.deepEqual(
+    [...new Set(keysWithFiles(definitionSchema))].sort(),
+    Object.keys({ ...rows, ...withoutRow }).sort(),
+  );
+});
+
+Deno.test("commands work while a file that they do not use is missing, changed or broken", async () => {
+  const cluster = await SimulatedCluster.install(undefined, {
+    hooks: { networkProvider: "none", cloudProvider: "external" },
+  });
+  // The pod network cannot change in a running cluster, so the test forgets which one it has.
+  const record = JSON.parse(
+    new TextDecoder().decode(await cluster.files.read("/site/assets/cluster.json")),
+  );
+  cluster.files.edit(
+    "/site/assets/cluster.json",
+    JSON.stringify(record).replace('"none"', '"custom"'),
+  );
+  cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
+  await cluster.files.makeDirectory("/site/chart/templates", 0o755);
+  const write = (
+    files: Readonly<Record<string, string>>,
+    change: (text: string) => string | undefined,
+  ) => {
+    for (const [name, original] of Object.entries(files)) {
+      const text = change(original);
       if (text === undefined) cluster.files.files.delete(`/site/${name}`);
       else secretFile(cluster.files, `/site/${name}`, text);
     }
-    for (const line of commands) {
-      const { code, stderr } = await run(line);
-      assert.equal(code, codes.get(line), `${damage}: ${line}\n${stderr}`);
-      const warnings = stderr.match(/this command does not need it/g) ?? [];
-      assert.equal(
-        warnings.length,
-        line === "status" && damage === "changed" ? 0 : 1,
-        `${damage}: ${line}`,
-      );
+  };
+  const all = Object.assign({}, ...Object.values(rows));
+  write(all, (text) => text);
+  await cluster.edit(keys);
+  const run = async (line: string) => {
+    const { code, stderr } = await cluster.run(line.split(" "), {
+      environment: { HOME: "/home/me", USER: "me", HAKUBE_FILE: "/site/cluster.json" },
+    });
+    assert.ok(![1, 2, 3].includes(code), `${line}\n${stderr}`);
+    return { end: [code, stderr.match(/^error: .*/m)?.[0]], stderr };
+  };
+  const ends = new Map<string, unknown>();
+  for (const line of commands) ends.set(line, (await run(line)).end);
+
+  const damages = {
+    missing: () => undefined,
+    changed: (text: string) => `${text.replace("password", "other")}\n# changed\n`,
+    broken: () => "\0",
+  };
+  // Each command meets all files at once. Each file alone meets the command that a nightly job runs.
+  const cells = [
+    [all, commands],
+    ...Object.values(rows).map((files) => [files, ["etcd snapshot --force"]]),
+  ];
+  for (const [files, lines] of cells as [typeof all, string[]][]) {
+    for (const [damage, change] of Object.entries(damages)) {
+      write(files, change);
+      for (const line of lines) {
+        const { end, stderr } = await run(line);
+        const place = `${Object.keys(files)} ${damage}: ${line}\n${stderr}`;
+        assert.deepEqual(end, ends.get(line), place);
+        const warnings = stderr.match(/this command does not need it/g)?.length ?? 0;
+        assert.ok(
+          files === all && damage !== "changed" && !line.startsWith("assets")
+            ? warnings === 1
+            : warnings <= 1,
+          place,
+        );
+      }
+      if (files === all) {
+        assert.notEqual((await cluster.hakube("install", "--dry-run")).code, 0, damage);
+      }
     }
-    assert.notEqual((await run("install --dry-run")).code, 0, damage);
+    write(files, (text) => text);
   }
 });
 
 Deno.test("a changed definition still needs a render", async () => {
-  const cluster = await clusterWithFiles();
+  const cluster = await SimulatedCluster.install();
   await cluster.define({ masterFQDNs: ["other.example"] });
   const { code, stderr } = await cluster.hakube("certs", "renew", "--dry-run");
   assert.equal(code, 4);

@@ -10,7 +10,6 @@ import { curlLogin } from "../../src/plan/site/mirror_access.ts";
 import { packBundle, type RunSettings } from "../../src/runs/bundle.ts";
 import { hakubeVersion } from "../../src/version.ts";
 import { MemoryFiles } from "../fakes/memory_files.ts";
-import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { fc } from "../property/fast_check.ts";
 import { fuzz } from "./fuzz.ts";
 import { anyText, mutated } from "./mutations.ts";
@@ -71,15 +70,10 @@ Deno.test("errors do not show the content of an invalid password file, login or 
   await fuzz(fc.asyncProperty(text, mode, async (text, mode) => {
     const files = new MemoryFiles();
     files.files.set("/site/secret", { bytes: new TextEncoder().encode(text), mode });
-    const hooks = { ...resolvedDefinition().hooks, cloudProviderConfig: "./secret" };
     const readers = [
       () => readPasswordFile(files, "/site/secret", "--ssh-password-file"),
       () => Promise.resolve(parseCredentials(text, "./secret")),
-      () =>
-        readCloudConfig({ ...resolvedDefinition(), hooks }, "/site/cluster.json", {
-          files,
-          home: "/home/me",
-        }),
+      () => readCloudConfig(files, "/site/secret"),
     ];
     for (const read of readers) {
       try {

@@ -1,10 +1,11 @@
 import { Buffer } from "node:buffer";
 import { posix } from "node:path";
-import { extract, type Header, pack } from "tar-stream";
+import { type Header, pack } from "tar-stream";
 import { AssetsError } from "../../errors.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import { directoryMode } from "../asset_inventory.ts";
 import type { TreeFile } from "../assets_tree.ts";
+import { unpackTar } from "../../formats/read_archive.ts";
 
 /** The top directory in an archive. */
 const root = "assets";
@@ -40,21 +41,14 @@ function parentDirectories(tree: readonly TreeFile[]): string[] {
  */
 export async function unpackTree(bytes: Uint8Array, file: string): Promise<TreeFile[]> {
   const tree = new Map<string, TreeFile>();
-  const archive = extract();
-  try {
-    archive.end(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-    for await (const entry of archive) {
-      const path = assetPath(entry.header, file);
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of entry as AsyncIterable<Uint8Array>) chunks.push(chunk);
-      if (path === undefined || path === assetPaths.lock) continue;
-      if (tree.has(path)) throw archiveError(file, `contains "${path}" twice`);
-      const mode = (entry.header.mode ?? 0o600) & 0o777;
-      tree.set(path, { path, bytes: new Uint8Array(Buffer.concat(chunks)), mode });
-    }
-  } catch (error) {
-    if (error instanceof AssetsError) throw error;
+  const entries = await unpackTar(bytes).catch((error: unknown) => {
     throw archiveError(file, "does not contain a tar archive", error);
+  });
+  for (const { header, bytes: content } of entries) {
+    const path = assetPath(header, file);
+    if (path === undefined || path === assetPaths.lock) continue;
+    if (tree.has(path)) throw archiveError(file, `contains "${path}" twice`);
+    tree.set(path, { path, bytes: new Uint8Array(content), mode: (header.mode ?? 0o600) & 0o777 });
   }
   assertNoFileIsDirectory(tree, file);
   return [...tree.values()];

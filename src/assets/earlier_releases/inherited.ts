@@ -1,5 +1,4 @@
 import { posix } from "node:path";
-import { parseDocument } from "yaml";
 import { z } from "zod";
 import {
   allNodes,
@@ -18,6 +17,7 @@ import {
 import type { ClusterRecord } from "../cluster_record.ts";
 import { isRenderedFrom } from "../definition_digest.ts";
 import { isInside, type Manifest, sharedScripts } from "../manifest.ts";
+import { readYaml } from "../../formats/read_yaml.ts";
 
 /**
  * This folder knows what earlier releases of hakube have written and set. With it, their assets and clusters keep
@@ -98,6 +98,6 @@ function taintsInScript(script: string, name: Registration): string[] | undefine
   const kind = name === "initConfiguration" ? "InitConfiguration" : "JoinConfiguration";
   const [text = ""] = new RegExp(`^kind: ${kind}\\n[^]*?(?=^(?:---|END_OF_\\w+)$)`, "m")
     .exec(script) ?? [];
-  return registration.safeParse(parseDocument(text).toJS()).data?.nodeRegistration.taints
+  return registration.safeParse(readYaml(text).documents?.[0]).data?.nodeRegistration.taints
     .map(formatTaint);
 }

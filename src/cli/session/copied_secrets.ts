@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import { assetInventory, secretMode } from "../../assets/asset_inventory.ts";
-import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { hookKinds } from "../../definition/hook_references.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { CliContext } from "../cli_context.ts";
 import { relativeToDefinition } from "./secret_file.ts";
-import { credentialsFiles, maxConfigSize } from "./user_secrets.ts";
+import { maxConfigSize } from "./user_secrets.ts";
+import { secretFiles } from "../../plan/secret_files.ts";
 
 /** A shorter secret could be in another file by chance, so it only counts if it is the whole file. */
 const minContainedLength = 12;
@@ -30,7 +31,7 @@ export async function assertNoSecretIsCopied(
   if (copies.length === 0) return;
   // A render needs no home directory. Without one, no file in it can be found.
   const home = context.environment("HOME") ?? "";
-  for (const file of secretFiles(plan, path, assetsDir, home)) {
+  for (const file of secretPaths(plan, path, assetsDir, home)) {
     const secret = withoutSpaces(await readIfPossible(file, context));
     if (secret === "") continue;
     const copy = copies.find(({ text }) =>
@@ -46,17 +47,12 @@ export async function assertNoSecretIsCopied(
   }
 }
 
-/** The one list of secret files: the keys in the assets, and those that the definition names. */
-function secretFiles(plan: ClusterPlan, path: string, assetsDir: string, home: string): string[] {
-  const { definition } = plan;
-  const named = [
-    ...credentialsFiles(definition),
-    definition.hooks.cloudProviderConfig,
-    ...definition.addons.map(({ secretFile }) => secretFile),
-    ...allNodes(definition).map(({ ssh }) => ssh.loginKey),
-  ].filter((reference) => reference !== undefined);
+/** The keys in the assets, and the secret files that the definition names. */
+function secretPaths(plan: ClusterPlan, path: string, assetsDir: string, home: string): string[] {
   return [
-    ...[...new Set(named)].map((reference) => relativeToDefinition(path, reference, home)),
+    ...secretFiles(plan.definition).map(({ reference }) =>
+      relativeToDefinition(path, reference, home)
+    ),
     ...assetInventory(plan).filter(({ mode }) => mode === secretMode).map((file) =>
       join(assetsDir, file.path)
     ),

@@ -34,7 +34,7 @@ import { definitionName, reportProblems } from "../output/error_report.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";
 import { decodeText } from "./decode_text.ts";
 import { readLocalCharts } from "./local_charts.ts";
-import { type Fallback, readFallbackFiles } from "./fallback_files.ts";
+import { type Fallback, fallbacks, readFallbackFiles } from "./fallback_files.ts";
 import { warn } from "../output/terminal.ts";
 
 export interface LoadOptions {
@@ -81,26 +81,28 @@ async function withFallback<Loaded>(
     return await load();
   } catch (error) {
     if (!(error instanceof DefinitionError || error instanceof AssetsError)) throw error;
-    for (const trimsHooks of [false, true]) {
-      const loaded = await load({ assetsDir, trimsHooks }).catch(ignoreRefusal);
-      if (loaded === undefined) continue;
-      const [state, command] = error instanceof OutdatedAssetsError
-        ? ["has changed since the last render", "diff"]
-        : ["is missing or broken", "validate"];
-      if (!json && !quiet) {
-        warn(
-          terminal,
-          `a file of a hook or an add-on ${state}, but this command does not need it; to see which: hakube ${command}`,
-        );
-      }
+    for (const fallback of fallbacks(assetsDir)) {
+      const loaded = await load(fallback).catch(asRefusal);
+      if (loaded instanceof OutdatedAssetsError) continue;
+      if (loaded instanceof HakubeError) break;
+      if (!json && !quiet) warn(terminal, fallbackWarning(error));
       return loaded;
     }
     throw error;
   }
 }
 
-function ignoreRefusal(error: unknown): undefined {
-  if (error instanceof HakubeError) return undefined;
+function fallbackWarning(error: DefinitionError | AssetsError): string {
+  const cause = error instanceof DefinitionError
+    ? error.problems.find(({ severity }) => severity === "error")?.message
+    : undefined;
+  return cause === undefined
+    ? "a file of a hook or an add-on has changed since the last render, but this command does not need it; to see which: hakube diff"
+    : `${cause}, but this command does not need it`;
+}
+
+function asRefusal(error: unknown): HakubeError {
+  if (error instanceof HakubeError) return error;
   throw error;
 }
 

@@ -18,7 +18,7 @@ import type { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { checkSharedKeys, reportOldFiles } from "./check_shared_keys.ts";
 import { packFile } from "./pack_file.ts";
 import type { PrepareLogin } from "./prepare_login.ts";
-import { readAddonFiles, readUsableSecrets, readUserSecrets } from "./user_secrets.ts";
+import { assertAddonSecrets, readUsableSecrets, readUserSecrets } from "./user_secrets.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
 
 /** What a login needs to know about its command. */
@@ -81,20 +81,17 @@ export async function openCluster(
   };
 }
 
-/** Other operations send none of the user's secrets to a node, and read them only to hide them in logs. */
+/** Other operations can do without the user's secret files. */
 async function secretsFor(
-  { runsBootScripts, changesSettings, downloads, appliesAddons }: Operation,
+  { runsBootScripts, changesSettings, appliesAddons }: Operation,
   definition: ClusterDefinition,
   path: string,
   context: CommandContext,
 ): Promise<UserSecrets> {
-  if (!runsBootScripts && !changesSettings && !downloads) {
-    return await readUsableSecrets(definition, path, context);
-  }
-  return {
-    ...await readUserSecrets(definition, path, context),
-    ...appliesAddons && { addonFiles: await readAddonFiles(definition, path, context) },
-  };
+  const read = runsBootScripts || changesSettings ? readUserSecrets : readUsableSecrets;
+  const secrets = await read(definition, path, context);
+  if (appliesAddons) assertAddonSecrets(definition, secrets);
+  return secrets;
 }
 
 /** @param own the connected nodes of this cluster @throws if the files are old, and the operation would install them */

@@ -8,7 +8,7 @@ import { definitionDirectory } from "../options.ts";
 import { type OutsideFile, type RenderTarget, withoutApproved } from "./approved_files.ts";
 import { homeDirectory } from "./prepare_login.ts";
 import { relativeToDefinition } from "./secret_file.ts";
-import { credentialsFiles } from "./user_secrets.ts";
+import { secretFiles } from "../../plan/secret_files.ts";
 
 /**
  * Finds files that a definition sends to the nodes although they are not part of it: outside its directory, or hidden,
@@ -53,7 +53,8 @@ function sentFiles(definition: ClusterDefinition): SentFile[] {
     ...definition.apiServerFiles.map((
       { flag, reference },
     ): SentFile => [`apiServerFiles.${flag}`, reference]),
-    ...credentialsFiles(definition).map((reference): SentFile => ["credentialsFile", reference]),
+    ...secretFiles(definition).filter(({ key }) => key === "credentialsFile")
+      .map(({ key, reference }): SentFile => [key, reference]),
     ...definition.addons.flatMap(({ name, source, secretFile }) =>
       ["reference" in source ? source.reference : [], secretFile ?? []].flat()
         .map((reference): SentFile => [`add-on ${name}`, reference])

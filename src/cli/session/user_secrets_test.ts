@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
 import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
-import { parseCredentials, readCloudConfig } from "./user_secrets.ts";
+import { parseCredentials, readUserSecrets } from "./user_secrets.ts";
+import { type CliContext } from "../cli_context.ts";
 
 Deno.test("parseCredentials() accepts a password with colons", () => {
   assert.deepEqual(parseCredentials("ann:a:b#\"'", "f"), { user: "ann", password: "a:b#\"'" });
@@ -28,21 +29,26 @@ async function read(
   await files.makeDirectory("/site", 0o700);
   await files.writeAtomically("/site/cloud.conf", new TextEncoder().encode(text), mode);
   const definition = resolvedDefinition({ hooks: { ...hooks, cloudProviderConfig: reference } });
-  const bytes = await readCloudConfig(definition, path, { files, home: "/site" });
-  return bytes === undefined ? undefined : new TextDecoder().decode(bytes);
+  return new TextDecoder().decode(
+    (await readUserSecrets(definition, path, contextOf(files))).cloudConfig,
+  );
 }
 
-Deno.test("readCloudConfig() finds the file next to the definition or in the home directory", async () => {
+function contextOf(files: MemoryFiles): CliContext {
+  return { ports: { files }, environment: () => "/site" } as unknown as CliContext;
+}
+
+Deno.test("readUserSecrets() finds the cloud configuration next to the definition or in the home directory", async () => {
   assert.equal(await read("[Global]\n"), "[Global]\n");
   assert.equal(await read("x", { reference: "~/cloud.conf", path: "elsewhere.json" }), "x");
 });
 
-Deno.test("readCloudConfig() returns undefined if the definition names no file", async () => {
-  const options = { files: new MemoryFiles(), home: "" };
-  assert.equal(await readCloudConfig(resolvedDefinition(), "-", options), undefined);
+Deno.test("readUserSecrets() has no cloud configuration if the definition names no file", async () => {
+  const secrets = await readUserSecrets(resolvedDefinition(), "-", contextOf(new MemoryFiles()));
+  assert.equal(secrets.cloudConfig, undefined);
 });
 
-Deno.test("readCloudConfig() rejects invalid files, and files that other users can read", async () => {
+Deno.test("readUserSecrets() rejects invalid files, and files that other users can read", async () => {
   const refused = async (reading: Promise<unknown>, message: RegExp): Promise<void> => {
     await assert.rejects(reading, (error) => {
       assert.ok(error instanceof UsageError, String(error));

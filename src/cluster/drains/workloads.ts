@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
 import type { StateAnswer } from "../facts/state_protocol.ts";
 
 /** What runs in a cluster, as far as a drain depends on it. */

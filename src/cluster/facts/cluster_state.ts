@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
 import { formatTaint } from "../../plan/taints.ts";
 
 export interface KubernetesNode {

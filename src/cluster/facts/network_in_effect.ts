@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { valueAt } from "../../definition/json_path.ts";
-import { isObject, parseJson } from "../../json.ts";
+import { isObject } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
 import { type NetworkSettings, revisionLabel } from "../../plan/network/network_files.ts";
 import type { NetworkProvider } from "../../plan/network/network_provider.ts";
 

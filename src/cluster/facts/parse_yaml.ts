@@ -1,4 +1,4 @@
-import { readYaml } from "../../definition/read_yaml.ts";
+import { readYaml } from "../../formats/read_yaml.ts";
 
 /** Several checks read the same documents, and parsing them takes a fifth of the time of `status`. */
 const recent = new Map<string, unknown>();
@@ -19,6 +19,6 @@ export function parseYaml(text: string): unknown {
 const maxTokens = 20_000;
 
 function parseOnce(text: string): unknown {
-  const { documents = [] } = readYaml(text, maxTokens);
+  const { documents = [] } = readYaml(text, { tokens: maxTokens });
   return documents.length === 1 ? documents[0] : undefined;
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
 import { settingsConfigMap } from "../../plan/network/network_files.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 

@@ -6,7 +6,7 @@ import { valueAt } from "../json_path.ts";
 import type { ApiServerFlag } from "../keys/api_server_keys.ts";
 import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
 import { quote, unprintable } from "../../text.ts";
-import { readYaml } from "../read_yaml.ts";
+import { readYaml } from "../../formats/read_yaml.ts";
 import { compareVersions } from "../version.ts";
 import { checkCA } from "./check_ca.ts";
 import { secretProblem } from "./check_hooks.ts";

@@ -1,4 +1,4 @@
-import { type Finding, warningAt } from "../finding.ts";
+import { errorAt, type Finding } from "../finding.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
 
 /** Finds values with bytes that were not UTF-8. The decoder has replaced them, and nodes would get the replacement. */
@@ -10,5 +10,5 @@ export function checkEncoding(value: unknown, path: JsonPath = []): Finding[] {
   }
   if (typeof value !== "string" || !value.includes("\ufffd")) return [];
   const message = `${pathLabel(path)} is not UTF-8, so it has lost characters`;
-  return [warningAt(path, "not-utf-8", message, "save the definition as UTF-8")];
+  return [errorAt(path, "not-utf-8", message, "save the definition as UTF-8")];
 }

@@ -1,4 +1,4 @@
-import { applyEdits, type Edit, parseTree } from "jsonc-parser";
+import { applyEdits, type Edit } from "jsonc-parser";
 import { DefinitionError } from "../../errors.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { hasYamlName } from "../file_format.ts";
@@ -21,6 +21,7 @@ import {
   kubernetesVersionRule,
   missingVersionRule,
 } from "./version_rules.ts";
+import { parseJsonSyntax } from "../../formats/read_json.ts";
 
 /**
  * This folder converts a definition of hakube-installer. It edits the text, so that the comments and the layout stay.
@@ -79,7 +80,7 @@ export function migrateDefinition(
   const comments = hashCommentsToJsonc(text.slice(mark.length));
   const { problems } = parseDefinition(comments.text, file, "json");
   if (problems.length > 0) throw new DefinitionError(file, problems);
-  const root = parseTree(comments.text, [], { allowTrailingComma: true });
+  const { root } = parseJsonSyntax(comments.text);
   if (root?.type !== "object") return { text, changes: [] };
   const findings = rules.flatMap((rule) => rule({ text: comments.text, root, facts }));
   const edits = mergeEdits(findings.flatMap((finding) => finding.edits));
@@ -95,7 +96,7 @@ export function migrateDefinition(
 
 /** Comes after the other rules, which may remove properties. */
 function addedVersion(text: string, facts: OldDefinition["facts"]): MigrationFinding[] {
-  const root = parseTree(text, [], { allowTrailingComma: true });
+  const { root } = parseJsonSyntax(text);
   return root === undefined ? [] : missingVersionRule({ text, root, facts });
 }
 

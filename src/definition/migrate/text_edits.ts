@@ -1,5 +1,5 @@
 import { createScanner, type Edit, type Node } from "jsonc-parser";
-import { blockComment, comma, lineComment } from "../jsonc_tokens.ts";
+import { blockComment, comma, lineComment } from "../../formats/jsonc_tokens.ts";
 
 /** Replaces a value or a key. @param content JSON */
 export function replaceNode(node: Node, content: string): Edit {

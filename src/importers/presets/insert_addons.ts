@@ -1,8 +1,11 @@
-import { parseTree } from "jsonc-parser";
-import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLSeq } from "yaml";
+import { isMap, isNode, isScalar, isSeq, type YAMLSeq } from "yaml";
 import { jsoncToYaml } from "../../definition/jsonc_to_yaml.ts";
 import type { AddonInput } from "../../definition/keys/addon_keys.ts";
 import { formatNested } from "../draft.ts";
+import { parseJsonSyntax } from "../../formats/read_json.ts";
+import { parseYamlSyntax } from "../../formats/yaml_syntax.ts";
+import { readYaml } from "../../formats/read_yaml.ts";
+import { valueAt } from "../../definition/json_path.ts";
 
 /**
  * Adds entries to `addons`. The rest of the text stays as it is.
@@ -27,7 +30,7 @@ type Edit = readonly [offset: number, length: number, content: string];
 
 function jsonEdit(text: string, entries: readonly AddonInput[], position: number): Edit {
   // The parser would take a byte order mark for an error.
-  const properties = parseTree(text.replace(/^\ufeff/, " "))?.children ?? [];
+  const properties = parseJsonSyntax(text.replace(/^\ufeff/, " ")).root?.children ?? [];
   const list = properties.find(({ children }) => children?.[0]?.value === "addons")?.children?.[1];
   const whole = formatNested(entries, "  ");
   const endOf = ({ offset = 0, length = 0 } = {}): number => offset + length;
@@ -54,8 +57,7 @@ function yamlEdit(
   entries: readonly AddonInput[],
   position: number,
 ): Edit | undefined {
-  const document = parseDocument(text, { merge: true });
-  const root = document.contents;
+  const root = parseYamlSyntax(text).documents?.find(({ contents }) => isMap(contents))?.contents;
   if (!isMap(root)) return undefined;
   const pair = root.items.find(({ key }) => isScalar(key) && key.value === "addons");
   const [block, list] = [jsoncToYaml(formatNested(entries, "  ")), pair?.value];
@@ -65,7 +67,8 @@ function yamlEdit(
     const previous = endsOf(list)[position - 1] ?? pair?.key.range[1] ?? 0;
     return afterLine(text, previous, indent(block, columnOf(text, start)));
   }
-  if (document.toJS().addons?.length > 0) return undefined;
+  // The list comes from an alias or a merge key.
+  if (valueAt(readYaml(text).documents?.[0], ["addons", 0]) !== undefined) return undefined;
   if (root.flow) {
     const whole = JSON.stringify(entries);
     return pair ? [start, end - start, whole] : [start + 1, 0, ` addons: ${whole},`];

@@ -52,6 +52,8 @@ export async function planAddons(
   const [changed, extra] = [ofKind("missing", "changed"), ofKind("extra")];
   const [apply, remove] = [changed.map(({ name }) => name), extra.map(({ name }) => name)];
   const removed = removes ? remove : [];
+  const unusable = userSecrets.unusable?.find(({ addon = "" }) => apply.includes(addon));
+  if (unusable !== undefined) throw unusable.error;
   const details = [
     ...changed.map((one) => describeChange(one, installed === undefined)),
     ...removed.flatMap((name) => describeRemoval(name, installed ?? [], removed)),

@@ -4,7 +4,7 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { linesIf } from "../../text.ts";
 import { compareVersions } from "../../definition/version.ts";
-import { parseJson } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
 import { clientUrl, etcdEnvironment, etcdUnit, peerUrl } from "../../plan/etcd_environment.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { KubeadmCluster, NodeSetup, Review } from "./review.ts";

@@ -68,7 +68,6 @@ export function restore(request: RestoreRequest): Operation {
   let local: FittedSnapshot | undefined;
   return {
     rescues: true,
-    downloads: true,
     installsKeys: true,
     async prepare(cluster, ports) {
       const { definition } = cluster.plan;

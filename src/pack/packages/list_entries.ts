@@ -1,13 +1,8 @@
-import { pipeline, Readable, type Transform } from "node:stream";
-import zlib from "node:zlib";
-import xz from "xz-decompress";
 import { HakubeError } from "../../errors.ts";
 import type { PackContext } from "../pack_context.ts";
 import { unusableError } from "../../download/download_error.ts";
 import type { RemotePart } from "../parts.ts";
-
-/** Deno has this function, but the types of Node that ssh2 brings along are older. */
-const { createZstdDecompress } = zlib as unknown as { createZstdDecompress(): Transform };
+import { decompress } from "../../formats/read_archive.ts";
 
 /** In characters. The longest entry in Debian's list has less than 100,000. */
 const maxEntryLength = 4 * 2 ** 20;
@@ -27,7 +22,7 @@ export async function readEntries(
   const decoder = new TextDecoder();
   let rest = "";
   try {
-    for await (const chunk of decompress(list.path, files.readChunks(file))) {
+    for await (const chunk of await decompress(list.path, files.readChunks(file))) {
       const entries = (rest + decoder.decode(chunk, { stream: true })).split(separator);
       rest = entries.pop() ?? "";
       if (rest.length > maxEntryLength) throw new Error("an entry has no end");
@@ -38,14 +33,4 @@ export async function readEntries(
     throw unusableError(list.url, `it cannot be read: ${error.message}`);
   }
   onEntry(rest);
-}
-
-function decompress(name: string, chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const through = (stream: Transform): Transform =>
-    pipeline(Readable.from(chunks), stream, () => {});
-  if (name.endsWith(".gz")) return through(zlib.createGunzip());
-  if (name.endsWith(".zst")) return through(createZstdDecompress());
-  if (name.endsWith(".xz")) return new xz.XzReadableStream(ReadableStream.from(chunks));
-  if (/\.(bz2|zck)$/.test(name)) throw new Error("hakube does not know its compression");
-  return chunks;
 }

@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { extract, type Header } from "tar-stream";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { transferProgress } from "../../snapshots/transfer_progress.ts";
 import { quote } from "../../text.ts";
 import { HakubeError, InterruptedError, PreconditionError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { indexPath, type PackIndex, parseIndex } from "../pack_index.ts";
+import { ArchiveError, openTar, type TarEntry } from "../../formats/read_archive.ts";
 
 /** A file whose checksums are right. hakube reads parts from it, and never unpacks it. */
 export interface PackFile {
@@ -80,9 +80,9 @@ class PackReader {
   /** @returns the SHA-256 of the file */
   async read(size: number, context: WorkContext): Promise<string> {
     let [isOver, wake] = [false, (): void => {}];
-    const archive = extract();
+    const { input: archive, entries } = openTar();
     archive.on("drain", () => wake());
-    const reading = this.#readEntries(archive).catch((error: unknown) => error).finally(() => {
+    const reading = this.#readEntries(entries).catch((error: unknown) => error).finally(() => {
       isOver = true;
       wake();
     });
@@ -104,26 +104,22 @@ class PackReader {
       // The parts that are missing then say more than the library's error.
       const error = await reading;
       if (error instanceof HakubeError) throw error;
+      if (error instanceof ArchiveError) throw refusal(this.path, "is not a file of hakube pack");
       return hash.digest("hex");
     } finally {
       archive.destroy();
     }
   }
 
-  async #readEntries(archive: ReturnType<typeof extract>): Promise<void> {
-    for await (const entry of archive) {
-      const { name, type, size = 0, linkname, byteOffset } = entry.header as Header & {
-        readonly byteOffset: number;
-      };
+  async #readEntries(entries: AsyncIterable<TarEntry>): Promise<void> {
+    for await (
+      const { header: { name, type, size = 0, linkname, byteOffset }, content } of entries
+    ) {
       this.#assertInside(type === "directory" ? name.replace(/\/$/, "") : name);
-      // The library would wait forever for the content of a directory: https://github.com/mafintosh/tar-stream/issues/68
-      if (type === "directory" && size > 0) {
-        throw refusal(this.path, "is not a file of hakube pack");
-      }
       const isIndex = name === indexPath && size <= maxIndexBytes;
       const chunks: Uint8Array[] = [];
       const hash = createHash("sha256");
-      for await (const chunk of entry as AsyncIterable<Uint8Array>) {
+      for await (const chunk of content) {
         hash.update(chunk);
         if (isIndex) chunks.push(chunk);
       }

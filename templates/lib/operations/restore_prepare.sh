@@ -10,6 +10,7 @@ use operations/parts/etcd_data.sh
 use operations/parts/etcd_new_data.sh
 
 restore_prepare_steps() {
+  report keep_own_logins
   step host           900 host_is_prepared        prepare_host
   if declare -F mirror_secrets >/dev/null && [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
     step mirror         900 mirror_is_usable        use_mirrors
@@ -22,6 +23,18 @@ restore_prepare_steps() {
   step etcd           300 etcd_is_in_place        put_etcd_in_place
   wait_step snapshot 1800 check_snapshot
   step new-data      3600 new_data_is_ready       create_new_data
+}
+
+# A restore must work even if the user's computer lacks a credentialsFile. A master then goes on with its own copy.
+keep_own_logins() {
+  if_listed package_secrets keep_own_login
+  if_listed mirror_secrets keep_own_login
+}
+
+keep_own_login() { # BUNDLED FILE MODE OWNER
+  if [ -f "$bundle/secrets/$1" ]; then return 0; fi
+  [ -f "$2" ] || die "this master needs the login in $2, but hakube could not read its credentialsFile"
+  install -D --mode=0600 "$2" "$bundle/secrets/$1"
 }
 
 # ---------------------------------------------------------------------------------------------------------

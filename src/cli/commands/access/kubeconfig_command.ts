@@ -23,8 +23,7 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
       "Create a kubeconfig with a new client certificate. It uses the address of the load balancer, or " +
         "of a master if each node has its own load balancer.\n\n" +
         "--merge keeps all other entries, and saves the old file as FILE.hakube-backup. Each file may " +
-        `have ${kubeconfigLimits.mebibytes} MiB, ${kubeconfigLimits.tokens} YAML tokens, and ` +
-        `${kubeconfigLimits.aliases} aliases of one value.`,
+        `have ${kubeconfigLimits.mebibytes} MiB and ${kubeconfigLimits.tokens} YAML tokens.`,
     )
     .option("--merge", "add it to ~/.kube/config (or KUBECONFIG), and make it the current context")
     .option("-o, --output <file>", "write to this file, with mode 0600; with --merge: add it there")

@@ -28,7 +28,7 @@ import {
 } from "../../session/connect_masters.ts";
 import { loadRunningCluster } from "../../session/load_cluster.ts";
 import type { ReadOptions } from "../../session/reach_nodes.ts";
-import { readUserSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../session/user_secrets.ts";
 import { describeReport, type SnapshotReport, type snapshotReportDocument } from "./verify_view.ts";
 
 /** The options of `hakube etcd verify`. */
@@ -84,7 +84,7 @@ async function verifySnapshot(
   await using nodes = await connectMasters(path, cluster, options, context);
   const master = pickMaster(nodes);
   const download = async (): Promise<string> => {
-    const userSecrets = await readUserSecrets(definition, path, context);
+    const userSecrets = await readUsableSecrets(definition, path, context);
     const access = { ...cluster, masters: [master], userSecrets };
     return await fetchSnapshot(options.directory, file, {
       ...access,

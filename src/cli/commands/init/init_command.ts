@@ -1,11 +1,11 @@
 import { type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
 import {
   inventoryFormat,
-  maxLevels,
   maxNodes,
   maxOutputs,
   terraformFormat,
 } from "../../../importers/input_limits.ts";
+import { maxJsonLevels } from "../../../formats/limits.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { example } from "../../output/help_configuration.ts";
 import type { InitOptions } from "./init_options.ts";
@@ -18,7 +18,7 @@ const importHelp =
   "If two outputs fit, it asks.\n\n" +
   `Limits: an inventory can have ${inventoryFormat.maxMebibytes} MiB and ${inventoryFormat.maxValues} values. ` +
   `Terraform outputs can have ${terraformFormat.maxMebibytes} MiB, ${terraformFormat.maxValues} values and ${maxOutputs} outputs. ` +
-  `Both can have ${maxLevels} levels, and as many nodes as a definition can hold, at most ${maxNodes}.`;
+  `Both can have ${maxJsonLevels} levels, and as many nodes as a definition can hold, at most ${maxNodes}.`;
 
 /** `hakube init [FILE]` */
 export function addInitCommand(program: Program, context: CommandContext): void {

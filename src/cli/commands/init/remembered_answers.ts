@@ -1,5 +1,6 @@
 import { basename, dirname, join } from "node:path";
-import { isObject, parseJson } from "../../../json.ts";
+import { isObject } from "../../../json.ts";
+import { parseJson } from "../../../formats/read_json.ts";
 import type { Files, Prompter } from "../../../ports.ts";
 
 /**

@@ -30,14 +30,15 @@ export async function runLogs(
   const { ports, terminal } = context;
   const plan = await loadPlan(path, options, context);
   const node = selectNode(plan, name);
-  const missing = new Set<string>();
+  const userSecrets = await readUsableSecrets(plan.definition, path, context);
+  const missing = new Set(userSecrets.unusable.map(({ file }) => file));
   const onMissing = (file: string) => missing.add(file);
   const mask = await createNodeMask(plan, node, {
     assets: await readAssetsUnverified(plan, options.assetsDir, ports.files) ??
       { directory: options.assetsDir, read: () => Promise.resolve(undefined) },
     ports,
     onMissing,
-    ...await readUsableSecrets(plan.definition, path, context, onMissing),
+    ...userSecrets,
   });
   const warning = "the log may show secrets, because files are missing: ";
   if (missing.size > 0) warn(terminal, warning + listNames([...missing], 2));

@@ -39,7 +39,7 @@ export async function readLogins(
   const { definition, definition: { mirrors } } = plan;
   // The keys for snapshots need not be on this computer.
   const withoutSnapshots = { ...definition, snapshots: undefined };
-  const credentials = await readCredentials(withoutSnapshots, definitionPath, context);
+  const credentials = new Map(await readCredentials(withoutSnapshots, definitionPath, context));
   const registries = [...new Set(plannedSources(plan).images.map(({ registry }) => registry))];
   const images = { ...mirrors.images };
   for (const [registry, file] of parseLogins(logins, registries)) {

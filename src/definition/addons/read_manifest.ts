@@ -1,0 +1,90 @@
+import { measureJson } from "../../formats/read_json.ts";
+import { readYaml, type YamlContent } from "../../formats/read_yaml.ts";
+import { isObject } from "../../json.ts";
+import { valueAt } from "../json_path.ts";
+
+/** This folder reads manifests and charts by the rules of kubectl and Helm, to find mistakes before a master does. */
+
+export type KubernetesObject = Readonly<Record<string, unknown>>;
+
+/** The objects of a manifest, or the end of a sentence about it. It never quotes the text, which may be secret. */
+export interface ManifestContent {
+  readonly objects: readonly KubernetesObject[];
+  readonly problem?: string;
+  readonly hint?: string | undefined;
+  /** hakube cannot read it, but kubectl may. */
+  readonly mayWork?: boolean;
+}
+
+/** Enough for a file of 8 MiB with CRDs. */
+const maxManifestTokens = 2_000_000;
+
+/** Reads a manifest as `kubectl apply --filename` does. */
+export function readManifest(text: string): ManifestContent {
+  const { documents, lines, problem, kind } = readDocuments(text);
+  if (documents === undefined) {
+    const hint = kind === "duplicate-key"
+      ? 'if another object starts there, put a line with "---" above it'
+      : undefined;
+    return { objects: [], problem, hint, mayWork: kind === "strict" || kind === "too-large" };
+  }
+  const objects: KubernetesObject[] = [];
+  for (const [index, document] of documents.entries()) {
+    for (const object of itemsOf(document)) {
+      const missing = missingField(object);
+      if (missing === undefined && isObject(object)) objects.push(object);
+      else return { objects: [], ...describeMissing(object, missing, lines[index]) };
+    }
+  }
+  if (documents.length > 0) return { objects };
+  return {
+    objects,
+    problem: "has no Kubernetes objects",
+    hint: "remove the add-on, or add objects",
+  };
+}
+
+function describeMissing(
+  value: unknown,
+  missing: string | undefined,
+  line: number | undefined,
+): Pick<ManifestContent, "problem" | "hint"> {
+  if (valueAt(value, ["kind"]) === "Kustomization") {
+    return {
+      problem: "has no Kubernetes objects",
+      hint: "for kustomize, name a file with its output",
+    };
+  }
+  const cause = isObject(value) ? `it has no ${missing}` : "it has no keys";
+  return { problem: `has a document in line ${line} that is no Kubernetes object: ${cause}` };
+}
+
+/** The first field that `kubectl apply` needs, but that is missing. */
+export function missingField(object: unknown): string | undefined {
+  return ["apiVersion", "kind", "metadata.name"].find((key) => {
+    const value = valueAt(object, key.split("."));
+    return typeof value !== "string" || value === "";
+  });
+}
+
+/** kubectl takes every document with `items` for a list. An item without a type gets that of the list. */
+export function itemsOf(document: unknown): unknown[] {
+  if (!isObject(document) || !Object.hasOwn(document, "items")) return [document];
+  const { apiVersion, kind, items } = document;
+  if (typeof kind !== "string" || (items !== null && !Array.isArray(items))) return [document];
+  const type = { apiVersion, kind: kind.replace(/List$/, "") };
+  return (items ?? []).flatMap((item: unknown) =>
+    itemsOf(isObject(item) ? { ...type, ...item } : item)
+  );
+}
+
+/** kubectl also reads JSON objects that simply follow each other. */
+function readDocuments(text: string): YamlContent {
+  const options = { rules: "kubernetes", tokens: maxManifestTokens } as const;
+  const asYaml = readYaml(text, options);
+  if (asYaml.problem === undefined || !/^\s*\{\s*"/.test(text)) return asYaml;
+  const { ends } = measureJson(text);
+  const pieces = [0, ...ends].map((start, index) => text.slice(start, ends[index]));
+  const asJson = readYaml(pieces.join("\n---\n"), options);
+  return asJson.problem === undefined ? asJson : asYaml;
+}

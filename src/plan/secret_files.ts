@@ -1,0 +1,32 @@
+import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
+import { downloadMirrors } from "./site/mirror_access.ts";
+
+/** A file of the user with a secret. */
+export interface SecretFile {
+  /** The key of the definition that names it. */
+  readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile" | "sshLoginKey";
+  /** Its path, as the definition has it. */
+  readonly reference: string;
+  /** The name of the add-on, for a `secretFile`. */
+  readonly addon?: string;
+}
+
+/** The one list of the secret files that a definition names. hakube copies none of them, and masks what it sends. */
+export function secretFiles(definition: ClusterDefinition): SecretFile[] {
+  const { mirrors, snapshots, hooks, addons } = definition;
+  const servers = [
+    ...downloadMirrors(definition).map(([, mirror]) => mirror),
+    ...Object.values(mirrors.images),
+    snapshots?.s3,
+  ];
+  const named = (key: SecretFile["key"], references: (string | undefined)[]): SecretFile[] =>
+    [...new Set(references)].flatMap((reference) => reference ? [{ key, reference }] : []);
+  return [
+    ...named("credentialsFile", servers.map((server) => server?.credentialsFile)),
+    ...named("cloudProviderConfig", [hooks.cloudProviderConfig]),
+    ...addons.flatMap(({ name, secretFile }) =>
+      named("secretFile", [secretFile]).map((file) => ({ ...file, addon: name }))
+    ),
+    ...named("sshLoginKey", allNodes(definition).map(({ ssh }) => ssh.loginKey)),
+  ];
+}
