@@ -4,6 +4,7 @@ import {
   maxAliasValues,
   maxArchiveEntries,
   maxDepth,
+  maxJsonLevels,
   maxJsonValues,
   maxTokens,
   maxUnpackedSize,
@@ -15,7 +16,6 @@ import {
   type OutputFormat,
   terraformFormat,
 } from "../../src/importers/input_limits.ts";
-import { maxJsonLevels } from "../../src/formats/limits.ts";
 import { kubeconfigLimits } from "../../src/kubeconfig/kubeconfig_limits.ts";
 import { table } from "./markdown.ts";
 

@@ -47,7 +47,7 @@ export const manualVersions: readonly ManualVersion[] = [
   {
     name: "Helm",
     version: helm.version,
-    project: { module: "helm.sh/helm/v3" },
+    project: { module: "helm.sh/helm/v4" },
     anyMinor: true,
     part: helm,
     shows: "the checksums for src/catalog/helm.ts",

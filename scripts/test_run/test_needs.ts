@@ -45,6 +45,10 @@ export const needs = {
   unshare: program("unshare", "util-linux"),
   wget: program("wget", "wget"),
   zsh: program("zsh", "zsh"),
+  micromamba: {
+    probe: ["micromamba", "--version"],
+    remedy: "install micromamba, which gets Helm from conda-forge",
+  },
   "mount namespaces": {
     probe: ["sh", "-c", 'unshare $([ "$(id -u)" = 0 ] || echo --map-root-user) --mount true'],
     remedy: "allow this user to create mount namespaces",
@@ -102,8 +106,10 @@ const apiServer = [
 /** The needs of each test file. Files that are not listed need only Deno. */
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/compatibility/tasks_test.ts": ["git"],
+  "tests/integration/addon_charts_test.ts": [...apiServer, "micromamba"],
   "tests/integration/addon_errors_test.ts": [...node],
   "tests/integration/addon_manifests_test.ts": [...apiServer, "curl", "socat"],
+  "tests/integration/addon_property_test.ts": [...apiServer, "micromamba"],
   "tests/integration/administrator_test.ts": [...node],
   "tests/integration/adopt_review_test.ts": ["kubeadm", "containerd"],
   "tests/integration/age_test.ts": ["age", "script"],

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
-import { archivePath } from "../definition/addons.ts";
+import { archivePath } from "../definition/cluster_definition.ts";
 import type { LocalChart } from "../definition/definition_facts.ts";
 import type { Files } from "../ports.ts";
 import { isInside, type Manifest, readManifest, sharedScripts } from "./manifest.ts";

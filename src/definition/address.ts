@@ -68,6 +68,15 @@ export function networkOf(range: string): string {
   return normalizeAddresses(`${formatNumber(number >> hostBits << hostBits, bits)}/${prefix}`);
 }
 
+/** The first and the last address of a range, or twice a single address. @returns undefined for other texts */
+export function rangeEnds(text: string): [first: string, last: string] | undefined {
+  const range = parseRange(text);
+  if (range === undefined) return undefined;
+  const hosts = (1n << BigInt(range.bits - range.prefix)) - 1n;
+  const format = (number: bigint): string => normalizeAddresses(formatNumber(number, range.bits));
+  return [format(range.number & ~hosts), format(range.number | hosts)];
+}
+
 /**
  * Whether a range contains an address, or all addresses of another range.
  * @param ranges one range, or several separated by commas

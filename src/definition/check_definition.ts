@@ -35,6 +35,8 @@ import { toPointer } from "./json_path.ts";
 import type { ParsedDefinition } from "./parse_definition.ts";
 import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./schema_findings.ts";
 import { whenApplied } from "./checks/when_applied.ts";
+import { checkAddonSources } from "./checks/check_addon_sources.ts";
+import { checkOldBooleans } from "./checks/check_old_booleans.ts";
 
 /** A valid definition and its warnings. */
 export interface CheckedDefinition {
@@ -76,6 +78,8 @@ export function checkDefinition(
     ...basic,
     ...checkSettings(shape.draft, definition, facts),
     ...(definition === undefined ? [] : checkRoomForPods(shape.draft)),
+    ...(definition && facts.examinesAddons ? checkAddonSources(definition, facts) : []),
+    ...checkOldBooleans(shape.draft, parsed),
   ];
   // Warnings must not hide the errors.
   const chosen = findings.length > maxProblems && findings.some(isError)

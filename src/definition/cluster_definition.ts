@@ -204,6 +204,8 @@ export interface Addon {
   readonly once: boolean;
   /** Whether its first installation overlaps with those of its neighbors that have this too. */
   readonly parallel: boolean;
+  readonly wait: boolean;
+  readonly skipSchemaValidation: boolean;
   readonly timeoutSeconds: number;
 }
 
@@ -215,6 +217,9 @@ export type AddonSource =
 
 /** The files of a chart's directory by their path in it, or an archive under the empty path. */
 export type ChartFiles = ReadonlyMap<string, Uint8Array>;
+
+/** The path of an archive among the files of a chart. */
+export const archivePath = "";
 
 export interface Mirror {
   /** Without a trailing slash. */

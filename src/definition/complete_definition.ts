@@ -1,5 +1,5 @@
 import { sortKeys } from "../json.ts";
-import { completeAddon } from "./addons.ts";
+import { completeAddon } from "./addons/complete_addon.ts";
 import { extractCertificates } from "./certificates.ts";
 import type {
   ApiServerFile,

@@ -2,6 +2,7 @@ import type { ChartFiles, ClusterDefinition } from "./cluster_definition.ts";
 import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 import type { KnownReleases } from "./known_releases.ts";
+import { type ChartContents } from "./addons/chart_contents.ts";
 
 /** Everything outside the definition that it is checked against. */
 export interface DefinitionFacts {
@@ -15,6 +16,8 @@ export interface DefinitionFacts {
    * warnings: a running cluster that has them still needs backups, restores and new certificates.
    */
   readonly changesSettings: boolean;
+  /** Whether to read the manifests and charts of add-ons as kubectl and Helm would. A large one takes seconds. */
+  readonly examinesAddons: boolean;
   /** Checks the result of merging the settings below `kubeadm` into hakube's own. */
   checkMergedSettings(definition: ClusterDefinition): Finding[];
   /** Names of the hooks that come with hakube. */
@@ -53,6 +56,9 @@ export interface LocalChart {
   readonly files?: ChartFiles;
   /** Why hakube does not read it: the end of the sentence `chart "x" ...`. */
   readonly problem?: string;
+  readonly hint?: string;
+  /** Only with {@link DefinitionFacts.examinesAddons}. */
+  readonly contents?: ChartContents;
 }
 
 /** `nestedValues`: `values` is a document, and not a list of environment variables. */

@@ -70,6 +70,12 @@ const versionKeys = {
     otherwise: "depends on `kubernetesVersion`",
     example: "2.3.6",
   }),
+  helmVersion: optional(z.literal([3, 4]), {
+    meaning: "Major version of the Helm that masters download for charts.",
+    otherwise:
+      "4; but 3 with `mirrors.helmReleases`, and in a cluster that has used it, until its next minor upgrade",
+    example: 4,
+  }),
   dockerVersion: optional(text("docker-version"), {
     meaning: "Ignored, with a warning. Kubernetes uses containerd.",
     example: "20.10",

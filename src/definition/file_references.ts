@@ -30,6 +30,11 @@ export function secretFileReferences({ value }: ParsedDefinition): string[] {
   ].filter(isReference);
 }
 
+/** Lists the secret files of add-ons. */
+export function addonSecretReferences({ value }: ParsedDefinition): string[] {
+  return addonsIn(value).map((addon) => addon["secretFile"]).filter(isReference);
+}
+
 function mirrorsIn(value: unknown): Record<string, unknown>[] {
   const { manifests, images, ...others } = record(record(value)["mirrors"]);
   return [others, record(manifests), record(images)].flatMap(Object.values).map(record);

@@ -1,4 +1,12 @@
-import { type Document, isAlias, isScalar, isSeq, type ParsedNode, type YAMLMap } from "yaml";
+import {
+  type Document,
+  isAlias,
+  isScalar,
+  isSeq,
+  type ParsedNode,
+  type Scalar,
+  type YAMLMap,
+} from "yaml";
 import { isObject } from "../json.ts";
 import { maxAliasText, maxAliasValues, maxDepth } from "./limits.ts";
 import { parseYamlSyntax, withLineFeeds, yamlCauses, type YamlOptions } from "./yaml_syntax.ts";
@@ -22,12 +30,32 @@ export type YamlContent =
 
 /** Reads YAML into plain values. Code can recurse into them safely. */
 export function readYaml(original: string, options: YamlOptions = {}): YamlContent {
-  const text = withLineFeeds(original, options);
+  let text = withLineFeeds(original, options);
+  // Go's library accepts any indentation inside of quotes and brackets. More of it changes no value, but each attempt
+  // reads the whole text again.
+  for (let attempts = Math.min(50, maxRepeatedText / text.length);; attempts--) {
+    const { shortLine, ...content } = readOnce(text, options);
+    if (shortLine === undefined || options.rules !== "kubernetes" || attempts < 1) return content;
+    text = text.slice(0, shortLine) + " ".repeat(2 * maxDepth) + text.slice(shortLine);
+  }
+}
+
+/** In characters. */
+const maxRepeatedText = 2 ** 20;
+
+/** @returns also where a line starts that may only lack indentation */
+function readOnce(
+  text: string,
+  options: YamlOptions,
+): YamlContent & { readonly shortLine?: number | undefined } {
   const lineAt = lineCounter(text);
   const { documents: parsed, excess } = parseYamlSyntax(text, options);
   if (excess !== undefined) {
     const unit = excess.of === "tokens" ? "YAML tokens" : excess.of;
-    return { problem: `has more than ${excess.limit} ${unit}`, kind: "too-large" };
+    return {
+      problem: `has more than ${excess.limit} ${unit}`,
+      kind: excess.of === "levels" ? "invalid" : "too-large",
+    };
   }
   const [values, documents, lines] = [new YamlValues(), [] as unknown[], [] as number[]];
   try {
@@ -42,7 +70,7 @@ export function readYaml(original: string, options: YamlOptions = {}): YamlConte
   } catch (error) {
     if (!(error instanceof YamlProblem)) throw error;
     const problem = `is not valid YAML in line ${lineAt(error.offset)}: ${error.message}`;
-    return { problem, kind: error.kind };
+    return { problem, kind: error.kind, shortLine: error.shortLine };
   }
 }
 
@@ -63,6 +91,7 @@ class YamlProblem extends Error {
     readonly offset: number,
     cause: string,
     readonly kind: NonNullable<YamlContent["kind"]> = "invalid",
+    readonly shortLine?: number,
   ) {
     super(cause);
   }
@@ -71,12 +100,15 @@ class YamlProblem extends Error {
 function assertNoError({ errors: [error] }: Document.Parsed, text: string): void {
   if (error === undefined) return;
   const { code, message, pos: [offset] } = error;
-  if (code === "RESOURCE_EXHAUSTION") throw new YamlProblem(offset, tooDeep, "too-large");
-  // Go's library accepts any indentation inside of quotes and brackets.
-  const isStrict = /^Missing closing|sufficiently indented/.test(message) &&
-    /["'\]}]/.test(text.slice(offset));
+  if (code === "RESOURCE_EXHAUSTION") throw new YamlProblem(offset, tooDeep);
   const cause = yamlCauses[code] ?? "check the indentation and the quotes";
-  throw new YamlProblem(offset, cause, isStrict ? "strict" : "invalid");
+  // The error of a quote is at the end of the line before, and that of a bracket in the line itself.
+  const start = /^Missing closing/.test(message)
+    ? text.indexOf("\n", offset) + 1
+    : /sufficiently indented/.test(message) && text.lastIndexOf("\n", offset - 1) + 1;
+  const mayGoOn = start && /["'\]}]/.test(text.slice(start)) &&
+    !/^(---|\.\.\.| {100})/.test(text.slice(start, start + 100));
+  throw mayGoOn ? new YamlProblem(offset, cause, "strict", start) : new YamlProblem(offset, cause);
 }
 
 const tooDeep = `it has more than ${maxDepth} levels`;
@@ -98,11 +130,11 @@ class YamlValues {
     if (node === null) return null;
     const [offset] = node.range;
     if (isAlias(node)) return this.#alias(node.source, depth, offset);
-    if (depth > maxDepth && !isScalar(node)) throw new YamlProblem(offset, tooDeep, "too-large");
+    if (depth > maxDepth && !isScalar(node)) throw new YamlProblem(offset, tooDeep);
     const anchored: { value?: unknown } = {};
     if (node.anchor !== undefined) this.#anchors.set(node.anchor, anchored);
     return anchored.value = isScalar(node)
-      ? node.value ?? null
+      ? scalarValue(node)
       : isSeq(node)
       ? node.items.map((item) => this.#convert(item, depth + 1))
       : this.#object(node, depth);
@@ -146,14 +178,23 @@ class YamlValues {
   #count(value: unknown, depth: number, offset: number): void {
     if (typeof value === "string") this.#added.characters += value.length;
     if (++this.#added.values > maxAliasValues || this.#added.characters > maxAliasText) {
-      throw new YamlProblem(offset, "its aliases repeat too much", "too-large");
+      throw new YamlProblem(offset, "its aliases repeat too much");
     }
     if (typeof value !== "object" || value === null) return;
-    if (depth > maxDepth) throw new YamlProblem(offset, tooDeep, "too-large");
+    if (depth > maxDepth) throw new YamlProblem(offset, tooDeep);
     for (const item of Array.isArray(value) ? value : Object.entries(value).flat()) {
       this.#count(item, depth + 1, offset);
     }
   }
+}
+
+function scalarValue({ value, source, tag, range }: Scalar.Parsed): unknown {
+  // `password: !x` is a tag without a value.
+  if (tag?.startsWith("!") && source === "") {
+    throw new YamlProblem(range[0], 'put text that starts with "!" in quotes');
+  }
+  // The library's pattern for numbers of YAML 1.1 also matches `e1`.
+  return Number.isNaN(value) && !/^\.nan$/i.test(source) ? source : value ?? null;
 }
 
 /** @returns a function that finds the line of an offset. It must get the offsets in rising order */

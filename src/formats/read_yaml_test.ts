@@ -18,8 +18,14 @@ Deno.test("readYaml() can follow the rules of Kubernetes", () => {
   assert.deepEqual(readYaml(text, { rules: "kubernetes" }).documents, [
     { a: false, b: "2026-01-01", c: { d: "1:30" } },
   ]);
-  assert.equal(readYaml('a:\n  b: "one\ntwo"\n').kind, "strict");
-  assert.equal(readYaml('a:\n  b: "one\n').kind, "invalid");
+  const read = (text: string) => readYaml(text, { rules: "kubernetes" });
+  assert.deepEqual(read('a:\n  b: "one\ntwo\n\n  three"\n  c: [e1,\n1e1,\n]\n').documents, [
+    { a: { b: "one two\nthree", c: ["e1", 10] } },
+  ]);
+  assert.equal(read('a: "one\ntwo"\na: 1').kind, "duplicate-key");
+  for (const text of ['a:\n  b: "one\n', 'a: "one\nb: "two"\n', "a: [1\n---\nb: [2]\n"]) {
+    assert.equal(read(text).kind, "invalid", text);
+  }
 });
 
 Deno.test("readYaml() refuses texts that would crash or stall their readers", () => {

@@ -84,6 +84,8 @@ export interface Stage {
   readonly title: string;
   /** One line each, for the plan. */
   readonly details: readonly string[];
+  /** More lines, which `--verbose` shows instead. */
+  readonly allDetails?: readonly string[] | undefined;
   /** Whether the plan shows all details, however many there are. */
   readonly listsAll?: boolean;
   /** What runs on the nodes, in this order. */

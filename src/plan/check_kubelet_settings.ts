@@ -54,7 +54,14 @@ function toFinding(
 }
 
 function findProblems(settings: JsonObject): KubeletProblem[] {
-  return [openAccess, wrongLimits, unknownPolicies, missingReservations, wrongUnits].flatMap((
+  return [
+    openAccess,
+    wrongLimits,
+    unknownPolicies,
+    missingReservations,
+    missingGracePeriods,
+    wrongUnits,
+  ].flatMap((
     find,
   ) => find(settings));
 }
@@ -160,6 +167,23 @@ function missingReservations(settings: JsonObject): KubeletProblem[] {
       )
       : [],
   ].map((problem) => ({ ...problem, isWarning: true }));
+}
+
+/** `ParseThresholdConfig` in `pkg/kubelet/eviction`. The periods can also be a flag, so this is only a warning. */
+function missingGracePeriods(settings: JsonObject): KubeletProblem[] {
+  return Object.entries(settings["evictionSoft"] ?? {})
+    .filter(([signal, limit]) =>
+      !/^(0|100)%$/.test(`${limit}`) &&
+      valueAt(settings, ["evictionSoftGracePeriod", signal]) === undefined
+    )
+    .flatMap(([signal]) =>
+      stops(
+        ["evictionSoft"],
+        `${quote(signal)} in evictionSoft has no grace period`,
+        "add it to evictionSoftGracePeriod",
+      )
+    )
+    .map((problem) => ({ ...problem, isWarning: true }));
 }
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */

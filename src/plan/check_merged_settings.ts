@@ -14,6 +14,7 @@ import { differsFromRequired, requiredKubeletFlags } from "./kubelet_flags.ts";
 import { type ApiServerSettings, apiServerSettings, argumentValues } from "./merged_settings.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
 import { leafValidityHours } from "./plan_certificates.ts";
+import { checkHelm } from "./addons/check_helm.ts";
 
 /**
  * Checks what only shows once hakube's own values are merged in, mostly settings below `kubeadm` that take away
@@ -32,10 +33,12 @@ export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
     ...checkTaints(definition),
     ...checkServices(definition),
     ...checkKubeletAccess(definition),
+    ...[firstKubelets, laterKubelets].flatMap((list) => checkOpeningFlags(definition, list)),
     ...checkKubeletSettings(definition),
     ...checkKubeletCertificate(definition),
     ...checkValidity(definition),
     ...checkExpiredKeys(definition),
+    ...checkHelm(definition),
   ];
 }
 
@@ -295,6 +298,23 @@ function checkKubeletAccess(definition: ClusterDefinition): Finding[] {
       "remove it, and give rights for nodes/proxy or nodes/metrics with RBAC",
     )
   );
+}
+
+/** The flags for the settings that `check_kubelet_settings.ts` warns about. */
+function checkOpeningFlags(definition: ClusterDefinition, list: JsonPath): Finding[] {
+  const opens = { "read-only-port": /^[1-9]/, "anonymous-auth": /^(t|true|1)$/i };
+  return Object.entries(opens)
+    .filter(([flag, value]) =>
+      argumentValues(valueAt(definition, list), flag).some((one) => value.test(one))
+    )
+    .map(([flag]) =>
+      warningAt(
+        findEntry(definition, list, flag) ?? list,
+        "harmful-setting",
+        `with ${flag}, kubelets answer everyone who reaches a node`,
+        "remove it, and give rights for nodes/metrics or nodes/proxy with RBAC",
+      )
+    );
 }
 
 function checkValidity(definition: ClusterDefinition): Finding[] {

@@ -59,9 +59,10 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
     request: Request,
     args: readonly string[],
     body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+    answerSeconds = this.#script.answerSeconds,
   ): Promise<z.infer<Known[Request]>> {
     const { channel, reader } = this.#session;
-    const { answers, answerSeconds, maxAnswerLength } = this.#script;
+    const { answers, maxAnswerLength } = this.#script;
     await channel.write(new TextEncoder().encode(`${[request, ...args].join(" ")}\n`));
     for await (const chunk of body) await channel.write(chunk);
     const line = await withDeadline(

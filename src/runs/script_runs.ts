@@ -5,9 +5,15 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
 import { addonSecrets } from "../plan/addons/addon_secrets.ts";
 import { type OperationName, operationSecrets } from "../plan/operations.ts";
-import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
+import { type ClusterPlan, getNodePlan, type PlannedSecret } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
-import { isAvailable, type RunSettings, type UserSecrets } from "./bundle.ts";
+import {
+  bundleSecrets,
+  isAvailable,
+  packBundle,
+  type RunSettings,
+  type UserSecrets,
+} from "./bundle.ts";
 import {
   type ConnectedNode,
   type ConnectedNodes,
@@ -175,20 +181,43 @@ export class ScriptRuns implements AsyncDisposable {
     inputs: ScriptInputs = {},
     onFact: OnFact = () => {},
   ): Promise<NodeOutcome> {
-    const { plan, scripts, userSecrets } = this.#options;
-    const nodePlan = getNodePlan(plan, nodeName);
+    const { plan, scripts } = this.#options;
     return await this.runScript(nodeName, {
       phase: operation,
       name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
       code: () => scripts.operation(operation, nodeName, inputs, plan),
-      secrets: [
-        ...operationSecrets(operation, nodePlan),
-        ...operation === "addons" ? addonSecrets(plan.definition) : [],
-        // An operation that cannot do without one of the user's files has checked it in its plan.
-      ].filter((secret) => isAvailable(secret, userSecrets)),
+      secrets: this.#secretsOf(nodeName, operation),
       onFact,
     });
+  }
+
+  /** The bundle of an operation, for a session that calls one of its functions to read something. */
+  async bundle(node: string, operation: OperationName, inputs: ScriptInputs): Promise<Uint8Array> {
+    const { plan, scripts, userSecrets, startedBy } = this.#options;
+    const { script, companions } = await scripts.operation(operation, node, inputs, plan);
+    const secrets = await bundleSecrets(plan, this.#secretsOf(node, operation), {
+      ...this.#options,
+      ...userSecrets,
+    });
+    const settings = {
+      ...inputs,
+      runId: this.#shared.id,
+      node,
+      phase: operation,
+      loginUser: "",
+      startedBy,
+    };
+    return (await packBundle(script, settings, secrets, companions)).bytes;
+  }
+
+  /** An operation that cannot do without one of the user's files has checked it in its plan. */
+  #secretsOf(nodeName: string, operation: OperationName): PlannedSecret[] {
+    const { plan, userSecrets } = this.#options;
+    return [
+      ...operationSecrets(operation, getNodePlan(plan, nodeName)),
+      ...operation === "addons" ? addonSecrets(plan.definition) : [],
+    ].filter((secret) => isAvailable(secret, userSecrets));
   }
 
   /** Stops each run before its next step. */

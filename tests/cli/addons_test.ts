@@ -7,7 +7,8 @@ import { secretFile } from "../errors/provocation.ts";
 import { runInProcess } from "../fakes/cli_context.ts";
 import { runInit, textOf } from "../fakes/run_init.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { documentIn } from "../json_documents.ts";
+import { documentIn, documentsIn } from "../json_documents.ts";
+import { valueAt } from "../../src/definition/json_path.ts";
 
 /** Tests the commands for add-ons with simulated nodes. */
 
@@ -29,7 +30,7 @@ Deno.test("init and addons add write the same entries, and images lists what the
     assert.equal(text, await textOf(whole.files, file));
     assert.match(text, /10\.2\.0\.200-10\.2\.0\.220"?, "?fd00::a-fd00::a/);
     const sources = await run("images", "--json");
-    for (const part of ["metallb-0.16.1.tgz", "helm-v3", "library/busybox:latest"]) {
+    for (const part of ["metallb-0.16.1.tgz", "helm-v4", "library/busybox:latest"]) {
       assert.ok(sources.includes(part), part);
     }
   }
@@ -44,12 +45,13 @@ Deno.test("addons add changes nothing in presets that have no entry for their na
 });
 
 const web = { name: "web", manifest: "./web.yaml", secretFile: "./secret.yaml" };
-const secret = "password: not-for-the-assets\n";
+const object = (kind: string) => `kind: ${kind}\napiVersion: v1\nmetadata: { name: web }\n`;
+const secret = `${object("Secret")}stringData: { password: not-for-the-assets }\n`;
 
 /** A cluster whose definition has one add-on. The records in the cluster are those that `install` gets. */
 async function withAddon() {
   const cluster = await SimulatedCluster.install();
-  cluster.files.edit("/site/web.yaml", "kind: First\n");
+  cluster.files.edit("/site/web.yaml", object("First"));
   secretFile(cluster.files, "/site/secret.yaml", secret);
   await cluster.edit({ addons: [web] });
   const { definition } = cluster.plan;
@@ -71,7 +73,7 @@ Deno.test("apply runs one operation for a new add-on, and none if nothing has ch
   const { code, stderr } = await cluster.hakube("apply", "--yes");
   assert.deepEqual([code, cluster.runs], [0, ["m0 addons"]], stderr);
   assert.match(stderr, /install web\n[^]*addons\.sh with names=web\n/);
-  assert.ok(cluster.received.includes("kind: First\n"));
+  assert.ok(cluster.received.includes(object("First")));
   install([]);
   assert.match((await cluster.hakube("apply", "--yes")).stderr, /already matches/);
   assert.deepEqual(cluster.runs, []);
@@ -83,9 +85,9 @@ Deno.test("apply runs one operation for a new add-on, and none if nothing has ch
 Deno.test("a changed file of an add-on is in diff and in the plan", async () => {
   const { cluster, install } = await withAddon();
   install([]);
-  secretFile(cluster.files, "/site/secret.yaml", "password: other\n");
+  secretFile(cluster.files, "/site/secret.yaml", object("Secret"));
   assert.match((await cluster.hakube("apply", "--dry-run")).stderr, /web: it has another secret/);
-  cluster.files.edit("/site/web.yaml", "kind: Second\n");
+  cluster.files.edit("/site/web.yaml", object("Second"));
   assert.match((await cluster.hakube("diff")).stdout, /^-kind: First\n\+kind: Second$/m);
   const plan = await cluster.hakube("apply", "--dry-run", "--render");
   assert.match(plan.stderr, /change web: it has another manifest/);
@@ -94,11 +96,14 @@ Deno.test("a changed file of an add-on is in diff and in the plan", async () => 
   assert.match((await cluster.hakube("diff")).stdout, /web\/manifest\.yaml: would be deleted$/m);
 });
 
-Deno.test("commands that apply no add-on do not need its secret file", async () => {
-  const { cluster } = await withAddon();
+Deno.test("only a change of an add-on needs its secret file", async () => {
+  const { cluster, install } = await withAddon();
   cluster.files.files.delete("/site/secret.yaml");
   assert.equal((await cluster.hakube("certs", "renew", "--yes")).code, 0);
   assert.match((await cluster.run(["apply", definitionPath], {})).stderr, /error: secretFile of/);
+  install([]);
+  await cluster.edit({ kubeadm: { kubeletConfiguration: { maxPods: 150 } } });
+  assert.equal((await cluster.hakube("apply", "--yes")).code, 0);
 });
 
 Deno.test("removal needs its flag, and lists what goes and what stays", async () => {
@@ -113,7 +118,7 @@ Deno.test("removal needs its flag, and lists what goes and what stays", async ()
     ...[app, claim, found, "v1 Gone a b"].map((object) => `web objects ${object}`),
     `web found ${found}`,
     "flux settings manifest default yes digest - -",
-  ], [`waiting delete ${app}`, `ready keep ${claim}`, `ready delete ${found}`]);
+  ], [`waiting delete 1 - / ${app}`, `ready keep 2 - / ${claim}`, `ready delete 3 - / ${found}`]);
   await cluster.edit({ addons: undefined });
   const kept = await cluster.hakube("apply", "--yes");
   assert.match(kept.stderr, /"web" is in the cluster, .*; to remove it, add --remove-addons/);
@@ -127,4 +132,36 @@ Deno.test("removal needs its flag, and lists what goes and what stays", async ()
     "keep X c: it was there before",
   ]);
   assert.deepEqual(cluster.runs, ["m0 addons"]);
+});
+
+Deno.test("apply --undo-edits changes nothing if the master cannot read the objects", async () => {
+  const { cluster, install } = await withAddon();
+  install(["web objects v1 ConfigMap a old"]);
+  cluster.answers = { ...cluster.answers, fields: null };
+  const { code, stderr } = await cluster.hakube("apply", "--yes", "--undo-edits");
+  assert.match(stderr, /error: cannot read the objects of the add-ons\n/);
+  assert.deepEqual([code, cluster.runs], [7, []]);
+});
+
+Deno.test("the plan counts the objects that stay, and --verbose and --json list them", async () => {
+  const { cluster, install } = await withAddon();
+  install(["web objects v1 ConfigMap a old"], ["ready delete 1 - / v1 ConfigMap a old"]);
+  const rendered = { records: "", objects: btoa("web object v1 ConfigMap a new\nweb done") };
+  cluster.answers = { ...cluster.answers, rendered };
+  secretFile(cluster.files, "/site/secret.yaml", object("Secret"));
+  const plan = async (...options: string[]) =>
+    await cluster.hakube("apply", "--dry-run", ...options);
+  assert.match((await plan()).stderr, /create 1 object\n +delete ConfigMap a\/old\n/);
+  assert.match(
+    (await plan("--verbose")).stderr,
+    /create ConfigMap a\/new\n +delete ConfigMap a\/old\n/,
+  );
+  const named = { addon: "web", apiVersion: "v1", kind: "ConfigMap", namespace: "a" };
+  assert.deepEqual(
+    valueAt(documentsIn((await plan("--json")).stdout).at(-1), ["addons", "objects"]),
+    [
+      { ...named, name: "new", action: "create" },
+      { ...named, name: "old", action: "delete" },
+    ],
+  );
 });

@@ -10,7 +10,7 @@ async function site(keys: string, texts: Readonly<Record<string, string>>) {
   await files.makeDirectory("/site/web", 0o755);
   const all = {
     "cluster.yaml": `masters: [10.20.0.10]\n${keys}\n`,
-    "web/Chart.yaml": "name: web\n",
+    "web/Chart.yaml": "{ name: web, version: 1.0.0 }\n",
     ...texts,
   };
   for (const [name, text] of Object.entries(all)) files.edit(`/site/${name}`, text);
@@ -32,9 +32,15 @@ Deno.test("no command copies or shows a secret that is in a chart, a manifest or
     }],
     ["sshLoginKey: ./key\naddons: [{ name: web, manifest: ./m.yaml }]", {
       key,
-      "m.yaml": `kind: A\nb: |\n${key.replaceAll(/^/gm, "  ")}`,
+      "m.yaml": `apiVersion: v1\nkind: A\nmetadata: { name: a }\nb: |\n${
+        key.replaceAll(/^/gm, "  ")
+      }`,
     }],
     [`${mirror}\nhooks: { preinstall: ./hook.sh }`, { login, "hook.sh": `curl -u ${login}` }],
+    ["sshLoginKey: ./key\naddons: [{ name: web, manifest: ./m.yaml }]", {
+      key,
+      "m.yaml": `apiVersion: v1\nkind: A\nmetadata: { name: a }\nb: ${btoa(key)}`,
+    }],
   ] as const;
   for (const [keys, texts] of cases) {
     const { files, run } = await site(keys, texts);
@@ -50,7 +56,7 @@ Deno.test("no command copies or shows a secret that is in a chart, a manifest or
 
 Deno.test("a chart around the assets gets none of their keys", async () => {
   const { files, run } = await site("addons: [{ name: web, chart: . }]", {
-    "Chart.yaml": "name: web\n",
+    "Chart.yaml": "{ name: web, version: 1.0.0 }\n",
   });
   assert.equal((await run("render")).code, 0);
   assert.match(

@@ -64,7 +64,9 @@ Deno.test("plans name the services that new boot scripts restart, and only these
     const { stdout, stderr } = await cluster.hakube(command, "--dry-run");
     return `${stdout}${stderr}`.match(/restarts (?!hakube-api-failover)\S+ on .*/g) ?? [];
   };
-  assert.deepEqual(await restarts("apply"), []);
+  // The unit of the mirror has restrictions that it lacked in that release.
+  const mirror = "restarts hakube-mirror on m0, m1, m2";
+  assert.deepEqual(await restarts("apply"), [mirror]);
   cluster.damages.add({
     node: "m1",
     from: /\w{64}(?= {2}\/etc\/hakube\/api-proxy\.cfg)/,
@@ -72,6 +74,7 @@ Deno.test("plans name the services that new boot scripts restart, and only these
   });
   for (const command of ["apply", "install"]) {
     assert.deepEqual(await restarts(command), [
+      mirror,
       "restarts hakube-api-proxy on m1, which ends open connections to the API",
     ]);
   }
@@ -91,7 +94,7 @@ Deno.test("apply accepts the pack of 32fa728d, and plans only new boot scripts",
     const plan = stdout.trim().split("\n").map((line) => JSON.parse(line))
       .find(({ kind }) => kind === "ApplyPlan") as Record<string, { rule: string }[]>;
     assert.deepEqual([plan["install"], plan["remove"], plan["settings"]], [[], [], []]);
-    assert.deepEqual(plan["addons"], { apply: [], remove: [] });
+    assert.deepEqual(plan["addons"], { apply: [], remove: [], objects: [], unknown: [] });
     assert.deepEqual(plan["differences"]?.filter(({ rule }) => rule !== "boot-script"), []);
     if (render.length === 0) assert.deepEqual(plan["update"], []);
   }

@@ -197,7 +197,12 @@ export const assetsErrors: readonly Provocation[] = [
     const files = new ProgramFiles();
     const addons = [{ name: "web", manifest: "./web.yaml", secretFile: "./secret.yaml" }];
     files.edit(cluster, JSON.stringify({ ...JSON.parse(definition()), addons }));
-    for (const name of ["web", "secret"]) files.edit(`/site/${name}.yaml`, "kind: Password\n");
+    for (const name of ["web", "secret"]) {
+      files.edit(
+        `/site/${name}.yaml`,
+        "{ apiVersion: v1, kind: Password, metadata: { name: a } }\n",
+      );
+    }
     return Promise.resolve({ files });
   }),
   byCall("a link in place of the downloads of a pack", () => {

@@ -4,7 +4,7 @@
  * `provoke_*.ts`, or explain here why that is not possible.
  */
 export const unprovoked: Readonly<Record<string, readonly [places: number, reason: string]>> = {
-  "src/adapters/deno_files.ts": [
+  "src/adapters/file_errors.ts": [
     1,
     "errors of the operating system: src/adapters/deno_files_test.ts",
   ],
@@ -71,7 +71,8 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     "nodes that answer: tests/operations/source_scenarios.ts",
   ],
   "src/snapshots/list_bucket.ts": [1, "an S3 server: tests/integration/s3_faults_test.ts"],
-  "src/cli/session/load_cluster.ts": [1, "passes on errors of src/adapters/deno_files.ts"],
+  "src/cli/session/load_cluster.ts": [1, "passes on errors of src/adapters/file_errors.ts"],
+  "src/operations/addons/addons.ts": [1, "a master that answers: tests/cli/addons_test.ts"],
   "src/cluster/preconditions.ts": [
     1,
     "passes on other errors: tests/cli/unreachable_nodes_test.ts",

@@ -1,4 +1,3 @@
-import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { kubeadmMachine } from "./kubeadm_machine.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";

@@ -13,6 +13,7 @@ export function definitionFacts(overrides: Partial<DefinitionFacts> = {}): Defin
     releases: knownReleases,
     today: "2026-11-23",
     allowTwoMasters: false,
+    examinesAddons: true,
     changesSettings: true,
     checkMergedSettings,
     bundledHooks: {

@@ -1,4 +1,4 @@
-import { completeAddon } from "../../src/definition/addons.ts";
+import { completeAddon } from "../../src/definition/addons/complete_addon.ts";
 import type { ClusterDefinition, Mirror } from "../../src/definition/cluster_definition.ts";
 import type { Credentials } from "../../src/plan/site/mirror_access.ts";
 import type { Http } from "../../src/ports.ts";

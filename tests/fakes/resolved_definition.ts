@@ -1,4 +1,4 @@
-import { completeAddon } from "../../src/definition/addons.ts";
+import { completeAddon } from "../../src/definition/addons/complete_addon.ts";
 import type {
   Addon,
   ClusterDefinition,

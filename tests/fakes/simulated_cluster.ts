@@ -112,7 +112,7 @@ export class SimulatedCluster {
   /** What all machines report to the preflight checks. */
   machines: Partial<MachineFacts> = {};
   /** Other answers to requests about the state of the cluster. */
-  answers: Readonly<Record<string, object>> = {};
+  answers: Readonly<Record<string, object | null>> = {};
   /** The snapshots in S3, by name. */
   readonly bucket = new Map<string, Uint8Array>();
   /** What people have changed by hand. */
@@ -475,11 +475,15 @@ export class SimulatedCluster {
   }
 
   #addons(): Program {
-    const pieces = [this.answers["addons"] ?? { records: "", objects: "" }];
-    return {
-      greeting: { hakube: "addons", protocol: 1 },
-      answer: () => Promise.resolve({ pieces }),
+    let request = "";
+    const answer = (bytes: Uint8Array) => {
+      // A bundle follows this request.
+      request = request === "render" ? "rendered" : requestIn(bytes);
+      const { [request]: known = { records: "", objects: "" } } = this.answers;
+      const pieces = [known ?? "null\n"];
+      return Promise.resolve({ pieces: request === "render" ? [] : pieces });
     };
+    return { greeting: { hakube: "addons", protocol: 2 }, answer };
   }
 
   async #launcher(name: string): Promise<Program> {

@@ -1,149 +1,297 @@
 import assert from "node:assert/strict";
-import type { Addon, JsonObject } from "../../src/definition/cluster_definition.ts";
+import type { JsonObject } from "../../src/definition/cluster_definition.ts";
 import { valueAt } from "../../src/definition/json_path.ts";
 import {
   localPathNamespace,
   metallbNamespace,
 } from "../../src/importers/presets/preset_entries.ts";
-import { resolvedAddon } from "../fakes/resolved_definition.ts";
-import { AddonSite, stepsOf } from "./addon_site.ts";
+import { until } from "../e2e/timeline.ts";
+import { AddonSite, claim, configMap, manifest, object, workload } from "./addon_site.ts";
 
-/** Charts need Helm and running pods, so the scenario `addons` in the lab tests them. */
+const removesAddons = { removesAddons: true };
 
-const object = (apiVersion: string, kind: string, name: string, more: JsonObject = {}) => ({
-  apiVersion,
-  kind,
-  metadata: { name },
-  ...more,
-});
-const configMap = (name: string) => object("v1", "ConfigMap", name);
-
-const manifest = (name: string, objects: readonly JsonObject[], more: Partial<Addon> = {}) =>
-  resolvedAddon({
-    name,
-    kind: "manifest",
-    namespace: "shop",
-    source: { from: "objects", objects },
-    ...more,
-  });
-
-const crd = object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "carts.shop.example", {
-  spec: {
-    group: "shop.example",
-    scope: "Namespaced",
-    names: { plural: "carts", kind: "Cart" },
-    versions: [
-      { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } },
-    ],
-  },
-});
-const claim = object("v1", "PersistentVolumeClaim", "data", {
-  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
-});
-const deployment = (replicas: number) =>
-  object("apps/v1", "Deployment", "web", {
+function crd(fields: readonly string[], versions = ["v1"]): JsonObject {
+  const properties = Object.fromEntries(fields.map((name) => [name, { type: "string" }]));
+  const schema = {
+    openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } },
+  };
+  return object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "carts.shop.example", {
     spec: {
-      replicas,
-      selector: { matchLabels: { app: "web" } },
-      template: {
-        metadata: { labels: { app: "web" } },
-        spec: { containers: [{ name: "none", image: "none" }] },
-      },
+      group: "shop.example",
+      scope: "Namespaced",
+      names: { plural: "carts", kind: "Cart" },
+      versions: ["v1", "v2"].map((name) => ({
+        name,
+        served: versions.includes(name),
+        storage: name === "v1",
+        schema,
+      })),
     },
   });
+}
+
+const cart = (spec: JsonObject) => object("shop.example/v1", "Cart", "one", { spec });
 const foreign = { ...configMap(""), metadata: { name: "foreign", namespace: "default" } };
-const lasting = [object("shop.example/v1", "Cart", "one"), crd, claim, foreign, deployment(0)];
-const second = manifest("shop", [...lasting, configMap("shared")]);
+const web = (replicas = 0, container: JsonObject = {}) =>
+  workload("Deployment", "web", { replicas }, container);
+const lasting = [claim("data"), foreign, web()];
+const second = manifest("shop", [
+  cart({ size: "1", color: "red" }),
+  crd(["size", "color"]),
+  ...lasting,
+  configMap("shared"),
+]);
 const handedOver = manifest("flux", [configMap("flux")], { once: true });
 
 Deno.test("manifests are applied, pruned, repaired and removed", async (test) => {
   await using site = await AddonSite.start();
   const left = () =>
     site.kubectl("get cm,deploy,pvc,carts -n shop -o name | grep -v root-ca | xargs");
-  const apply = async (addons: readonly Addon[], removed = "") => {
-    const result = await site.apply(addons, removed);
-    assert.equal(result.code, 0, result.stdout);
-    return stepsOf(result);
-  };
   await site.kubectl("create configmap foreign");
 
-  await test.step("a CRD, its objects and a secret file in one run", async () => {
+  await test.step("a CRD, its objects, a pod with its account, and a secret file in one run", async () => {
     const secret = object("v1", "Secret", "login", { stringData: { password: "secret" } });
-    await site.write("/run/hakube/bundle/secrets/addons/shop.yaml", JSON.stringify(secret));
-    const first = manifest("shop", [...lasting, configMap("old")], { secretFile: "./x" });
-    assert.equal(await apply([first, handedOver]), "addon-shop changed, addon-flux changed");
+    site.secrets.set("shop", JSON.stringify(secret));
+    const spec = { serviceAccountName: "job", containers: [{ name: "a", image: "a" }] };
+    const pod = [object("v1", "ServiceAccount", "job"), object("v1", "Pod", "job", { spec })];
+    await site.kubectl("create namespace shop");
+    const first = manifest("shop", [
+      cart({ size: "1" }),
+      crd(["size"]),
+      ...lasting,
+      configMap("old"),
+      ...pod,
+    ]);
+    const { steps, text } = await site.expectApply([first, handedOver]);
+    assert.equal(steps, "addon-shop changed, addon-flux changed");
+    assert.match(text, /^install shop\n {2}create 8 objects, update 1 object\n/);
     assert.equal(await site.kubectl("get secrets -n shop -o name"), "secret/login");
-    assert.deepEqual(await site.differences(), []);
+    assert.deepEqual(await site.findings(), []);
   });
 
-  await test.step("a new version loses objects, and one that is handed over stays", async () => {
-    await site.api.shell("rm /run/hakube/bundle/secrets/addons/shop.yaml");
+  await test.step("a new version uses a new field of its CRD, and loses objects", async () => {
+    site.secrets.clear();
     const newer = manifest("flux", [configMap("newer")], { once: true });
-    assert.equal(await apply([second, newer]), "addon-shop changed, addon-flux ok");
+    const { steps, text } = await site.expectApply([second, newer]);
+    assert.equal(steps, "addon-shop changed, old-objects changed");
+    assert.match(
+      text,
+      /delete ConfigMap shop\/old\n.*delete Pod shop\/job\n.*delete Secret shop\/login\n/,
+    );
     assert.match(await left(), /^configmap\/flux configmap\/shared deployment/);
     assert.equal(await site.kubectl("get secrets -n shop -o name"), "");
   });
 
-  await test.step("a deleted object is a difference", async () => {
-    await site.kubectl("delete deployment web -n shop");
-    assert.deepEqual(await site.differences(), ['add-on "shop" lacks Deployment shop/web']);
-    assert.equal(await apply([second]), "addon-shop changed");
+  await test.step("edits are shown, and undone only on request", async () => {
+    await site.kubectl("set env deployment/web -n shop DEBUG=1");
+    await site.kubectl(
+      `patch cart/one -n shop --type=merge --field-manager=other -p '{"spec":{"color":null,"size":"2"}}'`,
+    );
+    const findings = (await site.findings()).join("\n");
+    assert.match(findings, /"shop" has edits in Cart shop\/one, Deployment shop\/web/);
+    assert.match(findings, /spec\.color was removed\n.*spec\.size was set by other\n/);
+    assert.match(
+      findings,
+      /containers\[name=main\]\.env\[name=DEBUG\]\.value was set by kubectl-set/,
+    );
+    assert.deepEqual((await site.plan([second, handedOver])).stages, []);
+    assert.match(
+      (await site.expectApply([second, handedOver], { undoesEdits: true })).text,
+      /undo the edits of Cart/,
+    );
+    assert.deepEqual(await site.findings(), []);
+    assert.equal(
+      await site.kubectl("get deploy/web cart/one -n shop -o jsonpath={..env}{..spec.color}"),
+      "red",
+    );
   });
 
-  await test.step("an invalid object changes nothing", async () => {
+  await test.step("a deleted object is a difference", async () => {
+    await site.kubectl("delete deployment web -n shop");
+    assert.deepEqual(await site.findings(), ['add-on "shop" lacks Deployment shop/web']);
+    assert.equal((await site.expectApply([second])).steps, "addon-shop changed");
+  });
+
+  await test.step("an invalid object changes nothing, and nothing is deleted", async () => {
     const invalid = manifest("bad", [configMap("good"), configMap("Not Valid")]);
-    const { code, stdout } = await site.apply([invalid]);
+    const { code, output } = await site.apply([invalid], removesAddons);
     assert.equal(code, 1);
-    assert.match(stdout, /Not Valid.*\n.*add-on "bad" has objects that the API server refuses, so/);
-    assert.doesNotMatch(await left(), /good/);
+    assert.match(output, /Not Valid.*\n.*add-on "bad" has objects that the API server refuses, so/);
+    assert.match(await left(), /^configmap\/flux configmap\/shared deployment/);
   });
 
   await test.step("a wrong checksum stops the run before the first add-on", async () => {
     await site.write("/run/answer", "HTTP/1.0 200 OK\r\n\r\nother");
     const server = site.api.shell(
-      "socat TCP-LISTEN:8000,bind=127.0.0.1 OPEN:/run/answer'!!'/dev/null",
+      "socat TCP-LISTEN:8000,bind=127.0.0.1,fork OPEN:/run/answer'!!'/dev/null",
     );
     const source = { from: "url", url: "http://localhost:8000/x", sha256: "0".repeat(64) } as const;
-    const result = await site.apply([
-      manifest("early", [configMap("early")]),
-      manifest("bad", [], { source }),
-    ]);
+    const addons = [manifest("early", [configMap("early")]), manifest("bad", [], { source })];
+    const { code, steps, text, output } = await site.apply(addons, removesAddons);
+    await site.api.shell("pkill socat");
     await server;
-    assert.match(result.stdout, /add-on "bad" has the wrong checksum: \S+ has d9298a10/);
-    assert.deepEqual([result.code, stepsOf(result)], [1, ""]);
+    assert.match(
+      text,
+      /the objects of add-on "bad" are not known yet, so this run deletes nothing/,
+    );
+    assert.match(output, /add-on "bad" has the wrong checksum: \S+ has d9298a10/);
+    assert.deepEqual([code, steps], [1, ""]);
   });
 
-  await test.step("an add-on that does not become ready is named", async () => {
-    const slow = manifest("slow", [deployment(1)], { namespace: "slow", timeoutSeconds: 1 });
-    const { code, stdout } = await site.apply([slow]);
+  await test.step("an add-on that does not become ready is named, with the reason", async () => {
+    const slow = manifest("slow", [web(1)], { namespace: "slow", timeoutSeconds: 1 });
+    const { code, output } = await site.apply([slow]);
     assert.equal(code, 1);
-    assert.match(stdout, /not ready: Deployment slow\/web\nadd-on "slow" did not become ready/);
-    assert.equal((await site.differences())[0], 'add-on "slow" did not finish its last change');
+    assert.match(
+      output,
+      /not ready: Deployment slow\/web: 0 of 1 pods are available.*\nadd-on "slow" did not become/,
+    );
+    assert.doesNotMatch(output, /found: /);
+    assert.equal((await site.findings())[0], 'add-on "slow" did not finish its last change');
+  });
+
+  await test.step("cancel and a failed Job end the wait, and wait: false has none", async () => {
+    const slow = manifest("slow", [web(1)], { namespace: "slow", timeoutSeconds: 3600 });
+    await site.api.shell("rm /run/addons.log");
+    const waiting = site.apply([slow]);
+    await until(
+      300,
+      "the reason",
+      async () =>
+        (await site.api.shell("grep '^not ready: ' /run/addons.log")).code ? "none" : undefined,
+    );
+    await site.write("/run/hakube/stop", "");
+    assert.match((await waiting).output, /"event":"stopped","before":"addon-slow"/);
+    await site.expectApply([{ ...slow, wait: false }]);
+
+    const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] };
+    const job = object("batch/v1", "Job", "late", {
+      spec: { activeDeadlineSeconds: 1, template: { spec: pod } },
+    });
+    const { output } = await site.apply([manifest("job", [job], { timeoutSeconds: 3600 })]);
+    assert.match(
+      output,
+      /not ready: Job shop\/late: .*deadline.*\nadd-on "job" has a Job that has failed/,
+    );
   });
 
   await test.step("parallel add-ons start together, and the next one waits for all", async () => {
     const more = { namespace: "both", parallel: true, timeoutSeconds: 1 };
     const quick = manifest("quick", [configMap("quick")], more);
-    const late = manifest("late", [deployment(1)], more);
-    const result = await site.apply([quick, late, manifest("after", [configMap("after")])]);
+    const late = manifest("late", [web(1)], more);
+    const { steps, output } = await site.apply([
+      quick,
+      late,
+      manifest("after", [configMap("after")]),
+    ]);
     assert.equal(
-      stepsOf(result),
+      steps,
       "addon-quick changed, addon-late changed, ready-quick ok, ready-late failed",
     );
-    assert.match(result.stdout, /Deployment both\/web\nadd-on "late" did not become ready/);
-    assert.deepEqual((await site.differences()).slice(0, 2), [
+    assert.match(output, /Deployment both\/web: .*\nadd-on "late" did not become ready/);
+    assert.deepEqual((await site.findings()).slice(0, 2), [
       'add-on "late" did not finish its last change',
       'add-on "after" is not installed',
     ]);
   });
 
+  await test.step("a broken webhook keeps nobody from recording and removing its add-on", async () => {
+    const rules = [{
+      apiGroups: [""],
+      apiVersions: ["v1"],
+      operations: ["*"],
+      resources: ["secrets", "configmaps"],
+    }];
+    const clientConfig = { service: { namespace: "shop", name: "policy" } };
+    const webhooks = [{
+      name: "policy.shop.example",
+      admissionReviewVersions: ["v1"],
+      sideEffects: "None",
+      clientConfig,
+      rules,
+    }];
+    const webhook = object(
+      "admissionregistration.k8s.io/v1",
+      "ValidatingWebhookConfiguration",
+      "policy",
+      { webhooks },
+    );
+    const policy = manifest("policy", [
+      configMap("policy"),
+      workload("Deployment", "policy", { replicas: 1 }),
+      webhook,
+    ]);
+    assert.equal((await site.apply([{ ...policy, timeoutSeconds: 1 }])).code, 1);
+    assert.match(
+      await site.kubectl("create configmap refused 2>&1 || true"),
+      /failed calling webhook/,
+    );
+    const { text } = await site.expectApply([second, handedOver], removesAddons);
+    assert.match(
+      text,
+      /remove policy:\n.*ConfigMap shop\/policy\n.*Deployment shop\/policy\n.*delete ValidatingWebhook/,
+    );
+    assert.equal(await site.kubectl("get validatingwebhookconfigurations -o name"), "");
+  });
+
+  await test.step("an operator's object needs the flag, and is found in another version of its API", async () => {
+    const newer = manifest("shop", [
+      crd(["size", "color"], ["v2"]),
+      ...lasting,
+      configMap("shared"),
+    ]);
+    const { text } = await site.expectApply([newer]);
+    assert.match(
+      text,
+      /no longer has Cart shop\/one, but its operator can delete data with it; to delete it, add --remove/,
+    );
+    assert.match(
+      (await site.findings()).join(),
+      /"shop" no longer has Cart shop\/one, which the cluster still has/,
+    );
+  });
+
   await test.step("removal keeps data, and what others have or had", async () => {
-    const other = manifest("other", [configMap("shared")]);
-    await apply([other], "late quick slow flux shop");
+    const { text } = await site.expectApply(
+      [manifest("other", [configMap("shared")])],
+      removesAddons,
+    );
+    assert.match(text, /move ConfigMap shop\/shared here from shop\n[^]*delete Cart shop\/one/);
     assert.equal(await left(), "configmap/flux configmap/shared persistentvolumeclaim/data");
     await site.kubectl("get configmap/foreign crd/carts.shop.example namespace/slow");
     assert.equal(await site.kubectl("get deployments -n slow -o name"), "");
-    assert.deepEqual(await site.differences(), []);
+    assert.deepEqual(await site.findings(), []);
+  });
+
+  await test.step("a split and a rename keep objects, and take their fields and marks along", async () => {
+    const db = workload("StatefulSet", "db", {
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
+      volumeClaimTemplates: [claim("data")],
+    });
+    const uids = () =>
+      site.kubectl("get sts/db deploy/web -n shop -o jsonpath={.items[*].metadata.uid}");
+    const login = web(0, { env: [{ name: "SKIP_LOGIN", value: "true" }] });
+    await site.expectApply([manifest("app", [login, db, foreign])], removesAddons);
+    const before = await uids();
+    const split = await site.expectApply([manifest("app", [login, foreign]), manifest("db", [db])]);
+    assert.match(split.text, /install db\n {2}move StatefulSet shop\/db here from app$/);
+    const renamed = await site.expectApply([
+      manifest("new", [login, foreign]),
+      manifest("db", [db]),
+    ], removesAddons);
+    assert.doesNotMatch(renamed.text, /delete/);
+    const { text } = await site.expectApply([
+      manifest("new", [web()]),
+      manifest("db", [db], { namespace: "slow" }),
+    ]);
+    assert.match(text, /keep ConfigMap default\/foreign: it was there before/);
+    assert.match(
+      text,
+      /no longer has StatefulSet shop\/db, but Kubernetes deletes its volume claims with it/,
+    );
+    assert.equal(await site.kubectl("get deploy/web -n shop -o jsonpath={..env}"), "");
+    assert.equal(await uids(), before);
+    await site.kubectl("get configmap/foreign");
   });
 
   await test.step("the presets allow privileged pods in their namespaces", async () => {
@@ -158,7 +306,7 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
       assert.match(await site.kubectl(pod), /violates PodSecurity/);
       // The manifest of local-path has the same namespace, without labels.
       const bare = manifest("bare", [object("v1", "Namespace", name)]);
-      await apply([manifest(entry.name, objects), bare]);
+      await site.expectApply([manifest(entry.name, objects), bare]);
       assert.match(await site.kubectl(pod), /^pod\/pod created/);
     }
   });

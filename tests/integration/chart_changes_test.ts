@@ -25,7 +25,7 @@ async function withSite(
       `${cwd}/cluster.yaml`,
       `masters: [10.20.0.10]\naddons: [{ name: web, ${addon} }]\n`,
     );
-    await shell("mkdir web; echo 'name: web' >web/Chart.yaml");
+    await shell("mkdir web; echo '{ name: web, version: 1.0.0 }' >web/Chart.yaml");
     await test(shell);
   } finally {
     await Deno.remove(cwd, { recursive: true });
@@ -59,9 +59,11 @@ Deno.test("diff shows the lines that change inside an archive, and no base64", (
 
 Deno.test("diff shows the characters that end a line of YAML, or turn it around", () =>
   withSite("manifest: ./web.yaml", async (shell) => {
-    await shell('echo "kind: Pod" >web.yaml; "$@" render -q');
-    const shown = await shell(
-      String.raw`printf '# a:\r b: 1\n# c:\xc2\x85 d: \xe2\x80\xae1\r\n' >>web.yaml; "$@" diff`,
+    await shell(
+      'printf "apiVersion: v1\\nkind: Pod\\nmetadata: { name: a }\\n" >web.yaml; "$@" render -q',
     );
-    assert.match(shown, /^\+# a:\\u000d b: 1\n\+# c:\\u0085 d: \\u202e1$/m);
+    const shown = await shell(
+      String.raw`printf '# a:\rb: 1\n# c:\xc2\x85d: \xe2\x80\xae1\r\n' >>web.yaml; "$@" diff`,
+    );
+    assert.match(shown, /^\+# a:\\u000db: 1\n\+# c:\\u0085d: \\u202e1$/m);
   }));

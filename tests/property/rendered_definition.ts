@@ -21,6 +21,7 @@ const facts: DefinitionFacts = {
   today: "2026-11-23",
   allowTwoMasters: false,
   changesSettings: true,
+  examinesAddons: true,
   checkMergedSettings,
   bundledHooks,
   networks: knownNetworks,

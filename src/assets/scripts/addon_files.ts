@@ -1,11 +1,15 @@
 import { Buffer } from "node:buffer";
-import { archivePath } from "../../definition/addons.ts";
-import type { Addon, ClusterDefinition } from "../../definition/cluster_definition.ts";
+import {
+  type Addon,
+  archivePath,
+  type ClusterDefinition,
+} from "../../definition/cluster_definition.ts";
 import { addonDownload, addonHelm } from "../../plan/addons/addon_downloads.ts";
 import { curlOptions } from "../../plan/site/mirror_access.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
 import { jsonDigest } from "../digest.ts";
 import { groupsText, type ValueGroup } from "./assignments.ts";
+import { helmValues } from "../../plan/helm.ts";
 
 type File = readonly [path: string, text: string];
 
@@ -38,13 +42,10 @@ export function addonDigest(definition: ClusterDefinition, addon: Addon): string
 function helmFiles(definition: ClusterDefinition): File[] {
   const helm = addonHelm(definition);
   if (helm === undefined) return [];
-  const values = {
-    helm_version: helm.version,
-    helm_releases: helm.url,
-    helm_sha256: new Map(Object.entries(helm.sha256)),
-    helm_curl: curlOptions(definition, "helmReleases"),
-  };
-  return [["cluster/helm.sh", valuesText("Helm, which installs the charts", values)]];
+  return [[
+    "cluster/helm.sh",
+    valuesText("Helm, which installs the charts", helmValues(definition, helm)),
+  ]];
 }
 
 function settingsFile(definition: ClusterDefinition, addon: Addon): File {
@@ -54,6 +55,8 @@ function settingsFile(definition: ClusterDefinition, addon: Addon): File {
     addon_namespace: addon.namespace,
     addon_once: addon.once ? "yes" : "no",
     addon_parallel: addon.parallel ? "yes" : "no",
+    addon_wait: addon.wait ? "yes" : "no",
+    addon_helm_options: addon.skipSchemaValidation ? ["--skip-schema-validation"] : [],
     addon_seconds: `${addon.timeoutSeconds}`,
     addon_file: sourceName(addon),
     addon_url: download?.url ?? "",

@@ -58,7 +58,7 @@ export const programParts = {
       .map((name) => `sessions/state/${name}.sh`),
     "sessions/state.sh",
   ],
-  addons: ["shared/addon_objects.sh", "sessions/addons.sh"],
+  addons: ["shared/etcd_client.sh", "shared/addon_objects.sh", "sessions/addons.sh"],
   snapshot: ["sessions/snapshot.sh"],
   pack: ["shared/pack_store.sh", "sessions/pack.sh"],
   availability_probe: ["sessions/availability_probe.sh"],

@@ -207,7 +207,7 @@ Deno.test("boot scripts, and operations on masters, have all functions and value
       ...matches(text, /\b(\w+)\+?=/g),
       ...matches(text, /\{\{range ([^:}]+) :=/g), // variables of a template for kubectl
       ...matches(text, /\$(\w+) :=/g),
-      ...matches(text, /\b(?:local|for|read|mapfile|declare -A|printf -v) ([\w -]+)/g),
+      ...matches(text, /\b(?:local|for|read|mapfile|declare -g?A|printf -v) ([\w -]+)/g),
     ]);
     const unset = matches(text, /\$\{?[#!]?([a-z_]\w+)\b(?!:?[-+S])/g).filter((name) =>
       !set.has(name)

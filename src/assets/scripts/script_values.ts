@@ -36,6 +36,7 @@ import { kubernetesImages } from "../../plan/sources/kubernetes_images.ts";
 import { verifyBytes, verifyNamespace, verifyPort } from "../../plan/verify_documents.ts";
 import type { ValueGroup } from "./assignments.ts";
 import { hasCloud, hasNetwork } from "./library.ts";
+import { helmValues } from "../../plan/helm.ts";
 
 /** The variables that the library reads. A script has only those that its node needs, so that it changes less often. */
 
@@ -247,12 +248,7 @@ function networkValues(definition: ClusterDefinition): ValueGroup[] {
     network_policy: provider.policy?.name ?? "",
     network_policy_file: provider.policy?.file ?? "",
     network_proof: provider.expectedText(definition),
-    helm_version: helm?.version ?? "",
-    ...(helm && {
-      helm_releases: helm.url,
-      helm_sha256: new Map(Object.entries(helm.sha256)),
-      helm_curl: curlOptions(definition, "helmReleases"),
-    }),
+    ...(helm === undefined ? { helm_version: "" } : helmValues(definition, helm)),
   };
   return [{ comment, values }];
 }

@@ -33,7 +33,11 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .addOption(allowOldSecretsOption())
     .option("--remove-nodes", "remove nodes from the cluster that are not in the definition")
     .option("--remove-settings", "remove settings that were added to the cluster by hand")
-    .option("--remove-addons", "remove add-ons from the cluster that are not in the definition")
+    .option(
+      "--remove-addons",
+      "remove add-ons that are not in the definition, and old objects that can hold data",
+    )
+    .option("--undo-edits", "reset the objects of add-ons that someone has edited")
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))
@@ -45,6 +49,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
           removesNodes: options.removeNodes ?? false,
           removesSettings: options.removeSettings ?? false,
           removesAddons: options.removeAddons ?? false,
+          undoesEdits: options.undoEdits ?? false,
           maxUnavailable: options.maxUnavailable,
           drainSeconds: options.drainTimeout,
           ignored: parseIgnoredChecks(options.ignorePreflight),

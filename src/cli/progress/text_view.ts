@@ -35,7 +35,7 @@ export class TextRunView implements RunView {
     }
     if (this.#level !== "verbose") return;
     if (event.kind === "step-started") this.#printStep(event, "...");
-    if (event.kind === "output") this.#print(event.node, `  ${event.line}`);
+    if (event.kind === "output" && note === undefined) this.#print(event.node, `  ${event.line}`);
   }
 
   pause(): void {
@@ -76,7 +76,9 @@ export class TextRunView implements RunView {
     const changed = outcomes.reduce((sum, { changed }) => sum + changed.length, 0);
     const successful = outcomes.filter(({ state }) => state === "ok").length;
     const total = `${successful} of ${outcomes.length} nodes ok`;
-    this.#terminal.err(safe`\n${total}, ${formatChanges(changed)}\n`);
+    // A step that has failed may have done a part of its work.
+    const isUncertain = changed === 0 && outcomes.some(({ state }) => state === "failed");
+    this.#terminal.err(safe`\n${total}${isUncertain ? "" : `, ${formatChanges(changed)}`}\n`);
   }
 
   #formatResult({ result }: { result: "ok" | "changed" | "failed" }): SafeText {
@@ -139,6 +141,11 @@ export class EventNotes {
       case "run-started":
         if (!event.attached) return undefined;
         return note(event.node, "attached to the run in progress", "dim");
+      case "output":
+        // An add-on can take minutes, and its script says why.
+        return /^(not ready|note): /.test(event.line)
+          ? note(event.node, event.line, "dim")
+          : undefined;
       case "waiting":
         return note(event.node, `waiting for a run started by ${event.startedBy}`, "dim");
       case "connection-lost":

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { assetInventory, secretMode } from "../../assets/asset_inventory.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
@@ -8,6 +9,8 @@ import type { CliContext } from "../cli_context.ts";
 import { relativeToDefinition } from "./secret_file.ts";
 import { maxConfigSize } from "./user_secrets.ts";
 import { secretFiles } from "../../plan/secret_files.ts";
+import { unpackTgz } from "../../formats/read_archive.ts";
+import { toYaml } from "../../plan/yaml_documents.ts";
 
 /** A shorter secret could be in another file by chance, so it only counts if it is the whole file. */
 const minContainedLength = 12;
@@ -24,7 +27,7 @@ export async function assertNoSecretIsCopied(
   assetsDir: string,
   context: CliContext,
 ): Promise<void> {
-  const copies = copiedFiles(plan.definition).map(([name, text]) => ({
+  const copies = (await copiedFiles(plan.definition)).map(([name, text]) => ({
     name,
     text: withoutSpaces(text),
   }));
@@ -32,10 +35,15 @@ export async function assertNoSecretIsCopied(
   // A render needs no home directory. Without one, no file in it can be found.
   const home = context.environment("HOME") ?? "";
   for (const file of secretPaths(plan, path, assetsDir, home)) {
-    const secret = withoutSpaces(await readIfPossible(file, context));
+    const content = await readIfPossible(file, context);
+    const secret = withoutSpaces(content);
+    // A Secret has it in base64, whose last characters depend on a line feed at the end.
+    const encoded = Buffer.from(content.trimEnd()).toString("base64").slice(0, -4);
     if (secret === "") continue;
     const copy = copies.find(({ text }) =>
-      secret.length < minContainedLength ? text === secret : text.includes(secret)
+      secret.length < minContainedLength
+        ? text === secret
+        : text.includes(secret) || text.includes(encoded)
     );
     if (copy === undefined) continue;
     throw new UsageError(
@@ -60,16 +68,23 @@ function secretPaths(plan: ClusterPlan, path: string, assetsDir: string, home: s
 }
 
 /** The user's files that a render copies, each with a name for messages. */
-function copiedFiles(
+async function copiedFiles(
   { addons, hooks, apiServerFiles }: ClusterDefinition,
-): [name: string, text: string][] {
-  const ofAddons = addons.flatMap(({ name, source }): [string, string][] => {
-    if (source.from === "manifest-file") return [[`the manifest of ${name}`, source.text]];
-    if (source.from !== "chart-files") return [];
-    return [...source.files].map((
-      [path, bytes],
-    ) => [`"${path}" in the chart of ${name}`, new TextDecoder().decode(bytes)]);
-  });
+): Promise<[name: string, text: string][]> {
+  const ofAddons: [string, string][] = [];
+  for (const { name, source } of addons) {
+    if (source.from === "manifest-file") ofAddons.push([`the manifest of ${name}`, source.text]);
+    if (source.from === "objects") {
+      ofAddons.push([`the manifest of ${name}`, toYaml(source.objects)]);
+    }
+    for (
+      const [path, bytes] of source.from === "chart-files"
+        ? await withUnpacked([...source.files])
+        : []
+    ) {
+      ofAddons.push([`"${path}" in the chart of ${name}`, new TextDecoder().decode(bytes)]);
+    }
+  }
   return [
     ...ofAddons,
     ...hookKinds.flatMap((kind): [string, string][] =>
@@ -77,6 +92,20 @@ function copiedFiles(
     ),
     ...apiServerFiles.map(({ flag, text }): [string, string] => [`the file for ${flag}`, text]),
   ];
+}
+
+type ChartFile = readonly [path: string, bytes: Uint8Array];
+
+/** Adds the files in archives, and in the archives of their dependencies. `validate` reports a damaged one. */
+async function withUnpacked(files: readonly ChartFile[], levels = 2): Promise<ChartFile[]> {
+  const all = [...files];
+  for (const [path, bytes] of levels > 0 ? files : []) {
+    if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) continue;
+    const entries = await unpackTgz(bytes).catch(() => []);
+    const inner = entries.map(({ header, bytes }): ChartFile => [join(path, header.name), bytes]);
+    for (const file of await withUnpacked(inner, levels - 1)) all.push(file);
+  }
+  return all;
 }
 
 /** A machine that only renders may lack the secrets. Then it cannot copy them either. */

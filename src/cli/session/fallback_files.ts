@@ -1,5 +1,5 @@
 import { RenderedInputs } from "../../assets/rendered_inputs.ts";
-import { archivePath } from "../../definition/addons.ts";
+import { archivePath } from "../../definition/cluster_definition.ts";
 import type { LocalChart } from "../../definition/definition_facts.ts";
 import { hookKinds, hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";

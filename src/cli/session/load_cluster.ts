@@ -9,6 +9,7 @@ import { checkDefinition, type CheckedDefinition } from "../../definition/check_
 import { definitionDefaults } from "../../definition/definition_defaults.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import {
+  addonSecretReferences,
   chartReferences,
   fileReferences,
   secretFileReferences,
@@ -36,6 +37,7 @@ import { decodeText } from "./decode_text.ts";
 import { readLocalCharts } from "./local_charts.ts";
 import { type Fallback, fallbacks, readFallbackFiles } from "./fallback_files.ts";
 import { warn } from "../output/terminal.ts";
+import { readChartContents } from "../../definition/addons/chart_contents.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -93,12 +95,13 @@ async function withFallback<Loaded>(
 }
 
 function fallbackWarning(error: DefinitionError | AssetsError): string {
-  const cause = error instanceof DefinitionError
-    ? error.problems.find(({ severity }) => severity === "error")?.message
+  const line = error instanceof DefinitionError
+    ? error.problems.find(({ severity }) => severity === "error")?.line
     : undefined;
-  return cause === undefined
-    ? "a file of a hook or an add-on has changed since the last render, but this command does not need it; to see which: hakube diff"
-    : `${cause}, but this command does not need it`;
+  const [state, command] = line === undefined
+    ? ["a file of a hook or an add-on has changed since the last render", "diff"]
+    : [`the file in line ${line} of the definition is missing or broken`, "validate"];
+  return `${state}, but this command does not need it; to see more: hakube ${command}`;
 }
 
 function asRefusal(error: unknown): HakubeError {
@@ -195,6 +198,9 @@ export async function checkDefinitionText(
 ): Promise<CheckedDefinition> {
   const parsed = parseDefinition(text, file);
   const { texts, charts } = await readNamedFiles(parsed, directory, files, options.fallback);
+  // These commands render, or show what a render would do.
+  const examinesAddons = Boolean(options.changesSettings || options.assets?.rendersAgain);
+  if (examinesAddons) await readMoreOfAddons(parsed, { texts, charts }, directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
   const checked = checkDefinition(parsed, {
@@ -202,6 +208,7 @@ export async function checkDefinitionText(
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     changesSettings: options.changesSettings ?? false,
+    examinesAddons,
     checkMergedSettings,
     bundledHooks,
     networks: knownNetworks,
@@ -234,6 +241,25 @@ async function readNamedFiles(
     texts: new Map([...await readTexts(references, directory, files), ...copies?.texts ?? []]),
     charts: copies?.charts ?? await readLocalCharts(chartReferences(parsed), directory, files),
   };
+}
+
+/** Adds the metadata of charts, and the secret files that this machine has. */
+async function readMoreOfAddons(
+  parsed: ParsedDefinition,
+  { texts, charts }: Awaited<ReturnType<typeof readNamedFiles>>,
+  directory: string,
+  files: ReadableFiles,
+): Promise<void> {
+  for (const [reference, chart] of charts) {
+    if (chart.files) {
+      charts.set(reference, { ...chart, contents: await readChartContents(chart.files) });
+    }
+  }
+  for (const reference of addonSecretReferences(parsed)) {
+    // Another user may own it.
+    const found = await readTexts([reference], directory, files).catch(asRefusal);
+    if (found instanceof Map && found.has(reference)) texts.set(reference, found.get(reference));
+  }
 }
 
 async function readFile(files: ReadableFiles, path: string): Promise<Uint8Array> {

@@ -1,10 +1,11 @@
-import { join, resolve } from "node:path";
-import { archivePath } from "../../definition/addons.ts";
+import { basename, join, resolve } from "node:path";
+import { archivePath } from "../../definition/cluster_definition.ts";
 import type { LocalChart } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import { quote } from "../../text.ts";
 import type { Files } from "../../ports.ts";
-import { helmIgnore } from "./helm_ignore.ts";
+import { findInvalidRule, helmIgnore } from "../../definition/addons/helm_ignore.ts";
+import { hiddenFileFilter, isHidden } from "../../definition/addons/hidden_files.ts";
 
 type ChartReader = Pick<Files, "read" | "stat" | "list">;
 
@@ -29,9 +30,40 @@ export async function readLocalCharts(
 }
 
 async function readChart(root: string, files: ChartReader): Promise<LocalChart> {
+  const rules = await readIgnoreFile(root, files);
+  const invalid = findInvalidRule(rules);
+  if (invalid !== undefined) {
+    const hint = "Helm knows no **, and a [ needs a ]";
+    return {
+      problem: `has the rule ${quote(invalid)} in its .helmignore, which Helm refuses`,
+      hint,
+    };
+  }
+  const isIgnored = helmIgnore(rules);
+  const hidden: string[] = [];
+  const visible = await readFiles(root, files, isIgnored, (path) => {
+    if (isHidden(basename(path))) hidden.push(path);
+    return !isHidden(basename(path));
+  });
+  if (visible.files === undefined) return visible;
+  const isUsed = hiddenFileFilter(visible.files);
+  if (!hidden.some(isUsed)) return visible;
+  return await readFiles(
+    root,
+    files,
+    isIgnored,
+    (path) => !isHidden(basename(path)) || isUsed(path),
+  );
+}
+
+async function readFiles(
+  root: string,
+  files: ChartReader,
+  isIgnored: ReturnType<typeof helmIgnore>,
+  isPartOfChart: (path: string) => boolean,
+): Promise<LocalChart> {
   const found = new Map<string, Uint8Array>();
   const paths = [archivePath];
-  const isIgnored = helmIgnore(await readIgnoreFile(root, files));
   let size = 0;
   for (const path of paths) {
     const kind = (await files.stat(join(root, path)))?.kind;
@@ -39,8 +71,8 @@ async function readChart(root: string, files: ChartReader): Promise<LocalChart> 
     if (path !== archivePath && isIgnored(path, kind === "directory")) continue;
     if (/[\p{Cc}\\]/u.test(path)) return { problem: `has a file with the name ${quote(path)}` };
     if (kind === "directory") {
-      const names = (await files.list(join(root, path))).filter(isPartOfChart);
-      paths.push(...names.map((name) => join(path, name)));
+      const names = await files.list(join(root, path));
+      paths.push(...names.map((name) => join(path, name)).filter(isPartOfChart));
       if (paths.length > maxFiles) return { problem: `has more than ${maxFiles} files` };
       continue;
     }
@@ -61,9 +93,4 @@ async function readIgnoreFile(root: string, files: ChartReader): Promise<string>
   if ((await files.stat(root))?.kind !== "directory") return "";
   if ((await files.stat(path))?.kind !== "file") return "";
   return new TextDecoder().decode(await files.read(path, maxFileSize));
-}
-
-/** Leaves out `.git`, `.env` and the files of editors. */
-function isPartOfChart(name: string): boolean {
-  return !name.startsWith(".") || name === ".helmignore";
 }

@@ -90,7 +90,7 @@ async function secretsFor(
 ): Promise<UserSecrets> {
   const read = runsBootScripts || changesSettings ? readUserSecrets : readUsableSecrets;
   const secrets = await read(definition, path, context);
-  if (appliesAddons) assertAddonSecrets(definition, secrets);
+  if (appliesAddons) assertAddonSecrets(definition, secrets, path, context);
   return secrets;
 }
 

@@ -88,7 +88,10 @@ export function describeChange(
   listsAll = false,
 ): string[] {
   const details = (stage: Stage): string[] =>
-    limitLines(stage.details, listsAll || stage.listsAll ? Infinity : undefined);
+    limitLines(
+      listsAll && stage.allDetails || stage.details,
+      listsAll || stage.listsAll ? Infinity : undefined,
+    );
   const numbered = (stage: Stage, index: number): string[] => [
     `  ${index + 1}. ${stage.title}${stage.details.length === 0 ? "" : ":"}`,
     ...details(stage).map((line) => `   ${line}`),

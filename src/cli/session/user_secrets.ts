@@ -1,7 +1,7 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { quote } from "../../text.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
-import { findSecretProblem } from "../../plan/addons/addon_secrets.ts";
+import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
 import type { Credentials } from "../../plan/site/mirror_access.ts";
 import type { Files } from "../../ports.ts";
 import { type UnusableSecret, type UserSecrets } from "../../runs/bundle.ts";
@@ -78,13 +78,19 @@ export async function readCredentials(
 export function assertAddonSecrets(
   { addons }: ClusterDefinition,
   { addonFiles }: UserSecrets,
+  path: string,
+  context: CliContext,
 ): void {
-  for (const addon of addons) {
-    const bytes = addonFiles?.get(addon.name);
-    const found = bytes && findSecretProblem(addon, decodeText(bytes));
+  for (const { name, kind, secretFile: reference = "" } of addons) {
+    const bytes = addonFiles?.get(name);
+    if (bytes === undefined) continue;
+    const secretFile = relativeToDefinition(path, reference, homeDirectory(context));
+    const found = findSecretProblem({ kind, secretFile }, decodeText(bytes));
     if (found === undefined) continue;
-    const subject = `secretFile of the add-on ${addon.name}: ${quote(addon.secretFile ?? "")}`;
-    throw new UsageError(`${subject} ${found.problem}`, found.hints);
+    throw new UsageError(
+      `secretFile of the add-on ${name}: "${secretFile}" ${found.problem}`,
+      found.hints,
+    );
   }
 }
 

@@ -3,7 +3,8 @@ import { sha256 } from "../../assets/digest.ts";
 import { addonDigest } from "../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { listNames } from "../../text.ts";
-import type { AddonObject, InstalledAddon } from "./installed_addons.ts";
+import type { AddonRecord, InstalledAddons } from "./installed_addons.ts";
+import { objectId, type ObjectName, objectTitle } from "./addon_objects.ts";
 
 /** This folder reads the add-ons of a cluster, and compares them with the definition. */
 
@@ -30,20 +31,25 @@ export function mayHaveAddons(
  */
 export function compareAddons(
   definition: ClusterDefinition,
-  installed: readonly InstalledAddon[],
+  { records, live }: InstalledAddons,
   secretFiles: ReadonlyMap<string, Uint8Array> = new Map(),
 ): AddonDifference[] {
-  const byName = new Map(installed.map((one) => [one.name, one]));
+  const byName = new Map(records.map((one) => [one.name, one]));
   const defined = definition.addons.flatMap((addon): AddonDifference[] => {
     const { name } = addon;
     const found = byName.get(name);
     if (found === undefined) return [{ name, kind: "missing", reason: "is not installed" }];
-    const reason = findChange(addon, addonDigest(definition, addon), secretFiles.get(name), found);
+    const missing = lastingObjects(found, (object) => !live.has(objectId(object)));
+    const reason =
+      findChange(addon, addonDigest(definition, addon), secretFiles.get(name), found) ??
+        (addon.once || missing === "" ? undefined : `lacks ${missing}`);
     if (reason !== undefined) return [{ name, kind: "changed", reason }];
-    const waiting = addon.once ? "" : lastingObjects(found, "waiting");
+    const waiting = addon.once
+      ? ""
+      : lastingObjects(found, (object) => live.get(objectId(object))?.state === "waiting");
     return waiting === "" ? [] : [{ name, kind: "not-ready", reason: `is not ready: ${waiting}` }];
   });
-  const extra = installed.filter(({ name }) => !definition.addons.some((one) => one.name === name));
+  const extra = records.filter(({ name }) => !definition.addons.some((one) => one.name === name));
   const reason = "is in the cluster, but not in the definition";
   return [
     ...defined,
@@ -56,12 +62,11 @@ export function describeAddonDifference({ name, reason }: AddonDifference): stri
   return `add-on "${name}" ${reason}`;
 }
 
-/** The same rules as in `addon_is_current` on the master. */
 function findChange(
   addon: Addon,
   digest: string,
   secretFile: Uint8Array | undefined,
-  found: InstalledAddon,
+  found: AddonRecord,
 ): string | undefined {
   if (found.digest === undefined) return "did not finish its last change";
   if (addon.once) return found.once ? undefined : "is not handed over yet, which changes no object";
@@ -71,13 +76,14 @@ function findChange(
     ? (addon.secretFile === undefined) === (found.secretDigest === undefined)
     : sha256(secretFile) === found.secretDigest;
   if (!hasSameSecrets) return "has another secret file";
-  if (found.hasOtherRelease) return "was changed with Helm";
-  const missing = lastingObjects(found, "missing");
-  return missing === "" ? undefined : `lacks ${missing}`;
+  return found.hasOtherRelease ? "was changed with Helm" : undefined;
 }
 
 /** Kubernetes may delete Jobs and Pods that have finished. */
-function lastingObjects({ objects }: InstalledAddon, state: AddonObject["state"]): string {
-  const chosen = objects.filter((one) => one.state === state && !["Job", "Pod"].includes(one.kind));
-  return chosen.length === 0 ? "" : listNames(chosen.map(({ title }) => title), 3);
+function lastingObjects(
+  { objects }: AddonRecord,
+  isChosen: (object: ObjectName) => boolean,
+): string {
+  const chosen = objects.filter((one) => isChosen(one) && !["Job", "Pod"].includes(one.kind));
+  return chosen.length === 0 ? "" : listNames(chosen.map(objectTitle), 3);
 }

@@ -1,17 +1,19 @@
-import { archivePath, timeoutSeconds } from "../addons.ts";
+import { timeoutSeconds } from "../addons/complete_addon.ts";
+import { archivePath } from "../cluster_definition.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
-import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
+import { errorAt, errorAtKey, type Finding } from "../finding.ts";
 import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
-import { type JsonPath, valueAt } from "../json_path.ts";
+import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../../text.ts";
 import { checkUrl } from "./check_mirrors.ts";
 import { pathHint } from "./path_hint.ts";
+import { missingField } from "../addons/read_manifest.ts";
 
 type AddonDraft = NonNullable<NonNullable<DefinitionDraft["addons"]>[number]>;
 
-/** Checks `addons`. Only a master can tell whether a chart renders, and whether the cluster accepts an object. */
+/** Checks `addons`. `check_addon_sources.ts` looks into their files. */
 export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   const network = bundledHookName(draft.hooks?.networkProvider ?? defaultNetworkProvider);
   const names = new Set<string>();
@@ -63,15 +65,20 @@ function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
 
 function checkChart(path: JsonPath, chart: AddonDraft["chart"], facts: DefinitionFacts): Finding[] {
   if (typeof chart !== "string") return checkDownload(path, chart?.url);
-  const { files, problem } = facts.localChart(chart);
+  const { files, problem, hint } = facts.localChart(chart);
   const error = (text: string, hint: string | undefined): Finding[] => [
     errorAt(path, "addon-file", `chart ${quote(chart)} ${text}`, hint),
   ];
-  if (problem !== undefined) return error(problem, "name an archive instead: helm package");
+  if (problem !== undefined) return error(problem, hint ?? "name an archive instead: helm package");
   if (files === undefined) return error("does not exist", sourceHint(chart));
   const archive = files.get(archivePath);
   if (archive === undefined) {
-    return files.has("Chart.yaml") ? [] : error("has no Chart.yaml", "name the chart's directory");
+    return files.has("Chart.yaml") ? [] : error(
+      "has no Chart.yaml",
+      files.has(".helmignore")
+        ? "name the chart's directory, and check its .helmignore"
+        : "name the chart's directory",
+    );
   }
   const isGzip = archive[0] === 0x1f && archive[1] === 0x8b;
   return isGzip ? [] : error("is not an archive", "name a .tgz file, or the chart's directory");
@@ -89,13 +96,8 @@ function checkManifest(
     return [errorAt(path, "addon-object", "manifest has no objects", "remove the add-on")];
   }
   return manifest.flatMap((object, index) => {
-    const missing = ["apiVersion", "kind", "metadata.name"]
-      .find((key) => typeof valueAt(object, key.split(".")) !== "string");
-    if (missing === undefined) {
-      return hasSecret(JSON.stringify(object))
-        ? [secretWarning([...path, index], "the manifest")]
-        : [];
-    }
+    const missing = missingField(object);
+    if (missing === undefined) return [];
     const hint = "each entry of the list is one Kubernetes object";
     return [errorAt([...path, index], "addon-object", `the object has no ${missing}`, hint)];
   });
@@ -113,29 +115,7 @@ function checkManifestFile(path: JsonPath, file: string, facts: DefinitionFacts)
   if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
   if (text.includes("\0")) return error("is not text", 'for an archive, use the key "chart"');
   if (text.includes("\ufffd")) return error("is not UTF-8", "save it as UTF-8");
-  if (
-    !/\bkind["']?\s*:/.test(text) ||
-    /^kind: *Kustomization\b/m.test(text) && !/^metadata:/m.test(text)
-  ) {
-    return error("has no Kubernetes objects", "for kustomize, name a file with its output");
-  }
-  return text.split(/^---/m).some(hasSecret)
-    ? [secretWarning(path, `manifest ${quote(file)}`)]
-    : [];
-}
-
-/** Also finds a Secret in a `List`. It does not parse the text, because a manifest can have megabytes. */
-function hasSecret(document: string): boolean {
-  const compact = document.replaceAll(/(?<=^|\s)#.*/g, "").replaceAll(/\s+/g, " ");
-  return /\bkind"? ?: ?["']?Secret\b/.test(compact) &&
-    /\b(?:data|stringData)"?: ?\{? ?["'\w.]/.test(compact) &&
-    (/(?:^|[{,])"?kind"?: *["']?Secret\b/m.test(document.replaceAll(/([{,])\s+/g, "$1")) ||
-      /\bitems"?:/.test(compact));
-}
-
-function secretWarning(path: JsonPath, subject: string): Finding {
-  const message = `${subject} has a Secret, but hakube diff and inspect show it`;
-  return warningAt(path, "addon-secret", message, "move the Secret into secretFile");
+  return [];
 }
 
 /** Local charts and manifests are copied into the assets, which many users keep in Git. */
@@ -143,12 +123,18 @@ function checkSecretFile(
   path: JsonPath,
   file: string | undefined,
   { addons = [] }: DefinitionDraft,
-  { localPath }: DefinitionFacts,
+  { localPath, localChart }: DefinitionFacts,
 ): Finding[] {
   if (file === undefined) return [];
-  const source = addons.map((addon) => addon?.chart ?? addon?.manifest).find((one) =>
-    typeof one === "string" && `${localPath(file)}/`.startsWith(`${localPath(one)}/`)
-  );
+  const isCopiedWith = (source: string): boolean => {
+    const [path, directory] = [localPath(file), `${localPath(source)}/`];
+    // The chart's .helmignore can leave it out.
+    return `${path}/` === directory ||
+      path.startsWith(directory) &&
+        (localChart(source).files?.has(path.slice(directory.length)) ?? false);
+  };
+  const source = addons.map((addon) => addon?.chart ?? addon?.manifest)
+    .find((one) => typeof one === "string" && isCopiedWith(one));
   if (source === undefined) return [];
   const message = `secretFile ${quote(file)} would be copied into the assets with ${quote(source)}`;
   return [errorAt(path, "secret-in-addon", message, "move it next to the definition")];

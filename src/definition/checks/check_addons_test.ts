@@ -6,7 +6,7 @@ const download = { url: "https://charts.example/web-1.0.0.tgz", sha256: "ab".rep
 const web = { name: "web", chart: download };
 const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "one" } };
 const rules = (addon: object, facts: Partial<DefinitionFacts> = {}): string =>
-  brokenRules({ addons: [addon] }, facts).join().replaceAll("/addons/0", "");
+  brokenRules({ addons: [addon], helmVersion: 4 }, facts).join().replaceAll("/addons/0", "");
 
 Deno.test("an add-on has one source, and only a chart has values", () => {
   assert.equal(rules({ ...web, values: { a: null }, timeout: "1h30m", once: true }), "");
@@ -40,23 +40,29 @@ Deno.test("names of add-ons are unique, also in mirrors.manifests", () => {
 Deno.test("local charts and manifests are checked", () => {
   const manifest = (text: string | undefined) =>
     rules({ name: "web", manifest: "./web.yaml" }, { fileText: () => text });
-  assert.equal(manifest("kind: Secret\nmetadata: {}\n---\nkind: ConfigMap\ndata:\n  a: b\n"), "");
-  assert.equal(manifest("kind: Secret\nstringData:\n  a: b\n"), "warning:addon-secret /manifest");
+  const start = (kind: string) => `apiVersion: v1\nkind: ${kind}\nmetadata: { name: a }\n`;
+  assert.equal(manifest(`${start("Secret")}---\n${start("ConfigMap")}data:\n  a: b\n`), "");
   for (const text of [undefined, "\n", "\0", "<html>404", "kind: Kustomization\n"]) {
     assert.equal(manifest(text), "addon-file /manifest");
   }
-  for (
-    const text of ["kind: Secret\nstringData: { a: b }", '{ "kind": "Secret", "data": {"a": ""} }']
-  ) {
-    assert.equal(manifest(text), "warning:addon-secret /manifest");
-  }
+  const secrets = [
+    `${start("Secret")}stringData: # the login\n  a: b\n`,
+    JSON.stringify({
+      apiVersion: "v1",
+      kind: "SecretList",
+      items: [{ metadata: { name: "a" }, data: { a: "" } }],
+    }),
+  ];
+  for (const text of secrets) assert.equal(manifest(text), "warning:addon-secret /manifest");
   const chart = (path: string, ...bytes: number[]) =>
     rules({ name: "web", chart: "./web" }, {
       localChart: () => ({ files: new Map([[path, new Uint8Array(bytes)]]) }),
     });
   assert.deepEqual([chart("Chart.yaml"), chart("", 0x1f, 0x8b)], ["", ""]);
   for (const path of ["values.yaml", ""]) assert.equal(chart(path), "addon-file /chart");
-  const localChart = () => ({ files: new Map([["Chart.yaml", new Uint8Array()]]) });
+  const localChart = () => ({
+    files: new Map(["Chart.yaml", "a.yaml"].map((path) => [path, new Uint8Array()])),
+  });
   const secret = (secretFile: string) =>
     rules({ name: "web", chart: "./web", secretFile }, { localChart });
   assert.deepEqual(["./web.yaml", "./web/a.yaml"].map(secret), ["", "secret-in-addon /secretFile"]);

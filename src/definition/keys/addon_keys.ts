@@ -63,6 +63,18 @@ export const addonSchema = object({
     default: false,
     example: true,
   }),
+  wait: optional(z.boolean(), {
+    meaning:
+      "Wait until it is ready, before the next add-on starts and before old objects are deleted.",
+    default: true,
+    example: false,
+  }),
+  skipSchemaValidation: optional(z.boolean(), {
+    meaning:
+      "Do not let Helm check `values` against the chart's schema, which may need the internet.",
+    default: false,
+    example: true,
+  }),
   timeout: optional(text("duration"), {
     meaning: "How long it may take to become ready, from `10s` to `2h`.",
     default: "5m",

@@ -1,136 +1,253 @@
 import { z } from "zod";
 import { recordAddons } from "../../assets/cluster_record.ts";
+import { AddonSession, parseRendered } from "../../cluster/addons/addon_session.ts";
 import {
   type AddonDifference,
   compareAddons,
   describeAddonDifference,
   mayHaveAddons,
 } from "../../cluster/addons/compare_addons.ts";
-import { type InstalledAddon, readInstalledAddons } from "../../cluster/addons/installed_addons.ts";
+import { type InstalledAddons, noInstalledAddons } from "../../cluster/addons/installed_addons.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { PreconditionError } from "../../errors.ts";
+import { addonHelm } from "../../plan/addons/addon_downloads.ts";
+import type { UserSecrets } from "../../runs/bundle.ts";
+import { createSecretMask } from "../../runs/secret_mask.ts";
 import type { Stage } from "../change.ts";
 import { anyMaster } from "../sequence.ts";
+import {
+  describePlan,
+  describePostponed,
+  plannedObjects,
+  plannedObjectSchema,
+} from "./describe_plan.ts";
+import { masterInputs } from "./master_inputs.ts";
+import { type AddonsSituation, type ObjectsPlan, planObjects } from "./plan_objects.ts";
 
-/** This folder plans which add-ons are installed, changed and removed. */
+/** This folder makes one plan for the objects of all add-ons. A master only carries it out. */
+
+const addonsSchema = z.object({
+  apply: z.array(z.string()).describe("Add-ons that will be installed or changed, in order."),
+  remove: z.array(z.string()).describe(
+    "Add-ons of the cluster that are not in the definition. They stay without `--remove-addons`.",
+  ),
+  objects: z.array(plannedObjectSchema).describe("All objects of the add-ons that change."),
+  unknown: z.array(z.string()).describe(
+    "Add-ons whose objects hakube does not know yet, as in a new cluster. Then it deletes nothing.",
+  ),
+  helmVersion: z.string().optional().describe(
+    "The Helm that applies the charts. Absent if no chart changes.",
+  ),
+});
 
 /** The field of a plan that says what happens to add-ons. */
 export const addonsField = {
-  addons: z.object({
-    apply: z.array(z.string()).describe("Add-ons that will be installed or changed, in order."),
-    remove: z.array(z.string()).describe(
-      "Add-ons of the cluster that are not in the definition. They stay without `--remove-addons`.",
-    ),
-  }).optional().describe("Absent if the cluster has never had add-ons."),
+  addons: addonsSchema.optional().describe("Absent if the cluster has never had add-ons."),
 };
+
+/** What the user allows. */
+export interface AddonChoices {
+  /** Add-ons that are not in the definition leave the cluster, and so do old objects that can hold data. */
+  readonly removesAddons?: boolean;
+  /** Objects that someone has edited get the fields of their add-on back. */
+  readonly undoesEdits?: boolean;
+}
 
 /** What a change does to the add-ons. */
 export interface AddonsPlan {
   readonly stages: readonly Stage[];
   readonly notes: readonly string[];
-  readonly fields: { readonly addons?: { readonly apply: string[]; readonly remove: string[] } };
+  readonly fields: { readonly addons?: z.infer<typeof addonsSchema> };
 }
 
 /** For a change that leaves the add-ons alone. */
 export const noAddons: AddonsPlan = { stages: [], notes: [], fields: {} };
 
+/** A master that has answered. */
+export interface AddonsMaster {
+  readonly session: AddonSession;
+  readonly installed: InstalledAddons;
+  /** The bundle of a run for these add-ons. */
+  bundle(names: readonly string[]): Promise<Uint8Array>;
+}
+
 /**
  * Compares the add-ons of a cluster with its definition.
  * @param masters names of those that can be asked; if none answers, the master that applies the add-ons compares them
- * @param removes whether add-ons that are not in the definition leave the cluster
+ * @throws UsageError if an add-on has to be applied, but its secret file is missing
  */
 export async function planAddons(
   cluster: LiveCluster,
   masters: readonly string[],
-  removes: boolean,
+  choices: AddonChoices = {},
 ): Promise<AddonsPlan> {
-  const { plan: { definition }, assets: { clusterRecord }, userSecrets } = cluster;
-  if (!removes && !mayHaveAddons(definition, clusterRecord)) return noAddons;
-  const installed = await queryAddons(cluster, masters);
-  const differences = compareAddons(definition, installed ?? [], userSecrets.addonFiles);
+  const { plan: { definition }, assets, userSecrets, runs } = cluster;
+  if (!choices.removesAddons && !mayHaveAddons(definition, assets.clusterRecord)) return noAddons;
+  const planWith = async (master?: AddonsMaster): Promise<AddonsPlan> => {
+    const plan = await decideAddons(
+      { definition, userSecrets, editedFiles: assets.edited },
+      master,
+      choices,
+    );
+    const before = (): Promise<void> => recordAddons(cluster.ports, assets.directory);
+    return { ...plan, stages: plan.stages.map((stage) => ({ ...stage, before })) };
+  };
+  for (
+    const { connection, node } of cluster.masters.filter(({ node }) =>
+      masters.includes(node.nodeName)
+    )
+  ) {
+    await using session = await AddonSession.open(
+      connection,
+      node,
+      await runs.scripts.program("addons"),
+    );
+    const installed = await session.installed();
+    if (installed === undefined) continue;
+    const bundle = (names: readonly string[]): Promise<Uint8Array> =>
+      runs.bundle(node.nodeName, "addons", { names: names.join(" ") });
+    return await planWith({ session, installed, bundle });
+  }
+  return await planWith();
+}
+
+/** What is on this computer. */
+interface LocalAddons {
+  readonly definition: ClusterDefinition;
+  readonly userSecrets: UserSecrets;
+  /** The paths of the assets that someone has edited. */
+  readonly editedFiles: readonly string[];
+}
+
+/** Plans with the answers of a master, or without any. */
+export async function decideAddons(
+  local: LocalAddons,
+  master: AddonsMaster | undefined,
+  choices: AddonChoices,
+): Promise<AddonsPlan> {
+  const { definition, userSecrets } = local;
+  const installed = master?.installed ?? noInstalledAddons;
+  const differences = compareAddons(definition, installed, userSecrets.addonFiles);
   const ofKind = (...kinds: AddonDifference["kind"][]) =>
     differences.filter(({ kind }) => kinds.includes(kind));
-  const [changed, extra] = [ofKind("missing", "changed"), ofKind("extra")];
-  const [apply, remove] = [changed.map(({ name }) => name), extra.map(({ name }) => name)];
-  const removed = removes ? remove : [];
-  const unusable = userSecrets.unusable?.find(({ addon = "" }) => apply.includes(addon));
-  if (unusable !== undefined) throw unusable.error;
-  const details = [
-    ...changed.map((one) => describeChange(one, installed === undefined)),
-    ...removed.flatMap((name) => describeRemoval(name, installed ?? [], removed)),
-  ];
+  const changed = ofKind("missing", "changed").map(({ name }) => name);
+  const situation = await examine(local, master, changed, choices);
+  const plan = planObjects(situation);
+  assertSecretFiles(plan.apply, userSecrets);
+  const handedOver = installed.records.filter(({ once }) => once).map(({ name }) => name);
+  const helm = describeHelm(definition, plan, installed);
+  const [details, allDetails] = [false, true].map((listsAll) => [
+    ...describePlan(plan, { differences, handedOver, isGuess: master === undefined }, listsAll),
+    ...helm?.lines ?? [],
+  ]);
+  const extra = ofKind("extra");
+  const remove = extra.map(({ name }) => name);
   return {
-    stages: details.length === 0 ? [] : [addonsStage(cluster, apply, removed, details)],
+    stages: details?.length
+      ? [{ ...addonsStage(local, plan, master !== undefined), details, allDetails }]
+      : [],
     notes: [
       ...ofKind("not-ready").map(describeAddonDifference),
-      ...(removes ? [] : extra).map((one) =>
-        `${describeAddonDifference(one)}; to remove it, add --remove-addons`
-      ),
-      ...(removes && installed === undefined
+      ...(choices.removesAddons ? [] : extra)
+        .map((one) => `${describeAddonDifference(one)}; to remove it, add --remove-addons`),
+      ...describePostponed(plan),
+      ...master === undefined ? [] : describeUnknown(plan, situation, userSecrets),
+      ...choices.removesAddons && master === undefined
         ? ["cannot read the add-ons, so none is removed"]
-        : []),
+        : [],
     ],
-    fields: { addons: { apply, remove } },
+    fields: {
+      addons: {
+        apply: [...plan.apply],
+        remove,
+        objects: plannedObjects(plan),
+        unknown: [...plan.unknown],
+        helmVersion: helm?.version,
+      },
+    },
   };
 }
 
-async function queryAddons(
-  { masters, runs }: LiveCluster,
-  names: readonly string[],
-): Promise<InstalledAddon[] | undefined> {
-  for (const { connection, node } of masters.filter(({ node }) => names.includes(node.nodeName))) {
-    const found = await readInstalledAddons(connection, node, await runs.scripts.program("addons"));
-    if (found !== undefined) return found;
+async function examine(
+  { definition: { addons }, userSecrets }: LocalAddons,
+  master: AddonsMaster | undefined,
+  changed: readonly string[],
+  { removesAddons: removes = false, undoesEdits }: AddonChoices,
+): Promise<AddonsSituation> {
+  assertSecretFiles(changed, userSecrets);
+  const known = { addons, changed, removes, rendered: parseRendered(""), edits: [] };
+  if (master === undefined) return { ...known, installed: noInstalledAddons };
+  const { session, installed } = master;
+  const edits = undoesEdits ? await session.edits(installed) : [];
+  if (edits === undefined) {
+    throw new PreconditionError("cannot read the objects of the add-ons", [
+      "run hakube status DEFINITION",
+    ]);
   }
-  return undefined;
+  const rendered = changed.length === 0
+    ? known.rendered
+    : await session.render(await master.bundle(changed), changed.length);
+  return { ...known, installed, edits, rendered };
 }
 
-function describeChange({ name, kind, reason }: AddonDifference, isGuess: boolean): string {
-  if (kind !== "missing") return `change ${name}: it ${reason}`;
-  return `install ${name}${isGuess ? ", unless the cluster has it as defined" : ""}`;
+/** A colleague needs only the secret files of the add-ons that change. */
+function assertSecretFiles(names: readonly string[], { unusable = [] }: UserSecrets): void {
+  const first = unusable.find(({ addon = "" }) => names.includes(addon));
+  if (first !== undefined) throw first.error;
 }
 
-/** Lists each object, because the user approves that it is deleted. */
-function describeRemoval(
-  name: string,
-  installed: readonly InstalledAddon[],
-  removed: readonly string[],
+function describeUnknown(
+  { unknown }: ObjectsPlan,
+  { rendered }: AddonsSituation,
+  secrets: UserSecrets,
 ): string[] {
-  const { once, digest, objects = [] } = installed.find((one) => one.name === name) ?? {};
-  if (once) return [`forget ${name}: it was handed over, so all its objects stay`];
-  const users = new Map(
-    installed.filter((other) => !removed.includes(other.name))
-      .flatMap((other) => other.objects.map(({ id }) => [id, `belongs to ${other.name} too`])),
+  const mask = createSecretMask(new Map(), secrets);
+  return unknown.map((name) =>
+    `the objects of add-on "${name}" are not known yet, so this run deletes nothing: ` +
+    mask.hide(rendered.errors.get(name) ?? "the master could not list them").slice(0, 500)
   );
-  const lines = objects.filter(({ state }) => state !== "missing").map(({ id, title, stays }) => {
-    const reason = stays ?? users.get(id);
-    return reason === undefined ? `  delete ${title}` : `  keep ${title}: it ${reason}`;
-  });
-  const isUnfinished = digest === undefined;
-  return [
-    `remove ${name}${isUnfinished ? ", whose last change may have left more objects" : ""}:`,
-    ...lines.sort(),
-  ];
 }
 
+function describeHelm(
+  definition: ClusterDefinition,
+  { apply }: ObjectsPlan,
+  { records }: InstalledAddons,
+): { readonly version: string; readonly lines: readonly string[] } | undefined {
+  const { version } = addonHelm(definition) ?? {};
+  const charts = definition.addons.filter(({ name, kind }) =>
+    kind === "chart" && apply.includes(name)
+  );
+  if (version === undefined || charts.length === 0) return undefined;
+  const other = records.find(({ name, helm }) =>
+    apply.includes(name) && helm && !version.startsWith(`${helm}.`)
+  );
+  const orPacked = addonHelm(definition)?.packed
+    ? ", or with Helm 3 if the pack has only that"
+    : "";
+  const change = other === undefined ? "" : ` instead of Helm ${other.helm}`;
+  return { version, lines: [`charts are applied with Helm ${version}${change}${orPacked}`] };
+}
+
+/** @param isKnown whether the plan has seen the cluster; if not, the master skips the add-ons that are current */
 function addonsStage(
-  cluster: LiveCluster,
-  names: readonly string[],
-  removed: readonly string[],
-  details: readonly string[],
-): Stage {
+  { definition, editedFiles }: LocalAddons,
+  plan: ObjectsPlan,
+  isKnown: boolean,
+): Omit<Stage, "details"> {
+  const { apply: names, removed } = plan;
   const edited = names.filter((name) =>
-    cluster.assets.edited.some((path) => path.includes(`/cluster/addons/${name}/`))
+    editedFiles.some((path) => path.includes(`/cluster/addons/${name}/`))
   );
   const parameters = {
     ...(names.length > 0 && { names: names.join(" ") }),
     ...(removed.length > 0 && { removed: removed.join(" ") }),
     ...(edited.length > 0 && { edited: edited.join(" ") }),
   };
+  const inputs = isKnown ? masterInputs(plan, definition.addons.map(({ name }) => name)) : {};
   return {
     title: "apply the add-ons",
-    details,
     listsAll: true,
-    before: () => recordAddons(cluster.ports, cluster.assets.directory),
-    runs: [{ operation: "addons", nodes: [anyMaster], parameters }],
+    runs: [{ operation: "addons", nodes: [anyMaster], parameters, inputs: () => inputs }],
   };
 }

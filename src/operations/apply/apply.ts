@@ -21,7 +21,7 @@ import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
 import { unreachableOutcome } from "../../runs/node_outcome.ts";
-import { addonsField, planAddons } from "../addons/addons.ts";
+import { type AddonChoices, addonsField, planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import type { DrainLimits } from "../drain_limits.ts";
@@ -83,13 +83,11 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
   ...scriptsField,
 });
 
-export interface ApplyRequest extends DrainLimits, PreflightChoices {
+export interface ApplyRequest extends DrainLimits, PreflightChoices, AddonChoices {
   /** Whether nodes that are not in the definition leave the cluster. */
   readonly removesNodes: boolean;
   /** Whether settings that a person has added to the cluster are removed. */
   readonly removesSettings: boolean;
-  /** Whether add-ons that are not in the definition leave the cluster. */
-  readonly removesAddons?: boolean;
 }
 
 /** Changes a running cluster to match its definition, with the stages of other operations. It also installs a new one. */
@@ -148,7 +146,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   for (const task of tasks) stages.push(...await stagesOf(task, situation));
   const release = stages.length === 0 ? noRelease : await planAddressRelease(cluster);
   const ready = readyMasters(plan.definition, inEffect.observed);
-  const addons = await planAddons(cluster, ready, request.removesAddons ?? false);
+  const addons = await planAddons(cluster, ready, request);
   const isDone = stages.length + addons.stages.length === 0;
   if (isDone) assertNothingToDo(planned);
   const preflight = await checkBootScripts(situation);

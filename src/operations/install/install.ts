@@ -75,9 +75,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const hasMasters = nodes.some(({ role }) => role === "master");
   const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
   const working = cluster.masters.filter(({ facts }) => facts.controlPlane).map(({ node }) => node);
-  const addons = request.names.length > 0
-    ? noAddons
-    : await planAddons(cluster, namesOf(working), false);
+  const addons = request.names.length > 0 ? noAddons : await planAddons(cluster, namesOf(working));
   const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
   return {
     document: {

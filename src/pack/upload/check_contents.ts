@@ -16,6 +16,7 @@ import { hakubeVersion } from "../../version.ts";
 import type { PackIndex } from "../pack_index.ts";
 import { pathOf } from "../parts.ts";
 import type { ReadablePack } from "./readable_pack.ts";
+import { helmSource } from "../../plan/helm.ts";
 
 /**
  * Checks that a pack has everything that the definition makes nodes download.
@@ -55,12 +56,17 @@ function findMissing(plan: ClusterPlan, index: PackIndex): string[] {
   const checksums = new Map(index.parts.map(({ path, sha256 }) => [path, sha256]));
   const isPacked = (architecture: Architecture | undefined): boolean =>
     architecture === undefined || index.architectures.includes(architecture);
+  const { version, packed } = helmSource(plan.definition);
+  const hasOlderHelm = (origin: string, architecture: Architecture | undefined): boolean =>
+    packed !== undefined && architecture !== undefined && origin.includes(`/helm-v${version}-`) &&
+    checksums.get(pathOf(origin.replace(version, packed.version))) === packed.sha256[architecture];
   return [
     ...new Set([
       ...(index.kubernetesVersion === kubernetesVersion ? [] : [`Kubernetes ${kubernetesVersion}`]),
       ...(index.containerdVersion === containerdVersion ? [] : [`containerd ${containerdVersion}`]),
       ...files.filter(({ architecture, origin, sha256 }) =>
-        isPacked(architecture) && checksums.get(pathOf(origin)) !== sha256
+        isPacked(architecture) && checksums.get(pathOf(origin)) !== sha256 &&
+        !hasOlderHelm(origin, architecture)
       ).map(({ what, version }) => `${what} ${version}`.trim()),
       ...images.map(({ image }) => image)
         .filter((image) => !index.images.some((one) => fullImageName(one.image) === image)),

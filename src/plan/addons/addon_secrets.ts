@@ -1,10 +1,7 @@
-import { type Addon, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import type { PlannedSecret } from "../plan.ts";
-import { quoteForShell } from "../../quote_for_shell.ts";
-import { valueAt } from "../../definition/json_path.ts";
-import { readManifest } from "../../definition/addons/read_manifest.ts";
 
 /** The secret files of add-ons. Only the master that applies them gets them, and only for that run. */
 export function addonSecrets({ addons }: ClusterDefinition): PlannedSecret[] {
@@ -17,84 +14,16 @@ export function addonSecrets({ addons }: ClusterDefinition): PlannedSecret[] {
   );
 }
 
-/** The end of a sentence about a secret file, and what to do. */
-export interface SecretProblem {
-  readonly problem: string;
-  readonly hints: readonly string[];
-}
-
-/** Finds what keeps Helm or kubectl from reading a secret file as the user means it. It never quotes the file. */
-export function findSecretProblem(
-  { kind, secretFile = "" }: Pick<Addon, "kind" | "secretFile">,
-  text: string,
-): SecretProblem | undefined {
-  if (/[\0\ufffd]/.test(text)) return { problem: "is not UTF-8", hints: ["save it as UTF-8"] };
-  if (/^(age-encryption\.org\/|-----BEGIN (AGE|PGP) |\$ANSIBLE_VAULT;)/.test(text)) {
-    return { problem: "is still encrypted", hints: ["decrypt it", keepOutHint] };
-  }
-  const { documents, problem, kind: cause } = readYaml(text, { rules: "kubernetes" });
-  if (cause === "strict") return undefined;
-  if (documents === undefined) return { problem, hints: [] };
-  const content = kind === "chart" ? "values for the chart" : "Kubernetes objects";
-  if (documents.length === 0 || !documents.every(isObject)) {
-    return {
-      problem: "does not contain keys and values in YAML",
-      hints: [`write ${content} into it`],
-    };
-  }
-  if (documents.some(isEncryptedWithSops)) {
-    const command = `(umask 077; sops --decrypt ${quoteForShell(secretFile)} >decrypted.yaml)`;
-    return {
-      problem: "is still encrypted with SOPS",
-      hints: [`decrypt it: ${command}`, keepOutHint],
-    };
-  }
-  return kind === "chart" ? valuesProblem(documents) : objectsProblem(text);
-}
-
-const keepOutHint = "name that file in secretFile, and keep it out of Git";
-
-function valuesProblem(documents: readonly Record<string, unknown>[]): SecretProblem | undefined {
-  // Some charts have values with these names, but not with `metadata.name` too.
-  const isKubernetesObject = (one: Record<string, unknown>): boolean =>
-    ["apiVersion", "kind"].every((key) => typeof one[key] === "string") &&
-    (valueAt(one, ["metadata", "name"]) !== undefined || Array.isArray(one["items"]));
-  if (!documents.some(isKubernetesObject)) return undefined;
-  return {
-    problem:
-      "has a Kubernetes object, but a chart needs values, and would use its default passwords",
-    hints: ["write values into it, or give it to an add-on with a manifest before the chart"],
-  };
-}
-
-function objectsProblem(text: string): SecretProblem | undefined {
-  const { problem } = readManifest(text);
-  return problem === undefined ? undefined : {
-    problem,
-    hints: ["for a manifest, the file has Kubernetes objects; only a chart takes values"],
-  };
-}
-
-/**
- * Whether SOPS has encrypted a document, which stays valid YAML. A chart may have its own value `sops`, and an operator
- * in the cluster decrypts a SopsSecret.
- */
-function isEncryptedWithSops({ sops, ...rest }: Record<string, unknown>): boolean {
-  if (!isObject(sops) || rest["kind"] === "SopsSecret") return false;
-  return "mac" in sops || "lastmodified" in sops ||
-    texts(rest).some((text) => text.startsWith("ENC["));
-}
-
-function texts(value: unknown): string[] {
-  return typeof value === "object"
-    ? Object.values(value ?? {}).flatMap(texts)
-    : `${value}`.split("\n");
-}
-
 /** The texts in a secret file that Helm or kubectl could quote in an error. The names of objects are no secrets. */
 export function secretValues(text: string): string[] {
   const { documents = [] } = readYaml(text);
   return documents.filter(isObject).flatMap(({ apiVersion, kind, metadata, ...rest }) =>
     texts(apiVersion === undefined ? [kind ?? {}, metadata ?? {}, rest] : rest)
   );
+}
+
+function texts(value: unknown): string[] {
+  return typeof value === "object"
+    ? Object.values(value ?? {}).flatMap(texts)
+    : `${value}`.split("\n");
 }

@@ -1,16 +1,24 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script, and from cluster/addons/NAME/settings.sh
-# Installs, changes and removes add-ons, on one master. `names` and `removed` list them in their order.
+# Installs, changes and removes add-ons, on one master. hakube has made one plan for all their objects, and this script
+# carries it out. run.json has:
+#   names, removed   the add-ons to apply and to remove, in their order
+#   again            those that are applied even if their record looks current; empty if hakube could not read the records
+#   extra            those that stay in the cluster although the definition lacks them, and that give objects to others
+#   moves, deletions, forgotten   lists of objects in base64; addon_moves.sh and addon_deletions.sh describe them
 
-use shared/helm.sh shared/addon_objects.sh operations/parts/addon_records.sh operations/parts/addon_sources.sh
-use operations/parts/addon_charts.sh operations/parts/addon_manifests.sh
+use shared/helm.sh shared/addon_objects.sh operations/parts/addon_lists.sh operations/parts/addon_records.sh
+use operations/parts/addon_sources.sh operations/parts/addon_preview.sh operations/parts/addon_moves.sh
+use operations/parts/addon_charts.sh operations/parts/addon_manifests.sh operations/parts/addon_waits.sh
+use operations/parts/addon_deletions.sh
 
 # Not in the bundle, because /run may not allow programs. It has no secrets.
 readonly downloads=/var/lib/hakube/addons
 
+# Nothing is deleted until everything else has succeeded.
 addons_steps() {
   trap 'rm -rf $downloads' EXIT
   wait_step api-server 300 wait_for_api_server
-  hook      sources   1800 check_addons
+  hook      sources   1800 fetch_all_sources
   for group in $(addon_groups); do
     for one in ${group//,/ }; do
       addon=$one step "addon-$one" "$(addon=$one addon_time_limit)" addon_is_current apply_addon
@@ -21,6 +29,9 @@ addons_steps() {
       fi
     done
   done
+  if [ -n "$(decision forgotten)" ]; then
+    hook old-objects 3600 remove_old_objects
+  fi
   for one in $(decision removed); do
     addon=$one step "remove-$one" 900 addon_is_removed remove_addon
   done
@@ -41,11 +52,13 @@ load_addon() {
   # shellcheck source=/dev/null
   . "$addon_files/settings.sh"
   # The record must not claim that an edited add-on is the defined one.
-  if [[ " $(decision edited) " == *" $addon "* ]]; then
+  if is_among edited; then
     read -r addon_digest _ < <(cd "$addon_files" && find . -type f -exec sha256sum {} + | sort | sha256sum)
   fi
   if [ -f "$secret_file" ]; then read -r secret_digest _ < <(sha256sum "$secret_file"); fi
 }
+
+is_among() { [[ " $(decision "$1") " == *" $addon "* ]]; } # KEY
 
 is_parallel() { load_addon && [ "$addon_parallel" = yes ]; }
 
@@ -62,18 +75,16 @@ use_namespace() { # NAMESPACE
 
 fail_addon() { die "add-on \"$addon\" $*"; } # END-OF-SENTENCE
 
-# Finds what is wrong with any of the add-ons, as far as that is possible before the first one changes.
-check_addons() {
+# A wrong checksum stops the run before the first add-on changes.
+fetch_all_sources() {
   local addon
   rm -rf $downloads
+  mkdir -p $downloads
   use_namespace default
   read_records
   for addon in $(decision names); do
     load_addon
-    if ! is_handed_over && ! has_same_settings; then
-      assert_same_place
-      fetch_source
-    fi
+    if ! is_handed_over && { is_among again || ! has_same_settings; }; then fetch_source; fi
   done
 }
 
@@ -81,31 +92,26 @@ is_handed_over() { [ "$addon_once" = yes ] && [ "$(recorded_setting digest)" != 
 
 has_same_settings() { [ "$(recorded_setting digest) $(recorded_setting secret)" = "$addon_digest $secret_digest" ]; }
 
-# Helm knows a release only in its namespace, and takes over no objects of a manifest.
-assert_same_place() {
-  local kind namespace
-  kind=$(recorded_setting kind) namespace=$(recorded_setting namespace)
-  if [[ $kind == - || $kind$addon_kind == manifestmanifest || "$kind $namespace" == "$addon_kind $addon_namespace" ]]; then return 0; fi
-  fail_addon "is a $kind in the namespace $namespace, and cannot become a $addon_kind in $addon_namespace:" \
-    'remove it first with --remove-addons, or give the new one another name'
-}
-
+# The plan has said why an add-on is applied. So this probe explains its failure only after the action.
 addon_is_current() {
-  local lasting described
+  local lasting existing
   if is_started; then return 0; fi
   load_addon
+  if is_among again && [ ! -e "$downloads/$addon.applied" ]; then return 1; fi
   read_records
-  [ "$(recorded_setting once)" = "$addon_once" ] || fail_addon 'is new, or its key once has changed'
+  [ "$(recorded_setting once)" = "$addon_once" ] || return
   if is_handed_over; then return 0; fi
-  has_same_settings || fail_addon 'has changed, or did not finish'
+  has_same_settings || return
   # Kubernetes may delete Jobs and Pods that have finished.
-  lasting=$(awk -v addon="$addon" '$1 == addon' <<<"$records" | recorded_objects | sed -E '\,^(batch/v1 Job|v1 Pod) ,d')
-  described=$(lines "$lasting" | as_manifest | describe_objects)
-  lasting=$(lines "$lasting" | except "$(awk '$1 != "replaced"' <<<"$described" | only_objects)")
-  [ -z "$lasting" ] || fail_addon "lacks objects: $lasting"
+  lasting=$(recorded objects | sed -E '\,^(batch/v1 Job|v1 Pod) ,d')
+  existing=$(describe_objects "$lasting" | only_objects)
+  lasting=$(lines "$lasting" | except "$existing")
+  if [ -z "$lasting" ]; then return 0; fi
+  if [ -e "$downloads/$addon.applied" ]; then name_objects 'something has deleted' <<<"$lasting" >&2; fi
+  return 1
 }
 
-apply_addon() { with_addon_lock change_addon; }
+apply_addon() { with_addon_lock update_addon; }
 
 # Another user may work on another master. With the lock, a pending release is one that was interrupted.
 with_addon_lock() { # FUNCTION
@@ -116,92 +122,46 @@ with_addon_lock() { # FUNCTION
 # passwords, which hakube does not know and cannot mask.
 without_objects() { sed --unbuffered --regexp-extended 's/(\{\\*"|&?\{?map\[|\[\]byte\{).*[]}]/[an object]/'; }
 
-change_addon() {
+update_addon() {
+  local was_installed
   load_addon
   read_records
+  touch "$downloads/$addon.applied"
   if is_handed_over; then
-    write_record "$(recorded_setting digest)" - "$(recorded objects)" "$(recorded found)"
+    record_handover
     return
   fi
+  was_installed=$(recorded settings)
   fetch_source
   use_namespace "$addon_namespace"
-  if [ "$addon_kind" = chart ]; then apply_chart; else apply_manifest; fi
+  # Flux, Argo CD or a person has installed it already.
+  if [[ $addon_kind$addon_once == chartyes && -z $was_installed && -n $(last_revision) ]]; then
+    record_handover
+    return
+  fi
+  "apply_$addon_kind"
+  # A new add-on has no version to return to. So its wait can come later.
+  if [[ $addon_parallel == yes && -z $was_installed ]]; then touch "$downloads/$addon.started"; else wait_and_record; fi
 }
-
-# A new add-on has no version to return to, and no old objects to delete. So its wait can come later.
-may_wait_later() { [ "$addon_parallel" = yes ] && [ -z "$(recorded settings)" ]; }
-
-wait_later() { touch "$downloads/$addon.started"; }
 
 is_started() { [ -e "$downloads/$addon.started" ]; }
 
-finish_addon() { if is_started; then with_addon_lock wait_for_started; fi; }
+finish_addon() { if is_started; then with_addon_lock finish_started; fi; }
 
-wait_for_started() {
-  local revision=-
+finish_started() {
   load_addon
   read_records
   # Another user may have changed or removed it in the meantime.
   if [[ -z $(recorded settings) || $(recorded_setting digest) != - ]]; then return 0; fi
   use_namespace "$addon_namespace"
-  wait_until_ready "$addon_seconds" "$(recorded objects)" ||
-    fail_addon "did not become ready within $addon_seconds s; its objects stay, and the next hakube apply continues"
-  if [ "$addon_kind" = chart ]; then revision=$(last_revision deployed); fi
-  write_record "$addon_digest" "$revision" "$(recorded objects)" "$(recorded found)"
+  wait_and_record
 }
 
-# wait_until_ready SECONDS OBJECTS
-wait_until_ready() {
-  if wait_for "$1" "the add-on $addon" objects_are_ready "$2" 2>&1 | sed --unbuffered '/^timed out/,$d' >&2; then return 0; fi
-  explain_waiting "$2"
-  return 1
-}
-
-objects_are_ready() { # OBJECTS
-  local described
-  described=$(lines "$1" | awk '$2 ~ /^(Deployment|StatefulSet|DaemonSet|Job|CustomResourceDefinition|APIService)$/' |
-    as_manifest | describe_objects) && ! grep '^waiting ' <<<"$described"
-}
-
-# Prints what is not ready, and what Kubernetes has said about it last.
-explain_waiting() { # OBJECTS
-  local waiting namespace
-  waiting=$(objects_are_ready "$1" | only_objects) || true
-  for namespace in $(lines "$waiting" | awk '$3 != "-" { print $3 }' | sort --unique); do
-    kube --namespace="$namespace" get events --field-selector=type=Warning --sort-by=.lastTimestamp \
-      --output='jsonpath={range .items[*]}{.involvedObject.name}: {.message}{"\n"}{end}' | tail --lines=3
-  done >&2
-  lines "$waiting" | head --lines=3 | name_objects 'not ready' >&2
-}
-
-addon_is_removed() {
-  read_records
-  [ -z "$(recorded settings)" ] || fail_addon 'is installed'
-}
-
-remove_addon() { with_addon_lock delete_addon; }
-
-# `helm uninstall` would delete CRDs and volumes. So charts go in the same way as manifests.
-delete_addon() {
-  read_records
-  if [ "$(recorded_setting once)" != yes ]; then
-    delete_objects "$(recorded objects)"
-    if [ "$(recorded_setting kind)" = chart ]; then
-      kube --namespace="$(recorded_setting namespace)" delete secrets --selector="owner=helm,name=$addon" >/dev/null
-    fi
+wait_and_record() {
+  if [ "$addon_wait" = yes ] && ! wait_until_ready "$(recorded objects)"; then
+    if [ "$addon_kind" = chart ]; then fail_release "$failure"; fi
+    fail_addon "$failure; its objects stay, and the next hakube apply continues"
   fi
-  delete_record
-}
-
-# Deletes objects in reverse order, so that a controller still runs when its objects go.
-delete_objects() { # OBJECTS
-  local needed described object
-  needed=$(awk -v addon="$addon" '$2 == "found" || $2 == "objects" && $1 != addon' <<<"$records" | cut --delimiter=' ' --fields=3-)
-  described=$(lines "$1" | except "$needed" | as_manifest | describe_objects)
-  awk '$2 == "keep"' <<<"$described" | only_objects | name_objects keeping
-  awk '$2 == "delete"' <<<"$described" | only_objects | tac | while read -r object; do
-    name_objects deleting <<<"$object"
-    as_manifest <<<"$object" | kube delete --filename=- --ignore-not-found --timeout=300s >/dev/null ||
-      fail_addon 'has an object that cannot be deleted'
-  done
+  forget_releases "$([ "$addon_kind" = manifest ] || echo "$addon_namespace")"
+  record_success
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
 import { UsageError } from "../../../errors.ts";
@@ -22,6 +22,7 @@ import {
   type DefinitionText,
   readDefinitionText,
 } from "../../session/load_cluster.ts";
+import { addressesInUse } from "../../../definition/addons/address_pools.ts";
 
 export const addonsAddedDocument = jsonDocument("AddonsAdded", {
   commands: ["addons add"],
@@ -105,9 +106,6 @@ function missingEntries(
       "to change the addresses, edit the add-on metallb-addresses in the definition",
     ]);
   }
-  const used = [
-    definition.masterLoadBalancerAddress.host,
-    ...allNodes(definition).flatMap(({ privateIPs, publicIP }) => [...privateIPs, publicIP]),
-  ];
+  const used = addressesInUse(definition);
   return missing(presets, ranges === undefined ? [] : parsePoolAddresses(ranges, used));
 }

@@ -38,6 +38,8 @@ import {
   visitNodes,
   type Visits,
 } from "../../session/reach_nodes.ts";
+import { readAddons } from "../../session/read_addons.ts";
+import { describeEditedFields } from "../../../cluster/addons/edited_objects.ts";
 
 /** The options of `hakube diff`. */
 export type DiffOptions = ReadOptions & {
@@ -122,11 +124,30 @@ async function compareWithNodes(
       ...scripts.failed,
     ],
     exitCode: codes.length === 0 ? 0 : Math.min(...codes),
-    inEffect: (await compareCluster(plan, observed, access.assets))
-      .filter(({ node, repair }) =>
+    inEffect: [
+      ...(await compareCluster(plan, observed, access.assets)).filter(({ node, repair }) =>
         repair !== "changed-script" && repair !== "none" && (node === undefined || names.has(node))
       ),
+      ...await editedFields(plan, observed, access, context),
+    ],
   };
+}
+
+/** The fields in the objects of add-ons that someone has edited. It shows no values, because they can be secret. */
+async function editedFields(
+  { definition }: ClusterPlan,
+  observed: ObservedState,
+  access: ReachedNodes,
+  { ports }: CommandContext,
+): Promise<Difference[]> {
+  const addons = await readAddons(
+    definition,
+    namesOf(definition.masters).filter((name) => observed.nodes.has(name)),
+    access,
+    ports,
+  );
+  return (addons?.edits ?? []).flatMap(describeEditedFields)
+    .map((message) => ({ rule: "addon-edited", message, repair: "none" }));
 }
 
 /** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */

@@ -2,46 +2,28 @@ import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
 import { isRenderedFrom } from "../../../assets/definition_digest.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
 import type { Observation } from "../../../cluster/observation.ts";
-import {
-  checkCluster,
-  checkDifferences,
-  statusFacts,
-  type StatusObservation,
-} from "../../../cluster/status.ts";
+import { checkCluster, checkDifferences, statusFacts } from "../../../cluster/status.ts";
 import {
   allNodes,
   type ClusterDefinition,
   type NodeDefinition,
 } from "../../../definition/cluster_definition.ts";
-import {
-  type ClusterStatus,
-  clusterStatusSchema,
-  note,
-  type StatusFinding,
-} from "../../../cluster/cluster_status.ts";
-import { ConnectionError, exitCodes, unreachableMastersError } from "../../../errors.ts";
+import { type ClusterStatus, clusterStatusSchema, note } from "../../../cluster/cluster_status.ts";
+import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { MirrorReader } from "../../../pack/mirror_status.ts";
-import type { Ports, SshConnection } from "../../../ports.ts";
+import type { SshConnection } from "../../../ports.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
-import {
-  observeReached,
-  type ReachedNodes,
-  reachNodes,
-  type ReadOptions,
-} from "../../session/reach_nodes.ts";
+import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { readUsableSecrets } from "../../session/user_secrets.ts";
 import { SigningKeyReader } from "./signing_key_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
-import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { checkAddons } from "../../../cluster/addons/check_addons.ts";
-import { mayHaveAddons } from "../../../cluster/addons/compare_addons.ts";
-import { readInstalledAddons } from "../../../cluster/addons/installed_addons.ts";
 import { readyMasters } from "../../../cluster/facts/facts.ts";
-import type { ClusterPlan } from "../../../plan/plan.ts";
+import { readAddons } from "../../session/read_addons.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
   commands: ["status"],
@@ -92,10 +74,12 @@ export async function runStatus(
   const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
   const record = assets?.clusterRecord;
   const background = { plan, now: ports.clock.now(), keys, record, mirrors: mirrors.status() };
+  // Without a master whose API server is ready, `status` has found that problem already.
+  const addons = await readAddons(definition, readyMasters(definition, observed), access, ports);
   const findings = [
     ...signingKeys.findings(),
     ...checkDifferences(await compareCluster(plan, observed, assets)),
-    ...await addonFindings(plan, observed, access, ports),
+    ...addons ? checkAddons(definition, addons.installed, addons.edits) : [],
     ...assets && !isRenderedFrom(assets.manifest, definition) ? [notRendered] : [],
   ];
   const status = withDefinitionPath(
@@ -142,24 +126,4 @@ function withDefinitionPath(status: ClusterStatus, definition: string): ClusterS
     return { ...finding, message };
   });
   return { ...status, findings };
-}
-
-/** Reads the add-ons on a master whose API server is ready. Without one, `status` has found that problem already. */
-async function addonFindings(
-  { definition }: ClusterPlan,
-  observed: StatusObservation,
-  { assets, connect }: ReachedNodes,
-  { files }: Pick<Ports, "files">,
-): Promise<StatusFinding[]> {
-  const [name] = readyMasters(definition, observed);
-  const ready = definition.masters.find(({ nodeName }) => nodeName === name);
-  if (ready === undefined || !mayHaveAddons(definition, assets?.clusterRecord)) return [];
-  const program = await builtInPrograms(files).program("addons");
-  try {
-    await using connection = await connect(ready);
-    return checkAddons(definition, await readInstalledAddons(connection, ready, program));
-  } catch (error) {
-    if (!(error instanceof ConnectionError)) throw error;
-    return checkAddons(definition, undefined);
-  }
 }

@@ -1,39 +1,63 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script, and from cluster/addons/NAME/settings.sh
-# Installs or upgrades the chart of the add-on that is named by $addon. A release that fails is never uninstalled.
+# Installs or upgrades the chart of the add-on that is named by $addon. Helm deletes none of its objects, and waits only
+# for its hooks. A release that fails is never uninstalled.
 
 helm() { HOME=$downloads "$downloads/helm" --kubeconfig="$bundle/addons.conf" --namespace="$addon_namespace" "$@"; }
 
+helm_major() { helm version --template='{{.Version}}' | sed --regexp-extended 's/^v?([0-9]+).*/\1/'; }
+
+# Helm 4 would use server-side apply for new releases only. With one way for all, a chart behaves the same everywhere.
+change_release() { # COMMAND ARGUMENT...
+  local options=(--timeout="${addon_seconds}s")
+  if [ "$(helm_major)" != 3 ]; then options+=(--server-side=false); fi
+  helm "$@" "${options[@]}"
+}
+
+upgrade_release() { # OPTION...
+  change_release upgrade --install "$addon" "$source_path" "${source_files[@]/#/--values=}" --reset-values \
+    --create-namespace "${addon_helm_options[@]}" "$@"
+}
+
 apply_chart() {
-  local before objects waits=true values=("$addon_files/values.yaml")
-  if [ -f "$secret_file" ]; then values+=("$secret_file"); fi
-  # Flux, Argo CD or a person has installed it already.
-  if [[ $addon_once == yes && -z $(recorded settings) && -n $(last_revision) ]]; then
-    write_record "$addon_digest" - '' ''
-    return
-  fi
+  local before good current='' wanted
   end_interrupted_release
-  before=$(last_revision)
-  if [ -n "$before" ]; then protect_objects; elif may_wait_later; then waits=false; fi
-  write_record - - "$(recorded objects)" ''
+  before=$(last_revision) good=$(good_revision)
+  if [ -n "$before" ]; then current=$(release_objects "$before" "$(last_revision deployed)"); fi
+  render_release "$before" >"$rendered_chart" || fail_addon 'has a chart that does not render, so it was not changed'
+  list_objects "$rendered_chart" >"$listed_objects"
+  wanted=$(cut --fields=1 "$listed_objects" | except '')
+  set_recorded old "$(recorded old && lines "$current")"
+  record_start "$wanted" "$good"
+  move_to_release "$(planned_moves && returning_objects "$current")"
+  hold_objects "$(lines "$current" | except "$wanted")"
   echo "waiting for Helm to install $addon" >&2
   # The notes of a chart can contain its passwords.
-  if ! helm upgrade --install "$addon" "$source_path" "${values[@]/#/--values=}" --reset-values \
-    --create-namespace --wait=$waits --timeout="${addon_seconds}s" >/dev/null; then
-    if [ "$(last_revision)" = "$before" ]; then fail_unchanged; fi
-    fail_release
+  if ! upgrade_release >/dev/null; then
+    if [ "$(last_revision)" != "$before" ]; then fail_release 'was refused, or one of its hooks has failed'; fi
+    release_held_objects
+    fail_addon 'has a chart that Helm refuses'
   fi
   echo "finished waiting for Helm to install $addon" >&2
-  objects=$(release_objects)
-  write_record - - "$(with_recorded "$objects")" ''
-  if [ $waits = false ]; then
-    wait_later
-    return
+  wanted=$(release_objects "$(last_revision)")
+  record_objects "$wanted"
+  if [ -n "$before" ]; then release_held_objects; fi
+}
+
+# Prints the manifest of the next revision. Only a dry run with the server is exact. But that needs the CRDs, which a
+# new release may bring along.
+render_release() { # LAST-REVISION
+  if [ -z "$1" ]; then
+    render_new_release --dry-run=server --take-ownership 2>/dev/null || render_new_release
+  else
+    upgrade_release --dry-run=server --take-ownership | sed '1,/^MANIFEST:$/d; /^NOTES:$/,$d'
   fi
-  # Helm waits neither for Jobs nor for APIs.
-  wait_until_ready "$addon_seconds" "$(awk '$2 ~ /^(Job|APIService)$/' <<<"$objects")" ||
-    fail_addon "did not become ready within $addon_seconds s"
-  delete_objects "$(recorded objects | except "$objects")"
-  write_record "$addon_digest" "$(last_revision deployed)" "$objects" ''
+}
+
+render_new_release() { # OPTION...
+  local versions
+  versions=$({ kube api-versions && served_kinds | tr ' ' /; } | paste --serial --delimiters=,)
+  helm template "$addon" "$source_path" "${source_files[@]/#/--values=}" --no-hooks \
+    --kube-version="$kubernetes_version" --api-versions="$versions" "${addon_helm_options[@]}" "$@"
 }
 
 # Prints NUMBER STATUS for each revision of the release, oldest first.
@@ -45,61 +69,100 @@ revisions() {
 # last_revision [STATUS]: prints its number, or nothing
 last_revision() { revisions | awk -v wanted="${1-}" 'wanted == "" || $2 == wanted { last = $1 } END { print last }'; }
 
-describe_release() { helm get manifest "$addon" | describe_objects; }
+# Prints the last revision that has become ready, or "-". For Helm, a revision is deployed before that.
+good_revision() {
+  local revision
+  if [[ -n $(recorded settings) && $(recorded_setting digest) == - ]]; then
+    recorded_setting revision
+  else
+    revision=$(last_revision deployed)
+    echo "${revision:--}"
+  fi
+}
 
-release_objects() { describe_release | only_objects | except ''; }
+release_objects() { # REVISION...
+  local revision
+  for revision in $(lines "$@" | sort --unique); do
+    helm get manifest "$addon" --revision="$revision" >"$rendered_chart" && list_objects "$rendered_chart" || return
+  done | cut --fields=1 | except ''
+}
+
+# Prints moves for the objects that an earlier revision has left behind, with its fields.
+returning_objects() { # CURRENT-OBJECTS
+  lines "$in_release" | except "$(lines "$1" && moved_objects "$(planned_moves)")" | sed 's/^/,helm, /'
+}
 
 # Helm deletes what a revision no longer has, in upgrades and in rollbacks, unless the object has this annotation.
-protect_objects() {
-  local kept
-  kept=$(describe_release | awk '$2 == "keep"' | only_objects) || return
-  if [ -z "$kept" ]; then return 0; fi
-  as_manifest <<<"$kept" | kube annotate --filename=- --overwrite helm.sh/resource-policy=keep >/dev/null
+# The name of the manager tells hakube later that it is not the author's.
+hold_objects() { # OBJECTS
+  local objects
+  objects=$(describe_objects "$1" | awk '$2 != "marked"' | only_objects) || return
+  if [ -z "$objects" ]; then return 0; fi
+  as_manifest <<<"$objects" |
+    kube annotate --filename=- --overwrite --field-manager=hakube_hold helm.sh/resource-policy=keep >/dev/null
+}
+
+release_held_objects() {
+  local objects
+  objects=$(describe_objects "$({ recorded old && recorded objects; } | except '')" | awk '$4 ~ /hakube_hold,/' | only_objects)
+  if [ -z "$objects" ]; then return 0; fi
+  as_manifest <<<"$objects" | kube annotate --filename=- --field-manager=hakube_hold helm.sh/resource-policy- >/dev/null
 }
 
 # Helm refuses to upgrade a release that is pending.
 end_interrupted_release() {
-  local last good
+  local last deployed
   last=$(revisions | tail --lines=1)
   if [[ $last != *pending* ]]; then return 0; fi
-  good=$(last_revision deployed)
-  remember_objects
-  if [ -n "$good" ]; then
-    echo "revision ${last% *} of $addon was interrupted: rolling back to revision $good" >&2
-    roll_back "$good" || fail_addon "was interrupted, and cannot be rolled back to revision $good"
+  deployed=$(last_revision deployed)
+  if [ -n "$deployed" ] && can_roll_back "$deployed"; then
+    echo "revision ${last% *} of $addon was interrupted: rolling back to revision $deployed" >&2
+    roll_back "$deployed" || fail_addon "was interrupted, and cannot be rolled back to revision $deployed"
   else
-    # There is nothing to return to. The objects stay, and the next installation takes them over.
-    echo "the installation of $addon was interrupted: starting it again" >&2
+    # The objects stay, and the next revision takes them over.
+    echo "revision ${last% *} of $addon was interrupted: starting it again" >&2
     kube delete secret "sh.helm.release.v1.$addon.v${last% *}" >/dev/null
   fi
 }
 
-# Records the objects of a revision that did not succeed, so that they can be deleted later.
-remember_objects() {
-  local objects
-  objects=$(release_objects)
-  write_record - - "$(with_recorded "$objects")" ''
-  read_records
+# Helm cannot return to an object that exists although the last revision lacks it. And it must not take back one that
+# has moved to another add-on.
+can_roll_back() { # REVISION
+  local described last
+  described=$(describe_objects "$(release_objects "$1")") && last=$(release_objects "$(last_revision)") || return
+  [ -z "$(lines "$described" | awk -v release="$addon_namespace/$addon" '$5 != release')" ] &&
+    [ -z "$(only_objects <<<"$described" | except "$last")" ]
 }
 
 roll_back() { # REVISION
-  protect_objects && helm rollback "$addon" "$1" --timeout="${addon_seconds}s" >/dev/null
+  local last kept
+  last=$(release_objects "$(last_revision)") && kept=$(release_objects "$1") || return
+  set_recorded old "$({ recorded old && lines "$last"; } | except "$(recorded objects)")"
+  hold_objects "$(lines "$last" | except "$kept")" && change_release rollback "$addon" "$1" >/dev/null
 }
 
-# Helm has stopped before its first change.
-fail_unchanged() {
-  if [ -z "$(recorded settings)" ]; then delete_record; else store_record "$(recorded settings)" "$(recorded objects)" ''; fi
-  fail_addon 'has a chart that does not render, or that Helm refuses, so nothing was changed'
+fail_release() { # END-OF-SENTENCE
+  local good next='its objects stay, and the next hakube apply continues'
+  good=$(recorded_setting revision)
+  if [ "$good" = - ]; then fail_addon "$1; $next"; fi
+  can_roll_back "$good" || fail_addon "$1; Helm cannot roll back a version that drops objects, so $next"
+  roll_back "$good" || fail_addon "$1, and cannot be rolled back to revision $good"
+  set_settings - - "$(last_revision deployed)"
+  store_record
+  release_held_objects
+  if [ "$addon_wait" = yes ] && ! wait_until_ready "$(release_objects "$good")" 2>/dev/null; then
+    fail_addon "$1; it was rolled back to revision $good, which is not ready either"
+  fi
+  fail_addon "$1, so it was rolled back to revision $good"
 }
 
-fail_release() {
-  local good failure="failed, or did not become ready within $addon_seconds s"
-  remember_objects
-  explain_waiting "$(recorded objects)"
-  good=$(last_revision deployed)
-  [ -n "$good" ] || fail_addon "$failure; its objects stay, and the next hakube apply continues"
-  roll_back "$good" || fail_addon "$failure, and cannot be rolled back to revision $good"
-  wait_for "$addon_seconds" "the rollback of $addon" objects_are_ready "$(release_objects)" >/dev/null 2>&1 ||
-    fail_addon "$failure; it was rolled back to revision $good, which is not ready either"
-  fail_addon "$failure, so it was rolled back to revision $good"
+# forget_releases NAMESPACE: deletes Helm's own records of this add-on in all other namespaces. `helm uninstall` would
+# also delete the objects.
+forget_releases() {
+  local namespace
+  for namespace in $(recorded_releases); do
+    if [ "$namespace" = "$1" ]; then continue; fi
+    kube --namespace="$namespace" delete secrets --selector="owner=helm,name=$addon" >/dev/null
+  done
+  set_recorded releases ''
 }

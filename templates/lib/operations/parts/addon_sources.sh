@@ -1,11 +1,17 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script, and from cluster/addons/NAME/settings.sh
-# Gets the chart or the manifest of the add-on that is named by $addon.
+# Gets the chart or the manifest of the add-on that is named by $addon, and finds its objects.
 
-# Sets source_path.
+# These files can have secrets, so they are in memory.
+# shellcheck disable=SC2034 # for other files
+readonly rendered_chart=$bundle/rendered.yaml listed_objects=$bundle/objects.tsv
+
+# Sets source_path, and source_files: the files of a manifest, or the values of a chart.
 fetch_source() {
   mkdir -p "$downloads"
   if [ "$addon_kind" = chart ] && [ ! -x "$downloads/helm" ]; then fetch_helm; fi
   if [ -n "$addon_url" ]; then download_source; else decode_source; fi
+  if [ "$addon_kind" = chart ]; then source_files=("$addon_files/values.yaml"); else source_files=("$source_path"); fi
+  if [ -f "$secret_file" ]; then source_files+=("$secret_file"); fi
 }
 
 fetch_helm() {
@@ -27,10 +33,18 @@ download_source() {
 # In the assets, files that are not text are below base64/.
 decode_source() {
   local file
-  # shellcheck disable=SC2034 # for other files
   source_path=$addon_files/$addon_file
   if [ ! -d "$addon_files/base64" ]; then return 0; fi
   find "$addon_files/base64" -type f -printf '%P\n' | while IFS= read -r file; do
     base64 --decode "$addon_files/base64/$file" | write "$addon_files/$file" 0600
   done
+}
+
+# list_objects FILE...: prints each object of these manifests, then a tab and its content as JSON. The empty patch
+# makes kubectl read the files without asking the cluster, which may not know their kinds yet.
+list_objects() {
+  local format='{.apiVersion} {.kind} {.metadata.namespace} {.metadata.name}{"\t"}{@}{"\n"}'
+  if ! grep --quiet --invert-match --extended-regexp '^(\s*(#.*)?|---\s*)$' "$@"; then return 0; fi
+  kube patch --local --type=merge --patch='{}' --output="jsonpath=$format" "${@/#/--filename=}" |
+    sed --regexp-extended "s/^([^ ]+ [^ ]+)  /\1 $addon_namespace /"
 }

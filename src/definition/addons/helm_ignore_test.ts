@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { helmIgnore } from "./helm_ignore.ts";
+import { findInvalidRule, helmIgnore } from "./helm_ignore.ts";
 
 Deno.test("helmIgnore() matches names and paths as Helm does", () => {
   const cases = [
@@ -19,4 +19,15 @@ Deno.test("helmIgnore() matches names and paths as Helm does", () => {
     true,
     false,
   ]);
+});
+
+Deno.test("helmIgnore() reads ! and refuses rules as Helm does", () => {
+  assert.deepEqual(["a.yaml", "a.txt"].map((path) => helmIgnore("!*.yaml")(path, false)), [
+    false,
+    true,
+  ]);
+  for (const rule of ["docs/**", "[abc", "a\\"]) {
+    assert.equal(findInvalidRule(`*.bak\n${rule}\n`), rule);
+  }
+  assert.equal(findInvalidRule("# **\n[ab]\n\\["), undefined);
 });

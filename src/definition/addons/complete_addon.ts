@@ -1,12 +1,9 @@
-import { sortKeys } from "../json.ts";
-import type { Addon, AddonSource, JsonObject } from "./cluster_definition.ts";
-import type { DefinitionFacts } from "./definition_facts.ts";
-import { durationHours } from "./duration.ts";
-import { type AddonInput, addonSchema } from "./keys/addon_keys.ts";
-import { defaultsOf } from "./keys/key.ts";
-
-/** The path of an archive among the files of a chart. */
-export const archivePath = "";
+import { sortKeys } from "../../json.ts";
+import type { Addon, AddonSource, JsonObject } from "../cluster_definition.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+import { durationHours } from "../duration.ts";
+import { type AddonInput, addonSchema } from "../keys/addon_keys.ts";
+import { defaultsOf } from "../keys/key.ts";
 
 type Facts = Pick<DefinitionFacts, "fileText" | "localChart">;
 
@@ -24,6 +21,8 @@ export function completeAddon(input: AddonInput, facts: Facts): Addon {
     images: input.images,
     once: input.once ?? defaults.once,
     parallel: input.parallel ?? defaults.parallel,
+    wait: input.wait ?? defaults.wait,
+    skipSchemaValidation: input.skipSchemaValidation ?? defaults.skipSchemaValidation,
     timeoutSeconds: timeoutSeconds(input.timeout ?? defaults.timeout),
   };
 }

@@ -1,23 +1,38 @@
 import { posix } from "node:path";
 
 /**
- * Reads a `.helmignore` (https://helm.sh/docs/chart_template_guide/helm_ignore_file/), so that files which its author
- * keeps out of the chart stay out of the assets too. Helm reads it again on the master, also the rules with `!`.
+ * Reads a `.helmignore`, so that files which its author keeps out of the chart stay out of the assets too. See
+ * `pkg/ignore` in github.com/helm/helm. Unlike in Git, a rule with `!` leaves out everything that it does not match.
  * @returns whether a path in the chart is left out
  */
 export function helmIgnore(text: string): (path: string, isDirectory: boolean) => boolean {
-  const rules = text.split("\n").map((line) => line.trim()).filter((line) => /^[^#!]/.test(line))
-    .map((line) => ({
+  const rules = rulesIn(text).map((line) => {
+    const pattern = line.replace(/^!/, "").replace(/\/$/, "");
+    return {
+      isNegated: line.startsWith("!"),
       needsDirectory: line.endsWith("/"),
-      isPath: line.slice(0, -1).includes("/"),
-      parts: line.replace(/^\//, "").replace(/\/$/, "").split("/").map(parseGlob),
-    }));
+      isPath: pattern.includes("/"),
+      parts: pattern.replace(/^\//, "").split("/").map(parseGlob),
+    };
+  });
   return (path, isDirectory) =>
-    path !== ".helmignore" && rules.some(({ needsDirectory, isPath, parts }) => {
+    path !== ".helmignore" && rules.some(({ isNegated, needsDirectory, isPath, parts }) => {
       const names = isPath ? path.split("/") : [posix.basename(path)];
-      return (isDirectory || !needsDirectory) && names.length === parts.length &&
+      const isMatch = (isDirectory || !needsDirectory) && names.length === parts.length &&
         parts.every((glob, index) => matches(glob, [...names[index] ?? ""]));
+      return isMatch !== isNegated;
     });
+}
+
+/** Finds a rule for which Helm refuses the whole chart: one with `**`, or with a bracket that is not closed. */
+export function findInvalidRule(text: string): string | undefined {
+  return rulesIn(text).find((rule) =>
+    rule.includes("**") || /\[[^\]]*$|\\$/.test(rule.replaceAll(/\\./gs, "x").slice(-500))
+  );
+}
+
+function rulesIn(text: string): string[] {
+  return text.split("\n").map((line) => line.trim()).filter((line) => /^[^#]/.test(line));
 }
 
 /** A star, or a test for one character. */

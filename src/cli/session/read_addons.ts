@@ -1,0 +1,41 @@
+import { builtInPrograms } from "../../assets/scripts/library.ts";
+import { AddonSession } from "../../cluster/addons/addon_session.ts";
+import { mayHaveAddons } from "../../cluster/addons/compare_addons.ts";
+import type { EditedObject } from "../../cluster/addons/edited_objects.ts";
+import type { InstalledAddons } from "../../cluster/addons/installed_addons.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { ConnectionError } from "../../errors.ts";
+import type { Ports } from "../../ports.ts";
+import type { ReachedNodes } from "./reach_nodes.ts";
+
+/** The add-ons of a cluster, for a command that only reads. */
+export interface ReadAddons {
+  /** undefined if the master could not read them. */
+  readonly installed: InstalledAddons | undefined;
+  readonly edits: readonly EditedObject[];
+}
+
+/**
+ * Reads the add-ons on the first of these masters.
+ * @returns undefined if there is no master to ask, or no reason to ask
+ */
+export async function readAddons(
+  definition: ClusterDefinition,
+  [name]: readonly string[],
+  { assets, connect }: ReachedNodes,
+  { files }: Pick<Ports, "files">,
+): Promise<ReadAddons | undefined> {
+  const master = definition.masters.find(({ nodeName }) => nodeName === name);
+  if (master === undefined || !mayHaveAddons(definition, assets?.clusterRecord)) return undefined;
+  const program = await builtInPrograms(files).program("addons");
+  try {
+    await using connection = await connect(master);
+    await using session = await AddonSession.open(connection, master, program);
+    const installed = await session.installed();
+    const edits = installed && await session.edits(installed);
+    return edits === undefined ? { installed: undefined, edits: [] } : { installed, edits };
+  } catch (error) {
+    if (!(error instanceof ConnectionError)) throw error;
+    return { installed: undefined, edits: [] };
+  }
+}

@@ -1,0 +1,111 @@
+import { isObject } from "../../json.ts";
+import { listNames, quote } from "../../text.ts";
+import { addressesInUse, findOverlap, parsePoolRange } from "../addons/address_pools.ts";
+import type { KubernetesObject } from "../addons/read_manifest.ts";
+import type { Addon, ClusterDefinition } from "../cluster_definition.ts";
+import { type Finding, warningAt } from "../finding.ts";
+import { fullImageName } from "../image_name.ts";
+import { type JsonPath, valueAt } from "../json_path.ts";
+
+/** An add-on, with its objects as far as this computer has them. */
+export interface ReadAddon {
+  readonly addon: Addon;
+  /** Of its key `chart` or `manifest`. */
+  readonly path: JsonPath;
+  readonly objects: readonly KubernetesObject[];
+}
+
+/** Finds add-ons that do not fit the rest of the definition. Each can be on purpose, so these are warnings. */
+export function checkAcrossAddons(
+  definition: ClusterDefinition,
+  addons: readonly ReadAddon[],
+): Finding[] {
+  return [
+    ...addons.flatMap((one) => [...checkPools(definition, one), ...checkImages(definition, one)]),
+    ...checkStrictArp(definition, addons),
+    ...checkTraefik(definition, addons),
+  ];
+}
+
+/** MetalLB does not check this itself: https://github.com/metallb/metallb/issues/364 */
+function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon): Finding[] {
+  return objects.filter(({ kind }) => kind === "IPAddressPool")
+    .flatMap((pool) => valueAt(pool, ["spec", "addresses"]) ?? []).flatMap((text) => {
+      const range = parsePoolRange(String(text));
+      const taken = range && findOverlap(range, addressesInUse(definition));
+      if (taken === undefined) return [];
+      const message = `MetalLB's pool ${quote(text)} has ${taken}, which the cluster uses`;
+      return [
+        warningAt(
+          path,
+          "pool-overlap",
+          message,
+          "choose unused addresses; otherwise a service can take this one",
+        ),
+      ];
+    });
+}
+
+/** https://metallb.io/installation/#preparation */
+function checkStrictArp({ kubeadm }: ClusterDefinition, addons: readonly ReadAddon[]): Finding[] {
+  const path = ["kubeadm", "kubeProxyConfiguration"];
+  const setting = (...keys: string[]): unknown => valueAt({ kubeadm }, [...path, ...keys]);
+  if (setting("mode") !== "ipvs" || setting("ipvs", "strictARP") === true) return [];
+  if (!addons.some((one) => isProject(one, /metallb/))) return [];
+  const message =
+    "with IPVS but without strictARP, every node answers for the addresses of MetalLB";
+  return [warningAt([...path, "mode"], "strict-arp", message, 'add "ipvs": { "strictARP": true }')];
+}
+
+function checkTraefik(
+  { hooks, podNetwork }: ClusterDefinition,
+  addons: readonly ReadAddon[],
+): Finding[] {
+  const traefik = addons.find(({ addon }) => addon.kind === "chart" && addon.name === "traefik");
+  if (
+    traefik === undefined || hooks.cloudProvider !== undefined ||
+    podNetwork?.values?.["l2announcements"]
+  ) return [];
+  const service = (...keys: string[]): unknown =>
+    valueAt(traefik.addon.values, ["service", ...keys]);
+  const type = service("spec", "type") ?? service("type") ?? "LoadBalancer";
+  const hasAddresses = addons.some((one) =>
+    isProject(one, /metallb|kube-vip|purelb|loxilb|LoadBalancerIPPool/)
+  );
+  if (type !== "LoadBalancer" || service("enabled") === false || hasAddresses) return [];
+  const message =
+    "Traefik's service gets no address, because the cluster has no load balancer for services";
+  const hint =
+    "add one: hakube addons add metallb --metallb-addresses FIRST-LAST; or use its NodePorts";
+  return [warningAt(traefik.path, "no-load-balancer", message, hint)];
+}
+
+function isProject({ addon: { name, source }, objects }: ReadAddon, project: RegExp): boolean {
+  const place = "url" in source ? source.url : "reference" in source ? source.reference : "";
+  return [name, place, ...objects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`)]
+    .some((text) => project.test(text));
+}
+
+/** A list that is not complete is only noticed at a site without the internet. */
+function checkImages({ pack }: ClusterDefinition, { addon, path, objects }: ReadAddon): Finding[] {
+  if (addon.images === undefined && pack === undefined) return [];
+  const listed = new Set(addon.images?.map(fullImageName));
+  const missing = [...new Set(objects.flatMap(imagesIn))].filter((image) =>
+    !listed.has(fullImageName(image))
+  );
+  if (missing.length === 0) return [];
+  const message = `add-on ${quote(addon.name)} runs ${
+    listNames(missing.map(quote), 3)
+  }, which a pack would lack`;
+  return [warningAt(path, "addon-images", message, "add what it runs to its key images")];
+}
+
+function imagesIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(imagesIn);
+  return Object.entries(isObject(value) ? value : {}).flatMap(([key, inner]) => {
+    if (!/^(containers|initContainers)$/.test(key) || !Array.isArray(inner)) return imagesIn(inner);
+    return inner.map((container) => valueAt(container, ["image"])).filter((image) =>
+      typeof image === "string"
+    );
+  });
+}
