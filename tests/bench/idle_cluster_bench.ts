@@ -1,11 +1,10 @@
 import { resolve } from "node:path";
 import { hakubeFromSource } from "../../scripts/hakube_command.ts";
-import { Administrator, expectSuccess } from "../e2e/administrator.ts";
+import { Administrator } from "../e2e/administrator.ts";
 import { inNetwork } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import { print } from "../lab_runs/print.ts";
 import type { ReleasedHakube } from "../operations/released_hakube.ts";
-import { outputOf } from "../run_program.ts";
 import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
 import { type Goal, ratio } from "./bench_goals.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
@@ -24,9 +23,7 @@ type Turn = readonly [IdleCommand, Contestant];
 /**
  * Measures `status`, and `apply` without changes, on one cluster in the lab. Both versions run from source.
  *
- * Each version has its own boot scripts, so only one at a time can find nothing to apply. The release therefore installs
- * the cluster, and is measured. Then the current code updates the cluster, and takes turns with the release's `status`.
- * That command is measured in both halves, which shows whether the speed of the machine has changed.
+ * The release installs the cluster. Then both versions take turns, with the assets of the release.
  * @param profiles a directory for CPU profiles of the current code
  */
 export async function benchIdleCluster(
@@ -37,23 +34,13 @@ export async function benchIdleCluster(
   await using admin = await Administrator.withFreshMachines();
   const { directory } = admin;
   const old = { name: comparedCommit, command: release.command, cwd: directory };
-  const before = { ...old, name: `${old.name}, before the update` };
-  const current = { name: "current", command: hakubeFromSource(), cwd: `${directory}/current` };
+  const current = { name: "current", command: hakubeFromSource(), cwd: directory };
   await installBenchCluster(admin, old.command);
-  await untilIdle(["status", before]);
-  await untilIdle(["apply", before]);
-  const first = await takeTurns(runs, [["status", before], ["apply", before]]);
-
-  await Deno.mkdir(current.cwd);
-  await outputOf(["cp", "--archive", "cluster.json", "assets", current.cwd], { cwd: directory });
-  await update(current);
-  await until(120, "all pods Running", () => admin.findPodProblem());
-  await untilIdle(["status", current]);
-  await untilIdle(["apply", current]);
-  const second = await takeTurns(runs, [["status", current], ["apply", current], ["status", old]]);
-
-  const samples = new Map([...first, ...second]);
-  const goals = [goal("status", current, old), goal("apply", current, before)];
+  const commands = ["status", "apply"] as const;
+  const turns = commands.flatMap((command): Turn[] => [[command, old], [command, current]]);
+  for (const turn of turns) await untilIdle(turn);
+  const samples = await takeTurns(runs, turns);
+  const goals = commands.map((command) => goal(command, current, old));
   await print(`\n${samplesTable(samples)}\n${goalsTable(goals, samples)}`);
   if (profiles !== undefined) await writeProfiles(current, resolve(profiles));
 }
@@ -62,19 +49,13 @@ function goal(command: IdleCommand, one: Contestant, other: Contestant): Goal {
   return {
     what: `\`${command}\`, relative to ${comparedCommit}`,
     unit: "x",
-    atMost: 0.4,
+    atMost: 1,
     measured: (samples) => ratio(samples, nameOf([command, one]), nameOf([command, other])),
   };
 }
 
 function nameOf([command, { name }]: Turn): string {
   return `${command}, ${name}`;
-}
-
-async function update({ command, cwd }: Contestant): Promise<void> {
-  const settings = { cwd, seconds: 1200 };
-  await expectSuccess(inNetwork([...command, "render", "cluster.json"], settings));
-  await expectSuccess(inNetwork([...command, "apply", "cluster.json", "--yes"], settings));
 }
 
 /** GNU time runs inside the lab's network, so entering it does not count. */

@@ -1,12 +1,8 @@
 import { sha256 } from "../../src/assets/digest.ts";
-import { helm } from "../../src/catalog/helm.ts";
+import { helm, helm3 } from "../../src/catalog/helm.ts";
 import { gateway, inNetwork, labProgram } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { cached } from "../infra/aws/tool_cache.ts";
-import { outputOf } from "../run_program.ts";
-
-/** conda-forge does not have the version that hakube pins, and compiling that one takes minutes. */
-const helmPackage = "kubernetes-helm=3.19.0";
+import { condaHelm } from "../integration/conda_helm.ts";
 
 /** Serves the files of a directory in the lab's network, and Helm under the name of its release. */
 export class AddonFiles implements AsyncDisposable {
@@ -32,14 +28,10 @@ export class AddonFiles implements AsyncDisposable {
     return { url: `${this.#url}/${name}`, sha256: sha256(bytes) };
   }
 
-  /** The value of `mirrors.helmReleases`. */
-  async helmReleases(): Promise<object> {
-    const tools = await cached(helmPackage.replace("=", "-"), async (directory) => {
-      const create = ["create", "--yes", "--quiet", "--channel=conda-forge"];
-      await outputOf(["micromamba", ...create, `--prefix=${directory}/conda`, helmPackage]);
-      await outputOf(["tar", "-czf", "helm.tar.gz", "-C", "conda", "bin/helm"], { cwd: directory });
-    });
-    const name = `helm-v${helm.version}-linux-amd64.tar.gz`;
+  /** The value of `mirrors.helmReleases`. A definition with a mirror gets Helm 3, unless it asks for 4. */
+  async helmReleases(major: 3 | 4 = 3): Promise<object> {
+    const tools = await condaHelm(major);
+    const name = `helm-v${(major === 3 ? helm3 : helm).version}-linux-amd64.tar.gz`;
     await Deno.copyFile(`${tools}/helm.tar.gz`, `${this.directory}/${name}`);
     return { url: this.#url, sha256: { amd64: (await this.pinned(name)).sha256 } };
   }

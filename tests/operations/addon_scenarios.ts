@@ -9,7 +9,7 @@ import { AddonFiles } from "./addon_files.ts";
 import { killAtStep, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
-/** Tests charts with real Helm. `tests/integration/addon_manifests_test.ts` has the details of manifests. */
+/** Tests charts with real Helm. `tests/integration/addon_*_test.ts` have the cases that need no pods. */
 export const addonScenarios: readonly Scenario[] = [
   {
     id: "addons",
@@ -41,7 +41,8 @@ class Diary {
     return new Diary(admin, {
       ...base,
       masters: base.masters.map((master) => ({ ...master, schedulable: true })),
-      mirrors: { ...base.mirrors, helmReleases: await files.helmReleases() },
+      helmVersion: 4,
+      mirrors: { ...base.mirrors, helmReleases: await files.helmReleases(4) },
     });
   }
 
@@ -109,8 +110,11 @@ async function testFailures(diary: Diary): Promise<void> {
     timeout: "20s",
   });
   assert.equal(slow.code, 6, slow.stderr);
-  assert.match(slow.stderr, /add-on "diary" failed, .*, so it was rolled back to revision 1/);
-  assert.equal(await diary.revisions(), "superseded failed deployed");
+  assert.match(
+    slow.stderr,
+    /add-on "diary" did not become ready .*, so it was rolled back to revision 1/,
+  );
+  assert.equal(await diary.revisions(), "superseded superseded deployed");
   assert.match(await diary.get("deployment/diary", "--output=yaml"), /echo one /);
 }
 
@@ -119,7 +123,7 @@ async function testPowerCut(diary: Diary, files: AddonFiles): Promise<number> {
   const { admin } = diary;
   const volume = ["pvc/diary", "--output=jsonpath={.metadata.uid}"];
   const before = await diary.get(...volume);
-  await diary.define({ version: "two", delay: 15 }, { chart: await files.pinned("diary.tgz") });
+  await diary.define({ version: "two", pause: 15 }, { chart: await files.pinned("diary.tgz") });
   await killAtStep(admin, "addon-diary", apply);
   await until(
     90,
@@ -129,6 +133,13 @@ async function testPowerCut(diary: Diary, files: AddonFiles): Promise<number> {
   await lab("kill", "m0");
   await lab("start", "m0");
   await until(180, "the node and its pods", async () => {
+    await admin.kubectl(
+      "delete",
+      "--namespace=diary",
+      "pod/pause",
+      "--ignore-not-found",
+      "--wait=false",
+    );
     return await admin.findNodeProblem(1) ?? await admin.findPodProblem();
   });
   assert.match(await diary.revisions(), /deployed pending-upgrade$/);

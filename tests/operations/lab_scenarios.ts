@@ -32,6 +32,7 @@ import { taintScenarios } from "./taint_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
 import { virtualIpScenarios } from "./virtual_ip_scenarios.ts";
+import { addonMoveScenarios } from "./addon_move_scenarios.ts";
 
 const all: readonly Scenario[] = [
   ...replaceScenarios,
@@ -43,6 +44,7 @@ const all: readonly Scenario[] = [
   ...ipv6Scenarios,
   ...networkScenarios,
   ...addonScenarios,
+  ...addonMoveScenarios,
   ...sizeScenarios,
   ...snapshotScenarios,
   ...oldSnapshotScenarios,

@@ -112,7 +112,18 @@ async function refusedCertificates(): Promise<string[]> {
 
 /** The cluster is healthy, and neither `render` nor `install` has anything to change. */
 async function assertNothingToDo(admin: Administrator): Promise<void> {
-  await until(300, "all pods", () => admin.findPodProblem());
+  // A new CA restarts these pods one after another, so all of them can be ready in between.
+  const rollout = [
+    "rollout",
+    "status",
+    "--watch=false",
+    "--namespace=kube-flannel",
+    "daemonset/kube-flannel-ds",
+  ];
+  await until(300, "all pods", async () => {
+    const { stdout, stderr } = await admin.kubectl(...rollout);
+    return stdout.includes("successfully") ? await admin.findPodProblem() : stdout + stderr;
+  });
   for (const command of ["status", "verify"]) {
     await expectSuccess(admin.hakube(command));
   }

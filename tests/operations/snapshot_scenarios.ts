@@ -144,8 +144,14 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
   await expectSuccess(
     admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
   );
+  // The server removes its directory, but the last `status` of the scenario still reads the definition's files.
+  await outputOf(["cp", "--archive", "s3", "s3-access"], { cwd: admin.directory });
   const apply = async (url: string) => {
-    const snapshots = { every: "1h", recipient, s3: { ...s3.definition, url } };
+    const snapshots = {
+      every: "1h",
+      recipient,
+      s3: { url, ca: "./s3-access/ca.crt", credentialsFile: "./s3-access/login" },
+    };
     await admin.redefine({ snapshots });
     await expectSuccess(admin.hakube("render"));
     return await admin.hakube("apply", "--yes");
