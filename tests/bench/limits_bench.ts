@@ -4,6 +4,8 @@ import type { BenchPrograms } from "./bench_programs.ts";
 import { Sampler, type Samples } from "./measure.ts";
 
 const runs = 3;
+/** The benchmark compares the peak with this. `ulimit` would also count the addresses that V8 only reserves. */
+const maxMegabytes = 512;
 const start = "masters: [10.20.0.10]\nworkers: [10.20.0.20]\n";
 const numbered = (count: number, text: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => text(index)).join("");
@@ -42,7 +44,7 @@ const growing: Readonly<Record<typeof growingInputs[number], (factor: number) =>
     ),
 };
 
-/** Measures `validate` with input past each limit, and with ten times the usual input. It gets 512 MB of memory. */
+/** Measures `validate` with input past each limit, and with ten times the usual input. */
 export async function benchLimits({ binary, source }: BenchPrograms): Promise<Samples> {
   const cwd = await Deno.makeTempDir({ prefix: "hakube-bench-" });
   const sampler = new Sampler(cwd, Deno.env.toObject());
@@ -51,9 +53,11 @@ export async function benchLimits({ binary, source }: BenchPrograms): Promise<Sa
       await Deno.writeTextFile(`${cwd}/${file}`, text);
     }
     // A refusal is the expected end, but not a crash.
-    const script = 'ulimit -d 500000; "$@" validate; [ $? -le 3 ]';
+    const script = '"$@" validate; [ $? -le 3 ]';
     const command = ["bash", "-c", script, "bash", ...binary ?? source];
     for (let run = 0; run < runs; run++) await sampler.take(name, command, expected);
+    const peak = Math.max(...sampler.samples.get(name)?.map(({ megabytes }) => megabytes) ?? []);
+    if (peak > maxMegabytes) throw new Error(`${name}: validate has used ${peak} MB`);
   };
   try {
     await outputOf(["bash", "-c", "head --bytes=2G /dev/zero | gzip >bomb.tgz"], { cwd });

@@ -175,9 +175,9 @@ Deno.test("validate warns about add-ons that do not fit the rest of the definiti
       '{ "properties": { "a": { "$ref": "https://schemas.example/a.json" } } }',
   };
   const cases = [
-    [pool("10.20.0.15-10.20.0.25"), /pool "10.20.0.15-10.20.0.25" has 10.20.0.20,/],
-    [pool("10.20.0.8/30"), /has 10.20.0.10,/],
-    [pool("10.96.1.0/24"), /has 10.96.0.0\/12,/],
+    [pool("10.20.0.15-10.20.0.25"), /pool "10.20.0.15-10.20.0.25" overlaps 10.20.0.20,/],
+    [pool("10.20.0.8/30"), /overlaps 10.20.0.10,/],
+    [pool("10.96.1.0/24"), /overlaps 10.96.0.0\/12,/],
     [pool("10.20.0.240/28"), /^$/],
     [ipvs(""), /without strictARP/],
     [ipvs("ipvs: { strictARP: true }"), /^$/],

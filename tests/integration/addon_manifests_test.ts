@@ -106,6 +106,16 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
     );
   });
 
+  await test.step("an object that has lost its only field has an edit", async () => {
+    const single = manifest("single", [configMap("single", { key: "value" })]);
+    await site.expectApply([second, handedOver, single]);
+    await site.kubectl(
+      `patch cm/single -n shop --type=json -p '[{"op":"remove","path":"/data/key"}]'`,
+    );
+    assert.match((await site.findings()).join("\n"), /shop\/single: data\.key was removed/);
+    await site.expectApply([second, handedOver], removesAddons);
+  });
+
   await test.step("a deleted object is a difference", async () => {
     await site.kubectl("delete deployment web -n shop");
     assert.deepEqual(await site.findings(), ['add-on "shop" lacks Deployment shop/web']);
@@ -243,7 +253,7 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
     const { text } = await site.expectApply([newer]);
     assert.match(
       text,
-      /no longer has Cart shop\/one, but its operator can delete data with it; to delete it, add --remove/,
+      /no longer has Cart shop\/one, but its operator can delete data with it, so it stays; to delete it, add --remove/,
     );
     assert.match(
       (await site.findings()).join(),

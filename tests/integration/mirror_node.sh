@@ -24,7 +24,7 @@ case "$*" in
     date --utc >/run/started
     ;;
   show*) cat /run/started ;;
-  is-active*) [ -e /run/hakube-mirror.pid ] ;;
+  is-active*) [ -e /run/hakube-mirror/nginx.pid ] ;;
 esac
 END
 program journalctl <<<'cat /run/nginx.log'

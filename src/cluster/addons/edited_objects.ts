@@ -51,8 +51,15 @@ export function findEdits(
   const current = new Map(
     rowsOf(answer.objects).flatMap(([line = "", json = ""]) => {
       const object = parseObjectName(line);
-      return object ? [[objectId(object), json] as const] : [];
+      // An object that has lost its last field has no list at all.
+      return object ? [[objectId(object), json || "[]"] as const] : [];
     }),
+  );
+  // An unfinished add-on may have taken over some fields of these. That is no edit.
+  const moving = new Set(
+    records.filter(({ digest }) => digest === undefined).flatMap(({ objects }) =>
+      objects.map(objectId)
+    ),
   );
   return records.filter(({ once, digest }) => !once && digest !== undefined).flatMap((
     { name, objects },
@@ -60,7 +67,7 @@ export function findEdits(
     objects.flatMap((object): EditedObject[] => {
       const id = objectId(object);
       const entries = managedFields.safeParse(parseJson(current.get(id) ?? "")).data;
-      if (entries === undefined) return [];
+      if (entries === undefined || moving.has(id)) return [];
       const before = (applied.get(`${name} ${id}`) ?? []).flatMap((set) => pathsIn(parseJson(set)));
       const edit = compareFields(name, before, entries, found.has(id));
       return edit.fields.length === 0 ? [] : [{ addon: name, object, ...edit }];

@@ -23,7 +23,7 @@ const maxManifestTokens = 2_000_000;
 export function readManifest(text: string): ManifestContent {
   const { documents, lines, problem, kind } = readDocuments(text);
   if (documents === undefined) {
-    const hint = kind === "duplicate-key"
+    const hint = kind === "duplicate-key" || /\}\r?\n\{/.test(text)
       ? 'if another object starts there, put a line with "---" above it'
       : undefined;
     return { objects: [], problem, hint, mayWork: kind === "strict" || kind === "too-large" };

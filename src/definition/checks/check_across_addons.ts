@@ -34,7 +34,7 @@ function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon)
       const range = parsePoolRange(String(text));
       const taken = range && findOverlap(range, addressesInUse(definition));
       if (taken === undefined) return [];
-      const message = `MetalLB's pool ${quote(text)} has ${taken}, which the cluster uses`;
+      const message = `MetalLB's pool ${quote(text)} overlaps ${taken}, which the cluster uses`;
       return [
         warningAt(
           path,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { quote } from "../../text.ts";
 import { excludingRange, findChartProblem, schemaDownloads } from "../addons/check_chart.ts";
 import {
@@ -31,7 +32,12 @@ export function checkAddonSources(
     findings.push(...checkSecretFile(["addons", index, "secretFile"], addon, facts));
     return { addon, path, objects };
   });
-  return [...findings, ...read.flatMap(checkSecrets), ...checkAcrossAddons(definition, read)];
+  return [
+    ...findings,
+    ...read.flatMap(checkSecrets),
+    ...read.flatMap(checkRepeats),
+    ...checkAcrossAddons(definition, read),
+  ];
 }
 
 function checkManifest(
@@ -117,4 +123,27 @@ function checkSecrets({ addon: { source }, path, objects }: ReadAddon): Finding[
   const message = `${subject} has a Secret, but hakube diff and inspect show it`;
   const place = index < 0 ? path : [...path, index];
   return [warningAt(place, "addon-secret", message, "move the Secret into secretFile")];
+}
+
+/** kubectl applies both without a word. Two add-ons may share an object, because each one keeps its own fields. */
+function checkRepeats({ addon, path, objects }: ReadAddon): Finding[] {
+  const versions = Map.groupBy(objects, (object) => {
+    const { name, namespace = addon.namespace } = object["metadata"] as Record<string, unknown>;
+    return JSON.stringify([object["apiVersion"], object["kind"], namespace, name]);
+  });
+  const [first] =
+    versions.values().find((same) => same.some((one) => !isDeepStrictEqual(one, same[0]))) ?? [];
+  if (first === undefined) return [];
+  const name = quote(valueAt(first, ["metadata", "name"]));
+  const message = `add-on ${quote(addon.name)} has two different objects of the kind ${
+    quote(first["kind"])
+  } with the name ${name}`;
+  return [
+    warningAt(
+      path,
+      "addon-repeated-object",
+      message,
+      "remove or rename one; otherwise the last one replaces the first",
+    ),
+  ];
 }

@@ -45,6 +45,12 @@ Deno.test("local charts and manifests are checked", () => {
   for (const text of [undefined, "\n", "\0", "<html>404", "kind: Kustomization\n"]) {
     assert.equal(manifest(text), "addon-file /manifest");
   }
+  const map = start("ConfigMap");
+  assert.equal(manifest(`${map}---\n${map}`), "");
+  assert.equal(
+    manifest(`${map}---\n${map}data: { a: b }\n`),
+    "warning:addon-repeated-object /manifest",
+  );
   const secrets = [
     `${start("Secret")}stringData: # the login\n  a: b\n`,
     JSON.stringify({

@@ -22,7 +22,7 @@ export function parsePoolAddresses(text: string, used: readonly string[]): strin
     }
     const taken = findOverlap(range, used);
     if (taken === undefined) return range.join("-");
-    throw new UsageError(`the range ${quote(word)} has ${taken}, which the cluster uses`, [
+    throw new UsageError(`the range ${quote(word)} overlaps ${taken}, which the cluster uses`, [
       example,
     ]);
   });

@@ -69,15 +69,17 @@ export function describePlan(plan: ObjectsPlan, context: PlanContext, listsAll: 
 
 function heading(
   name: string,
-  { apply, removed, applied }: ObjectsPlan,
+  { apply, removed, applied, leaving }: ObjectsPlan,
   { differences, handedOver, isGuess }: PlanContext,
 ): string {
   if (removed.includes(name)) {
-    return handedOver.includes(name)
-      ? `forget ${name}: it was handed over, so all its objects stay`
-      : `remove ${name}:`;
+    if (handedOver.includes(name)) {
+      return `forget ${name}: it was handed over, so all its objects stay`;
+    }
+    const hasLines = leaving.some(({ addon, action }) => addon === name && action !== "forget");
+    return `remove ${name}:${hasLines ? "" : " its objects move, or are gone already"}`;
   }
-  if (!apply.includes(name)) return `update the record of ${name}, which has lost objects`;
+  if (!apply.includes(name)) return `update the list of the objects of ${name}`;
   const found = differences.find((one) =>
     one.name === name && ["missing", "changed"].includes(one.kind)
   );
@@ -113,6 +115,6 @@ export function describePostponed({ leaving }: ObjectsPlan): string[] {
   return leaving.filter(({ action }) => action === "postpone").map(({ addon, object, reason }) =>
     `add-on "${addon}" no longer has ${
       objectTitle(object)
-    }, but ${reason}; to delete it, add --remove-addons`
+    }, but ${reason}, so it stays; to delete it, add --remove-addons`
   );
 }

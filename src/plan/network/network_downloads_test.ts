@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { helm3 } from "../../catalog/helm.ts";
 import type { ClusterDefinition, Mirror, Mirrors } from "../../definition/cluster_definition.ts";
 import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
 import { earlierNetworkFiles, helmDownload, networkFile } from "./network_downloads.ts";
@@ -56,5 +57,6 @@ Deno.test("helmDownload() uses the mirror's checksum, otherwise the released one
   const arm64 = "d".repeat(64);
   const own = helmDownload(withNetwork("cilium", { helmReleases: mirror("http://x", { arm64 }) }));
   assert.equal(own?.url, "http://x");
-  assert.deepEqual(own?.sha256, { amd64: released?.sha256.amd64, arm64 });
+  // A mirror may lack Helm 4.
+  assert.deepEqual(own?.sha256, { amd64: helm3.sha256.amd64, arm64 });
 });

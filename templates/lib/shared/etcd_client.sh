@@ -1,8 +1,8 @@
-# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# shellcheck shell=bash
 # Asking etcd
 
 # shellcheck disable=SC2034 # for other files
-readonly etcd_endpoint=https://127.0.0.1:2379 peer_url=https://$private_ip:2380
+readonly etcd_endpoint=https://127.0.0.1:2379
 
 # etcd_client ENDPOINTS ARGUMENT...: runs etcdctl with this master's certificate. It asks only members that can
 # read, because a learner refuses most requests, and etcdctl does not try the next member then.
@@ -12,9 +12,6 @@ etcd_client() {
   /usr/local/bin/etcdctl --endpoints="${endpoints:-$1}" --command-timeout=10s --cacert=/etc/etcd/pki/ca.crt \
     --cert=/etc/etcd/pki/server.crt --key=/etc/etcd/pki/server.key "${@:2}"
 }
-
-# holding_lock ENDPOINTS NAME FUNCTION [ARGUMENT...]: etcdctl can only start a program, so the function gets a new shell
-holding_lock() { etcd_client "$1" lock --ttl=60 "/hakube/locks/$2" /bin/bash "$script" "${@:3}"; }
 
 # readable_endpoints ENDPOINTS: asks all endpoints at once, and prints those that answer within two seconds
 readable_endpoints() {

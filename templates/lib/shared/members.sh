@@ -2,6 +2,12 @@
 # Protecting etcd's quorum. A script must hold a lock while it adds, stops, restarts or removes a member,
 # and check the quorum again while holding it, because the installer's own check may be out of date.
 
+# shellcheck disable=SC2034 # for other files
+readonly peer_url=https://$private_ip:2380
+
+# holding_lock ENDPOINTS NAME FUNCTION [ARGUMENT...]: etcdctl can only start a program, so the function gets a new shell
+holding_lock() { etcd_client "$1" lock --ttl=60 "/hakube/locks/$2" /bin/bash "$script" "${@:3}"; }
+
 # with_etcd_lock ENDPOINTS FUNCTION [ARGUMENT...]: the lock is a lease that expires a minute after its
 # holder dies
 with_etcd_lock() {

@@ -4,7 +4,7 @@
 # wait_until_ready OBJECTS: sets failure to the end of a sentence, unless they become ready. `hakube cancel` ends it.
 # shellcheck disable=SC2034 # for other files
 wait_until_ready() {
-  local watched described='' end next_report
+  local watched described='' end next_report report last_report=''
   watched=$(lines "$1" | awk '$2 ~ /^(Deployment|StatefulSet|DaemonSet|Job|CustomResourceDefinition|APIService|Service)$/')
   end=$(in_seconds "$addon_seconds") next_report=$(in_seconds 5)
   echo "waiting for the add-on $addon" >&2
@@ -19,8 +19,9 @@ wait_until_ready() {
       return 1
     fi
     if has_passed "$next_report"; then
-      explain_waiting "$described" | sed --quiet '1s/^/not ready: /p' >&2
-      next_report=$(in_seconds 10)
+      report=$(explain_waiting "$described" | sed --quiet '1s/^/not ready: /p')
+      if [ "$report" != "$last_report" ]; then echo "$report" >&2; fi
+      last_report=$report next_report=$(in_seconds 10)
     fi
     sleep 1
   done
