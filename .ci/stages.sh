@@ -97,11 +97,20 @@ count() {
 }
 
 # errors_in LOG: the errors that `deno test` lists, or the last lines. They are repeated at the end, because the
-# output in between is too long to read, and some services cut it.
+# output in between is too long to read, and some services cut it. A long error keeps both of its ends, because
+# it starts with the name of the test, and the output of a program ends with the cause.
 errors_in() {
   local text
   text=$(sed 's/\x1b\[[0-9;]*m//g' "$1")
-  { sed -n '/^ ERRORS/,$p' <<<"$text" | grep . || tail --lines=20 <<<"$text"; } | head --lines=60
+  { sed -n '/^ ERRORS/,$p' <<<"$text" | grep . || tail --lines=20 <<<"$text"; } | awk '
+    function print_end(line) {
+      if (count > 40) print "[" count - 40 " more lines]"
+      for (line = count > 40 ? count - 34 : 6; line <= count; line++) print lines[line]
+      count = 0
+    }
+    / => [^ ]+:[0-9]+:[0-9]+$/ { print_end() }
+    { lines[++count] = $0; if (count <= 5) print }
+    END { print_end() }' | head --lines=120
 }
 
 # prepare: installs the programs that the tests and the lab need, and a proxy for the lab's machines

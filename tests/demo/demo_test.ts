@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { cache } from "../e2e/lab.ts";
+import { Evidence } from "../e2e/evidence.ts";
+import { cache, labProgram } from "../e2e/lab.ts";
 import { hostState, leftBehind } from "../machines/host_state.ts";
 import { outputOf, type ProgramResult, runProgram } from "../run_program.ts";
 
@@ -25,6 +26,17 @@ const demoChanges = new RegExp(
 async function task(words: readonly string[], more = {}): Promise<ProgramResult> {
   const run = ["task", "--quiet", "--config", `${root}deno.json`, ...words];
   return await runProgram([Deno.execPath(), ...run], { env: { ...env, ...more } });
+}
+
+/** Runs the demo, and saves the logs if it fails, because `demo:down` deletes them. @returns its output */
+async function runDemo(...options: readonly string[]): Promise<string> {
+  const { code, stderr } = await task(["demo", ...options]);
+  if (code === 0) return stderr;
+  const machines = { HAKUBE_LAB_NAME: name, HAKUBE_LAB_NET: env.HAKUBE_DEMO_NET };
+  const evidence = new Evidence(cache, labProgram, machines);
+  await evidence.saveMachines([]);
+  if (existsSync(directory)) await evidence.saveAdministrator(directory);
+  assert.fail(`${stderr}${evidence.keep()}`);
 }
 
 async function kubectl(...args: readonly string[]): Promise<string> {
@@ -68,7 +80,7 @@ Deno.test("the first command prints no downloads, even without a cache", async (
 Deno.test("deno task demo creates a cluster, and demo:down removes it completely", async (t) => {
   assert.ok(!existsSync(directory), "a demo exists: run deno task demo:down");
   // Build first, because the comparison must not include the build's files.
-  const built = await runProgram([`${root}tests/lab/lab`, "build"]);
+  const built = await runProgram([labProgram, "build"]);
   assert.equal(built.code, 0, built.stderr);
   await using _swap = await turnOnSwap();
   const swap = await swapAreas();
@@ -76,8 +88,7 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
   let nodes: string[] = [];
   try {
     await t.step("the demo has five Ready nodes, and suggests commands to try", async () => {
-      const { code, stderr } = await task(["demo", "--from-source"]);
-      assert.equal(code, 0, stderr);
+      const stderr = await runDemo("--from-source");
       assert.match(stderr, /5 of 5 nodes ok/);
       assert.match(stderr, /cd demo\n/);
       nodes = await readyNodes();
@@ -107,9 +118,7 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
       assert.match(await kubectl("get", "pods", "--all-namespaces"), /kube-apiserver-m0/);
     });
     await t.step("a second run changes nothing", async () => {
-      const { code, stderr } = await task(["demo"]);
-      assert.equal(code, 0, stderr);
-      assert.match(stderr, /5 of 5 nodes ok, nothing changed/);
+      assert.match(await runDemo(), /5 of 5 nodes ok, nothing changed/);
       assert.deepEqual(await readyNodes(), nodes);
     });
   } finally {

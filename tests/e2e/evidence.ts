@@ -13,8 +13,13 @@ export class Evidence {
   /**
    * @param cache the lab's directory
    * @param labProgram runs commands on machines
+   * @param env selects the machines, if they are not those of the default lab
    */
-  constructor(readonly cache: string, readonly labProgram: string) {}
+  constructor(
+    readonly cache: string,
+    readonly labProgram: string,
+    readonly env: Readonly<Record<string, string>> = {},
+  ) {}
 
   /** Saves the journals, the logs of runs and pods, and the cluster's events. @param names empty for all machines */
   async saveMachines(names: readonly string[]): Promise<void> {
@@ -75,7 +80,9 @@ export class Evidence {
     const kubectl = ["kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", ...get];
     const answers = await Promise.all(
       machines.filter((name) => name.startsWith("m"))
-        .map((name) => runProgram(["timeout", "8", this.labProgram, "exec", name, ...kubectl])),
+        .map((name) =>
+          runProgram(["timeout", "8", this.labProgram, "exec", name, ...kubectl], { env: this.env })
+        ),
     );
     return answers.find(({ code }) => code === 0)?.stdout ??
       answers.map(({ code, stderr }) => `exit code ${code}: ${stderr}`).join("\n");
