@@ -11,10 +11,15 @@ import { noTerminal } from "./typing_prompter.ts";
 
 const templates = fileURLToPath(new URL("../../templates/", import.meta.url));
 
+/** A test can run hundreds of commands, and each one reads the whole library. */
+const readTemplates = new Map<string, Uint8Array | undefined>();
+
 /** A file system in memory that also contains hakube's templates. */
 export class ProgramFiles extends MemoryFiles {
-  override read(path: string): Promise<Uint8Array | undefined> {
-    return path.startsWith(templates) ? denoFiles.read(path) : super.read(path);
+  override async read(path: string): Promise<Uint8Array | undefined> {
+    if (!path.startsWith(templates)) return await super.read(path);
+    if (!readTemplates.has(path)) readTemplates.set(path, await denoFiles.read(path));
+    return readTemplates.get(path)?.slice();
   }
 
   override list(path: string): Promise<string[]> {

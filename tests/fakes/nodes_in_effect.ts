@@ -13,12 +13,17 @@ import { certificateEnding } from "./node_certificate.ts";
 
 /** Answers of `lib/sessions/state.sh` about what is in effect, for a cluster without changes by hand. */
 
-function documents({ definition, release }: ClusterPlan): string[] {
-  return definition.masters.slice(0, 1).flatMap((first) =>
-    initDocuments(definition, release, first)
-  )
+function documents(plan: ClusterPlan): readonly string[] {
+  const { definition, release } = plan;
+  const texts = writtenDocuments.get(plan) ?? definition.masters.slice(0, 1)
+    .flatMap((first) => initDocuments(definition, release, first))
     .map((document) => stringify(document));
+  writtenDocuments.set(plan, texts);
+  return texts;
 }
+
+/** Every answer of every node needs them, and writing YAML is slow. */
+const writtenDocuments = new WeakMap<ClusterPlan, readonly string[]>();
 
 /** What the cluster stores after it has got the settings of a plan. */
 export function storedAnswer(plan: ClusterPlan): StateAnswer<"stored"> {
