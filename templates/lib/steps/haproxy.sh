@@ -33,12 +33,11 @@ failover_is_current() {
 }
 
 start_load_balancer() {
-  install_from_distribution nftables
   if systemctl cat haproxy >/dev/null 2>&1; then
     # This service belongs to the user, so it stays as it is.
-    install_from_distribution haproxy
+    install_from_distribution haproxy nftables
   else
-    install_from_distribution haproxy
+    install_from_distribution haproxy nftables
     # The package starts a service that has nothing to do.
     systemctl disable --quiet --now haproxy
     may_fail systemctl reset-failed haproxy || true
