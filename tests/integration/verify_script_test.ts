@@ -76,3 +76,37 @@ Deno.test("verify changes nothing if it does not get the lock", async () => {
   const { stdout } = await node.node.shell("ls /run");
   assert.doesNotMatch(stdout, /called/);
 });
+
+/** Runs the check of the pod network. Its pod gives these answers one after another, and then repeats the last one. */
+async function checkPodNetwork(answers: readonly string[], seconds = 60) {
+  await using node = await ScriptedNode.make("verify");
+  await node.writeDecisions({});
+  await node.change("test_from_all_pods", "in_seconds 60", `in_seconds ${seconds}`);
+  await node.change("test_from_all_pods", "sleep 2", "sleep 0");
+  await node.write("/run/hakube/bundle/pods", "m0 pod-0 127.0.0.2\n");
+  await node.write("/run/answers", `${answers.join("\n")}\n`);
+  await node.addProgram(
+    "kubectl",
+    "head -1 /run/answers | tr ';' '\\n'; sed -i '1{$!d}' /run/answers",
+  );
+  const { code, stderr } = await node.call("pods_reach_each_other");
+  assert.equal(code, 0, stderr);
+  return stderr.match(/(?<=^problem ).*/gm) ?? [];
+}
+
+Deno.test("verify waits until CoreDNS and kube-proxy know its new service", async () => {
+  assert.deepEqual(await checkPodNetwork(["ok;DNS web", "the service (x): no answer", "ok"]), []);
+});
+
+Deno.test("verify reports a service that stays unknown", async () => {
+  assert.deepEqual(await checkPodNetwork(["DNS web"], 1), [
+    "a pod on m0 does not find the name web",
+  ]);
+});
+
+Deno.test("verify does not try again if a pod does not reach another one", async () => {
+  assert.deepEqual(await checkPodNetwork(["w0 (x): no answer;DNS web", "ok"]), [
+    "a pod on m0 does not reach w0 (x)",
+    "a pod on m0 does not find the name web",
+  ]);
+});

@@ -160,12 +160,30 @@ latest_warning() { # NODE
 # the next twenty.
 pods_reach_each_other() {
   [ -s "$bundle/pods" ] || fail_check 'no pod is running'
-  cut --delimiter=' ' --fields=1,2 "$bundle/pods" | xargs --max-args=2 --max-procs=8 /bin/bash "$script" test_from_pod >"$bundle/asked"
+  test_from_all_pods
   while read -r line; do report_problem "$line"; done < <(grep --invert-match '^ok ' "$bundle/asked")
   while read -r line; do
     report_problem "pings reach the pod on $line, but TCP does not: a network card may compute wrong checksums"
   done < <(pods_that_only_answer_pings)
   report_detail "$(awk '/^ok / { sum += $2 } END { print sum + 0 }' "$bundle/asked") connections between pods, $verify_bytes bytes each"
+}
+
+# The Service is only seconds old, and kube-proxy and CoreDNS may not know it yet. If they have lost their connection to
+# an API server, they wait up to a minute before they connect again. No other problem gets this time.
+test_from_all_pods() {
+  local end
+  end=$(in_seconds 60)
+  while true; do
+    cut --delimiter=' ' --fields=1,2 "$bundle/pods" | xargs --max-args=2 --max-procs=8 /bin/bash "$script" test_from_pod >"$bundle/asked"
+    if ! only_service_is_missing || has_passed "$end"; then return 0; fi
+    echo 'the new service does not answer on all nodes yet; trying again' >&2
+    sleep 2
+  done
+}
+
+only_service_is_missing() {
+  awk '/^ok / { next } / does not (find the name|reach the service) / { service = 1; next } { other = 1 }
+    END { exit !(service && !other) }' "$bundle/asked"
 }
 
 # Some network cards compute wrong checksums for TCP packets inside a tunnel. Pings have another checksum. Tests
