@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { readYaml } from "../formats/read_yaml.ts";
 import { secretValues } from "../plan/addons/addon_secrets.ts";
 import type { UserSecrets } from "./bundle.ts";
 
@@ -85,13 +86,23 @@ export function createSecretMask(
   );
 }
 
+const passwordKey = /pass|secret|token|key/i;
+
 /** Each cloud has its own format: INI, YAML or JSON. Its other values, such as a region, are needed to read a log. */
 function passwordsIn(configuration: string): string[] {
-  return configuration.split("\n").flatMap((line) => {
+  const inLines = configuration.split("\n").flatMap((line) => {
     const separator = line.search(/[=:]/);
-    if (separator < 0 || !/pass|secret|token|key/i.test(line.slice(0, separator))) return [];
-    return [line.slice(separator + 1).trim().replace(/^["']|["']?,?$/g, "")];
+    if (separator < 0 || !passwordKey.test(line.slice(0, separator))) return [];
+    const value = line.slice(separator + 1).trim();
+    const [beforeComment = ""] = /^"[^"]*"|^'[^']*'|^[^#;]*/.exec(value) ?? [];
+    return [value, beforeComment].map((text) => text.trim().replace(/^["']|["']?,?$/g, ""));
   });
+  return [...inLines, ...passwordsBelow(readYaml(configuration).documents)];
+}
+
+function passwordsBelow(value: unknown, key = ""): string[] {
+  if (typeof value !== "object") return passwordKey.test(key) ? `${value}`.split("\n") : [];
+  return Object.entries(value ?? {}).flatMap(([name, item]) => passwordsBelow(item, name));
 }
 
 /** Returns the lines of a secret that are long enough, the keys in them, and its base64. */

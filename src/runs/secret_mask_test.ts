@@ -97,3 +97,18 @@ Deno.test("SecretMask hides a password with the escapes of Go's JSON, also insid
     "a [secret] b [secret]",
   );
 });
+
+Deno.test("createSecretMask() hides a cloud's password in one line of JSON, and before a comment", () => {
+  for (
+    const text of [
+      '{"location":"westeurope","aadClientSecret":"horse-1234"}',
+      "region: westeurope\nauth:\n  password: horse-1234 # old\n",
+      '[Global]\nregion = westeurope\npassword = "horse-1234" ; old\n',
+      "[Global]\npassword = horse-1234 # old\n",
+    ]
+  ) {
+    const cloudConfig = Buffer.from(text);
+    const ofFile = createSecretMask(new Map(), { credentials: new Map(), cloudConfig });
+    assert.equal(ofFile.hide("westeurope: horse-1234"), "westeurope: [secret]", text);
+  }
+});
