@@ -57,6 +57,7 @@ function findProblems(settings: JsonObject): KubeletProblem[] {
   return [
     openAccess,
     wrongLimits,
+    wrongPeriods,
     unknownPolicies,
     missingReservations,
     missingGracePeriods,
@@ -124,6 +125,38 @@ function wrongLimits(settings: JsonObject): KubeletProblem[] {
       ? stops(pulls, `${pulls[0]} contradicts ${pulls[1]}`, `remove ${pulls[1]}`)
       : [],
   ];
+}
+
+/** A patch or a feature gate can change the result, so these are only warnings. */
+function wrongPeriods(settings: JsonObject): KubeletProblem[] {
+  const [critical, total] = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
+  const [oldest, youngest] = ["imageMaximumGCAge", "imageMinimumGCAge"];
+  const seconds = (key: string): number => durationSeconds(settings[key]);
+  return [
+    ...seconds(critical) > seconds(total)
+      ? stops(
+        [critical, total],
+        `${critical} is longer than ${total}`,
+        `raise ${total}, which includes the time for critical pods`,
+      )
+      : [],
+    ...seconds(oldest) > 0 && seconds(oldest) <= (seconds(youngest) || 120)
+      ? stops(
+        [oldest, youngest],
+        `${oldest} is not longer than ${youngest}`,
+        `raise ${oldest}, or lower ${youngest}, which is "2m" by default`,
+      )
+      : [],
+  ].map((problem) => ({ ...problem, isWarning: true }));
+}
+
+const unitSeconds: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
+
+/** Reads a duration of Go, such as `1m30s`. Units below a millisecond count as zero. */
+function durationSeconds(value: unknown): number {
+  if (typeof value !== "string") return 0;
+  return [...value.matchAll(/([\d.]+)([^\d.]*)/g)]
+    .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitSeconds[unit] ?? 0), 0);
 }
 
 const policies: Readonly<Record<string, readonly string[]>> = {
