@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { JsonObject } from "../../src/definition/cluster_definition.ts";
 import { toYaml } from "../../src/plan/yaml_documents.ts";
 import { AddonSite, chart, claim, configMap, manifest, object, workload } from "./addon_site.ts";
 
@@ -145,6 +146,35 @@ Deno.test("charts are installed, changed, moved and removed, first with Helm 3 a
     ]]);
     await site.expectApply([{ ...carts, source: { ...carts.source, files } }]);
     assert.equal(await site.kubectl("get carts -o name"), "cart.shop.example/one");
+  });
+
+  await test.step("a chart replaces no claim with a hook, and no password after a rename", async () => {
+    const hook = (one: JsonObject, name: string, event: string) => ({
+      ...one,
+      metadata: { name, annotations: { "helm.sh/hook": event } },
+    });
+    const upgrade = await site.apply([
+      chart("third", [web(), hook(claim(""), "data", "pre-upgrade")]),
+    ]);
+    assert.match(
+      upgrade.output,
+      /Helm would replace: PersistentVolumeClaim shop\/data\nadd-on "third"/,
+    );
+
+    const secret = object("v1", "Secret", "key");
+    const once =
+      toYaml([hook(claim(""), "files", "pre-install"), hook(secret, "admin", "pre-install")]) +
+      `{{ if .Release.IsInstall }}\n---\n${toYaml([secret])}{{ end }}`;
+    await site.expectApply([chart("vault", once)]);
+    const versions = () =>
+      site.kubectl("get pvc/files secret/admin secret/key -n shop -o jsonpath={..resourceVersion}");
+    const installed = await versions();
+    const { output } = await site.apply([chart("safe", once)]);
+    assert.match(
+      output,
+      /replace: \w+ shop\/files\n.*shop\/admin\n.*shop\/key\nadd-on "safe" .* not changed/,
+    );
+    assert.equal(await versions(), installed);
   });
 
   await test.step("a chart that does not render is named in the plan, which then deletes nothing", async () => {

@@ -27,6 +27,7 @@ apply_chart() {
   list_objects "$rendered_chart" >"$listed_objects"
   wanted=$(cut --fields=1 "$listed_objects" | except '')
   set_recorded old "$(recorded old && lines "$current")"
+  assert_data_stays "$before" "$wanted"
   record_start "$wanted" "$good"
   move_to_release "$(planned_moves && returning_objects "$current")"
   hold_objects "$(lines "$current" | except "$wanted")"
@@ -47,10 +48,14 @@ apply_chart() {
 # new release may bring along.
 render_release() { # LAST-REVISION
   if [ -z "$1" ]; then
-    render_new_release --dry-run=server --take-ownership 2>/dev/null || render_new_release
+    render_with_cluster
   else
     upgrade_release --dry-run=server --take-ownership | sed '1,/^MANIFEST:$/d; /^NOTES:$/,$d'
   fi
+}
+
+render_with_cluster() { # OPTION...
+  render_new_release --dry-run=server --take-ownership "$@" 2>/dev/null || render_new_release "$@"
 }
 
 render_new_release() { # OPTION...
@@ -58,6 +63,49 @@ render_new_release() { # OPTION...
   versions=$({ kube api-versions && served_kinds | tr ' ' /; } | paste --serial --delimiters=,)
   helm template "$addon" "$source_path" "${source_files[@]/#/--values=}" --no-hooks \
     --kube-version="$kubernetes_version" --api-versions="$versions" "${addon_helm_options[@]}" "$@"
+}
+
+# Helm deletes an existing object before it creates a hook with that name, and no annotation prevents this:
+# https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies
+assert_data_stays() { # LAST-REVISION OBJECTS
+  local others replaced=''
+  others=$(objects_below 'objects|old' <<<"$records" | except "$2" | with_volumes)
+  if [ -z "$1" ]; then
+    replaced=$(replaced_by_installation "$others" "$2")
+  elif [ -n "$others" ]; then
+    replaced=$(list_hooks --is-upgrade | awk -F'\t' '$2 ~ /-upgrade/ { print $1 }' | among "$others")
+  fi
+  replaced=$(describe_objects "$replaced" | only_objects)
+  if [ -z "$replaced" ]; then return 0; fi
+  name_objects 'Helm would replace' <<<"$replaced" >&2
+  fail_addon 'has a chart that would create these objects again, without their data, so it was not changed:' \
+    'restore the old entry, or save their data and delete them'
+}
+
+with_volumes() { awk '$2 ~ /^(Namespace|PersistentVolume|PersistentVolumeClaim|StatefulSet)$/'; }
+
+# For Helm, a renamed chart is a new one. So it repeats what the author meant to happen once, such as making a password.
+replaced_by_installation() { # RECORDED-OBJECTS OBJECTS
+  local hooks once secrets
+  hooks=$(list_hooks | awk -F'\t' '$2 ~ /-install/')
+  cut --fields=1 <<<"$hooks" | among "$1"
+  # An installation that was interrupted has created the others itself.
+  if grep --quiet --line-regexp --fixed-strings "$addon_namespace" <<<"$(recorded_releases)"; then return 0; fi
+  once=$(awk -F'\t' '$2 !~ /-upgrade/ { print $1 }' <<<"$hooks")
+  with_volumes <<<"$once" | except "$1"
+  if [ -z "$(planned_moves)" ]; then return 0; fi
+  awk '$2 == "Secret"' <<<"$once"
+  secrets=$(moved_objects "$(planned_moves)" | among "$2" | awk '$2 == "Secret"')
+  if [ -n "$secrets" ] && render_with_cluster --is-upgrade >"$rendered_chart" 2>/dev/null; then
+    except "$(list_objects "$rendered_chart" | cut --fields=1)" <<<"$secrets"
+  fi
+}
+
+# list_hooks OPTION...: prints each object, then a tab and its events. A hook that never runs may be invalid.
+list_hooks() {
+  render_with_cluster --no-hooks=false --skip-tests "$@" >"$rendered_chart" 2>/dev/null || return 0
+  { list_objects "$rendered_chart" 2>/dev/null || true; } |
+    awk -F'\t' '$1 !~ / $/ && match($2, /"helm\.sh\/hook":"[^"]*/) { print $1 "\t" substr($2, RSTART, RLENGTH) }'
 }
 
 # Prints NUMBER STATUS for each revision of the release, oldest first.
