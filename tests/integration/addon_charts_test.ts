@@ -177,6 +177,18 @@ Deno.test("charts are installed, changed, moved and removed, first with Helm 3 a
     assert.equal(await versions(), installed);
   });
 
+  await test.step("cancel ends the wait for a hook", async () => {
+    const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "typo" }] };
+    const job = object("batch/v1", "Job", "", {
+      metadata: { name: "setup", annotations: { "helm.sh/hook": "pre-install" } },
+      spec: { template: { spec: pod } },
+    });
+    const waiting = site.apply([chart("setup", [job], { timeoutSeconds: 120 })]);
+    await site.kubectl("wait --for=create job/setup -n shop --timeout=120s");
+    await site.write("/run/hakube/stop", "");
+    assert.match((await waiting).output, /"event":"stopped","before":"addon-setup"/);
+  });
+
   await test.step("a chart that does not render is named in the plan, which then deletes nothing", async () => {
     const { text, output } = await site.apply(
       [chart("broken", '{{ fail "no image" }}')],

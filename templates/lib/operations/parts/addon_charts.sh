@@ -2,7 +2,22 @@
 # Installs or upgrades the chart of the add-on that is named by $addon. Helm deletes none of its objects, and waits only
 # for its hooks. A release that fails is never uninstalled.
 
-helm() { HOME=$downloads "$downloads/helm" --kubeconfig="$bundle/addons.conf" --namespace="$addon_namespace" "$@"; }
+helm() {
+  HOME=$downloads "${helm_runner:-command}" "$downloads/helm" --kubeconfig="$bundle/addons.conf" --namespace="$addon_namespace" "$@"
+}
+
+# After `hakube cancel`, Helm gets some seconds to finish. With SIGKILL, its revision stays pending, and the next run
+# starts it again. After SIGTERM, the next run would be an upgrade, without the hooks of the installation.
+run_until_canceled() { # PROGRAM ARGUMENT...
+  local process end=''
+  "$@" &
+  process=$!
+  while kill -0 $process 2>/dev/null; do
+    if is_asked_to_stop && has_passed "${end:=$(in_seconds 5)}" && kill -KILL $process; then exit 75; fi
+    sleep 0.2
+  done
+  wait $process
+}
 
 helm_major() { helm version --template='{{.Version}}' | sed --regexp-extended 's/^v?([0-9]+).*/\1/'; }
 
@@ -33,7 +48,7 @@ apply_chart() {
   hold_objects "$(lines "$current" | except "$wanted")"
   echo "waiting for Helm to install $addon" >&2
   # The notes of a chart can contain its passwords.
-  if ! upgrade_release >/dev/null; then
+  if ! helm_runner=run_until_canceled upgrade_release >/dev/null; then
     if [ "$(last_revision)" != "$before" ]; then fail_release 'was refused, or one of its hooks has failed'; fi
     release_held_objects
     fail_addon 'has a chart that Helm refuses'
