@@ -304,6 +304,14 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
     await site.kubectl("get configmap/foreign");
   });
 
+  await test.step("nobody waits for a paused Deployment or a suspended Job", async () => {
+    const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] };
+    await site.expectApply([manifest("paused", [
+      workload("Deployment", "paused", { paused: true, replicas: 1 }),
+      object("batch/v1", "Job", "suspended", { spec: { suspend: true, template: { spec: pod } } }),
+    ], { timeoutSeconds: 1 })]);
+  });
+
   await test.step("the presets allow privileged pods in their namespaces", async () => {
     for (const entry of [metallbNamespace, localPathNamespace]) {
       const objects = entry.manifest as JsonObject[];

@@ -93,9 +93,9 @@ readonly object_template='
     {{- $updated := or $manual (eq $wanted (print (or $s.updatedReplicas $s.updatedNumberScheduled 0)))}}
     {{- $existing := eq $wanted (print (or $s.replicas $s.currentNumberScheduled 0))}}
     {{- $available := eq $wanted (print (or $s.availableReplicas $s.numberAvailable 0))}}
-    {{- if and $seen $updated $existing $available}}ready{{else}}waiting{{end}}
+    {{- if or .spec.paused (and $seen $updated $existing $available)}}ready{{else}}waiting{{end}}
   {{- else if eq $type "batch/v1 Job" "apiextensions.k8s.io/v1 CustomResourceDefinition" "apiregistration.k8s.io/v1 APIService"}}
-    {{- $state := "waiting"}}{{range $s.conditions}}{{if eq .status "True"}}
+    {{- $state := "waiting"}}{{if .spec.suspend}}{{$state = "ready"}}{{end}}{{range $s.conditions}}{{if eq .status "True"}}
       {{- if eq .type "Complete" "Established" "Available"}}{{$state = "ready"}}{{end}}
       {{- if eq .type "Failed" "FailureTarget"}}{{$state = "failed"}}{{end}}
     {{- end}}{{end}}{{$state}}
