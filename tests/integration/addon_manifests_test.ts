@@ -71,13 +71,17 @@ Deno.test("manifests are applied, pruned, repaired and removed", async (test) =>
 
   await test.step("a new version uses a new field of its CRD, and loses objects", async () => {
     site.secrets.clear();
-    const newer = manifest("flux", [configMap("newer")], { once: true });
+    const newer = manifest("flux", [configMap("newer"), object("v1", "ServiceAccount", "job")], {
+      once: true,
+    });
     const { steps, text } = await site.expectApply([second, newer]);
     assert.equal(steps, "addon-shop changed, old-objects changed");
     assert.match(
       text,
       /delete ConfigMap shop\/old\n.*delete Pod shop\/job\n.*delete Secret shop\/login\n/,
     );
+    assert.match(text, /keep ServiceAccount shop\/job: it belongs to flux, which was handed over/);
+    await site.kubectl("get serviceaccount/job -n shop");
     assert.match(await left(), /^configmap\/flux configmap\/shared deployment/);
     assert.equal(await site.kubectl("get secrets -n shop -o name"), "");
   });

@@ -188,7 +188,20 @@ async function examine(
   const rendered = changed.length === 0
     ? known.rendered
     : await session.render(await master.bundle(changed), changed.length);
-  return { ...known, installed, edits, rendered };
+  return await withHandedOver({ ...known, installed, edits, rendered }, master);
+}
+
+/** hakube does not apply an add-on with `once` again. But an object that has moved into it must not be deleted. */
+async function withHandedOver(
+  situation: AddonsSituation,
+  master: AddonsMaster,
+): Promise<AddonsSituation> {
+  const names = situation.addons.filter(({ once }) => once).map(({ name }) => name);
+  const deletes = (): boolean =>
+    planObjects(situation).leaving.some(({ action }) => action === "delete");
+  if (names.length === 0 || !deletes()) return situation;
+  const { objects } = await master.session.render(await master.bundle(names), names.length);
+  return { ...situation, handedOver: objects };
 }
 
 /** A colleague needs only the secret files of the add-ons that change. */

@@ -20,6 +20,8 @@ export interface AddonsSituation {
   readonly changed: readonly string[];
   /** Their new objects. */
   readonly rendered: RenderedAddons;
+  /** The objects in the files of add-ons that were handed over, by their name. Their records may lack some. */
+  readonly handedOver?: RenderedAddons["objects"];
   /** The edits to undo. */
   readonly edits: readonly EditedObject[];
   /** Whether the user has allowed `--remove-addons`. */
@@ -93,6 +95,7 @@ class Planner {
   /** The add-ons of the definition that have each object afterwards, and the records that have it today. */
   readonly #owners: ReadonlyMap<string, readonly string[]>;
   readonly #recorded: ReadonlyMap<string, readonly string[]>;
+  readonly #handedOver: ReadonlyMap<string, readonly string[]>;
 
   constructor(readonly situation: AddonsSituation) {
     const { addons, installed, changed, rendered } = situation;
@@ -109,6 +112,9 @@ class Planner {
       );
     }
     this.#owners = namesByObject(this.#wanted);
+    this.#handedOver = namesByObject(
+      [...situation.handedOver ?? []].map(([name, objects]) => [name, objects.map(correct)]),
+    );
     this.#recorded = namesByObject(
       installed.records.map(({ name, objects, old }) => [name, [...objects, ...old]]),
     );
@@ -144,6 +150,8 @@ class Planner {
       !this.#wanted.has(name) && !this.isRemoved(name)
     );
     if (extra !== undefined) return keep(`it belongs to ${extra} too`);
+    const [receiver] = this.#handedOver.get(id) ?? [];
+    if (receiver !== undefined) return keep(`it belongs to ${receiver}, which was handed over`);
     if (this.situation.installed.found.has(id)) return keep("it was there before");
     const twin = this.#wanted.get(addon)?.find((one) =>
       kindId(one) === kindId(live) && one.name === live.name
