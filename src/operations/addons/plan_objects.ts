@@ -80,9 +80,32 @@ export function planObjects(situation: AddonsSituation): ObjectsPlan {
 /** Whether an object has a kind that an operator has added. Nobody but the operator knows what depends on it. */
 export function isCustom(object: ObjectName): boolean {
   const group = apiGroup(object);
-  return group.endsWith("snapshot.storage.k8s.io") ||
-    group.includes(".") && !group.endsWith(".k8s.io");
+  return group.includes(".") && !plainGroups.has(group);
 }
+
+/** The APIs of Kubernetes, and those for routes and autoscalers. Others below k8s.io have snapshots, buckets or machines. */
+const plainGroups = new Set(
+  [
+    "admissionregistration",
+    "apiextensions",
+    "apiregistration",
+    "autoscaling",
+    "certificates",
+    "coordination",
+    "discovery",
+    "events",
+    "flowcontrol.apiserver",
+    "gateway.networking",
+    "networking",
+    "node",
+    "policy.networking",
+    "rbac.authorization",
+    "resource",
+    "scheduling",
+    "storage",
+    "storagemigration",
+  ].map((name) => `${name}.k8s.io`),
+);
 
 class Planner {
   readonly unknown: readonly string[];
