@@ -63,6 +63,11 @@ Deno.test("validate refuses the manifests that kubectl cannot read, or would mis
     ],
     ["apiVersion: v1\nkind: Pod\nmetadata: { name: no }", /it has no metadata.name/],
     ["apiVersion: v1\nkind: Pod\nmetadata: { name: {{ .Release.Name }} }", /line 3/],
+    [`${object("ConfigMap")}...\n${object("Service")}`, /line 5 that kubectl would not read/],
+    [
+      `${object("ConfigMap")}---\n${object("Service")}`.replaceAll("\n", "\r"),
+      /line 5 that kubectl/,
+    ],
     [json.slice(0, -10), /not valid YAML/],
   ] as const;
   for (const [text, expected] of bad) {
@@ -75,6 +80,7 @@ Deno.test("validate refuses the manifests that kubectl cannot read, or would mis
       object("ConfigMap", 'data:\n  a: "{{ b }}"\n  c: |\n    all:\n    \techo\n')
     }---\n`,
     object("ConfigMap").replaceAll("\n", "\r\n"),
+    `${object("ConfigMap")}...\n--- # next\n\n${object("Service")}`.replaceAll("\n", "\r\n"),
     `${json}\n${json}\n`,
     "apiVersion: v1\nkind: List\nitems: []",
   ];

@@ -28,6 +28,15 @@ export function readManifest(text: string): ManifestContent {
       : undefined;
     return { objects: [], problem, hint, mayWork: kind === "strict" || kind === "too-large" };
   }
+  const skipped = findSkippedDocument(text, lines);
+  if (skipped !== undefined) {
+    const problem = `has a document in line ${skipped} that kubectl would not read`;
+    return {
+      objects: [],
+      problem,
+      hint: 'put a line with only "---" above it, and end lines with LF or CRLF',
+    };
+  }
   const objects: KubernetesObject[] = [];
   for (const [index, document] of documents.entries()) {
     for (const object of itemsOf(document)) {
@@ -43,6 +52,24 @@ export function readManifest(text: string): ManifestContent {
     hint: "remove the add-on, or add objects",
   };
 }
+
+/**
+ * kubectl cuts YAML at lines with `---`, and reads only the first document of each piece. YAML also knows `...` and
+ * other line ends.
+ * @param starts the line of each document
+ */
+function findSkippedDocument(text: string, starts: readonly number[]): number | undefined {
+  if (starts.length < 2 || startsLikeJson.test(text)) return undefined;
+  const lines = text.split(/(?<=[\n\x85\u2028\u2029]|\r(?!\n))/);
+  const isSeparator = lines.map((line, index) =>
+    /^---\s*(#|$)/.test(line) && lines[index - 1]?.endsWith("\n")
+  );
+  return starts.find((start, index) =>
+    index > 0 && !isSeparator.slice(starts[index - 1], start).includes(true)
+  );
+}
+
+const startsLikeJson = /^\s*\{\s*"/;
 
 function describeMissing(
   value: unknown,
@@ -82,7 +109,7 @@ export function itemsOf(document: unknown): unknown[] {
 function readDocuments(text: string): YamlContent {
   const options = { rules: "kubernetes", tokens: maxManifestTokens } as const;
   const asYaml = readYaml(text, options);
-  if (asYaml.problem === undefined || !/^\s*\{\s*"/.test(text)) return asYaml;
+  if (asYaml.problem === undefined || !startsLikeJson.test(text)) return asYaml;
   const { ends } = measureJson(text);
   const pieces = [0, ...ends].map((start, index) => text.slice(start, ends[index]));
   const asJson = readYaml(pieces.join("\n---\n"), options);
