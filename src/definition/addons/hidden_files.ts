@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import type { ChartFiles } from "../cluster_definition.ts";
+import { helmIgnore } from "./helm_ignore.ts";
 
 /**
  * Helm loads all hidden files of a chart, but only a template can use one. hakube copies a chart into Git, so it leaves
@@ -8,7 +9,8 @@ import type { ChartFiles } from "../cluster_definition.ts";
 
 /** Version control, editors and file managers create these. */
 function isToolFile(name: string): boolean {
-  return /^\.(git.*|hg.*|svn|bzr.*|idea|vscode|DS_Store|_.*|#.*|.*\.sw[a-p]|hakube-.*)$/.test(name);
+  return /^\.(git(?!config$).*|hg.*|svn|bzr.*|idea|vscode|DS_Store|_.*|#.*|.*\.sw[a-p]|hakube-.*)$/
+    .test(name);
 }
 
 /** Whether this is a hidden file or directory, apart from the one that Helm itself reads. */
@@ -21,16 +23,33 @@ export function isHidden(name: string): boolean {
  * @returns whether a hidden file or directory belongs to the chart
  */
 export function hiddenFileFilter(visible: ChartFiles): (path: string) => boolean {
-  const texts = [...visible].filter(([path]) => /(^|\/)(templates\/|values\.yaml$)/.test(path))
-    .map(([, bytes]) => new TextDecoder().decode(bytes));
-  const readsFiles = texts.some((text) => /\.Files\b/.test(text));
+  const textsOf = (paths: RegExp): string[] =>
+    [...visible].filter(([path]) => paths.test(path)).map(([, bytes]) =>
+      new TextDecoder().decode(bytes)
+    );
+  const [templates, values] = [textsOf(/(^|\/)templates\//), textsOf(/(^|\/)values\.yaml$/)];
+  if (![...templates, ...values].some((text) => /\.Files\b/.test(text))) return () => false;
+  const names = [...[...templates, ...values].flatMap(quotedWords), ...values.flatMap(plainValues)]
+    // An absolute path is one in a container.
+    .filter((path) => !/^[/~$]/.test(path)).flatMap((path) => path.split("/"))
+    .filter((name) => /^\.\w/.test(name));
+  const isNamed = helmIgnore([...new Set(names)].join("\n"));
   return (path) => {
     const [directory, name] = [posix.dirname(path), posix.basename(path)];
-    if (!readsFiles || /^(templates|charts)$/.test(posix.basename(directory))) return false;
-    if (texts.some((text) => text.includes(`${name}"`) || text.includes(`: ${name}\n`))) {
-      return true;
-    }
+    if (/^(templates|charts)$/.test(posix.basename(directory))) return false;
+    if (name !== ".git" && isNamed(name, false)) return true;
     // Next to Chart.yaml are the settings of tools. Below that, a pattern such as files/** can mean any file.
     return !isToolFile(name) && !visible.has(posix.join(directory, "Chart.yaml"));
   };
+}
+
+/** Without quotes, `.env` in a template is a field. */
+function quotedWords(text: string): string[] {
+  return text.match(/(?<=["`])[^\s"`]{1,255}(?=["`])/g) ?? [];
+}
+
+function plainValues(text: string): string[] {
+  return text.replaceAll(/(^|\s)#.*/g, "").match(
+    /(?<=[:,-] |[[',])[\w./*-]{1,255}(?=['\],]| ?\}(?!\})| {0,80}$)/gm,
+  ) ?? [];
 }
