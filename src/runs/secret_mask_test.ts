@@ -112,3 +112,17 @@ Deno.test("createSecretMask() hides a cloud's password in one line of JSON, and 
     assert.equal(ofFile.hide("westeurope: horse-1234"), "westeurope: [secret]", text);
   }
 });
+
+Deno.test("createSecretMask() hides the values of a secret file as Helm and kubectl read them", () => {
+  for (
+    const text of [
+      'db:\n  users: [\n"ann"]\n  password: horse-1234\n',
+      "user: ann\u0085password: horse-1234\n",
+      `{ apiVersion: v1, kind: Secret, data: { a: ${btoa("horse-1234")} } }`,
+    ]
+  ) {
+    const addonFiles = new Map([["web", Buffer.from(text)]]);
+    const ofFile = createSecretMask(new Map(), { credentials: new Map(), addonFiles });
+    assert.equal(ofFile.hide("bad horse-1234"), "bad [secret]", text);
+  }
+});

@@ -16,10 +16,27 @@ export function addonSecrets({ addons }: ClusterDefinition): PlannedSecret[] {
 
 /** The texts in a secret file that Helm or kubectl could quote in an error. The names of objects are no secrets. */
 export function secretValues(text: string): string[] {
-  const { documents = [] } = readYaml(text);
-  return documents.filter(isObject).flatMap(({ apiVersion, kind, metadata, ...rest }) =>
-    texts(apiVersion === undefined ? [kind ?? {}, metadata ?? {}, rest] : rest)
+  // By the rules of Kubernetes, more files are valid, and a value such as `1_000_000` has another form.
+  const documents = [readYaml(text), readYaml(text, { rules: "kubernetes" })].flatMap((content) =>
+    content.documents ?? []
   );
+  const values = documents.filter(isObject).flatMap((
+    { apiVersion, kind, metadata, ...rest },
+  ) => [
+    ...texts(apiVersion === undefined ? [kind ?? {}, metadata ?? {}, rest] : rest),
+    ...kind === "Secret" ? Object.values(rest["data"] ?? {}).flatMap(decodedLines) : [],
+  ]);
+  return [...new Set(values)];
+}
+
+/** The `data` of a Secret is base64, but programs print it decoded. */
+function decodedLines(value: unknown): string[] {
+  try {
+    const bytes = Uint8Array.from(atob(`${value}`), (character) => character.charCodeAt(0));
+    return texts(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+  } catch {
+    return []; // It is no base64, or no text.
+  }
 }
 
 function texts(value: unknown): string[] {
