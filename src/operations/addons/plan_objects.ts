@@ -184,18 +184,27 @@ class Planner {
     if (live.policy === "marked") {
       return keep(`it has the annotation helm.sh/resource-policy${startsEmpty}`);
     }
-    if (live.policy === "keeps-claims") {
+    const reason = this.#riskOf(live, addon);
+    if (reason === undefined && live.policy === "keeps-claims") {
       return { action: "delete", reason: `its volume claims stay${startsEmpty}` };
     }
-    const reason = live.policy === "deletes-claims"
-      ? "Kubernetes deletes its volume claims with it"
-      : isCustom(live)
-      ? "its operator can delete data with it"
-      : undefined;
     return {
       action: reason === undefined || this.situation.removes ? "delete" : "postpone",
       reason,
     };
+  }
+
+  /** Why the deletion of an object needs `--remove-addons`, if it does. */
+  #riskOf(live: LiveObject, addon: string): string | undefined {
+    const { addons, changed, handedOver } = this.situation;
+    if (live.policy === "deletes-claims") return "Kubernetes deletes its volume claims with it";
+    if (isCustom(live)) return "its operator can delete data with it";
+    // A chart that generates a password can leave its Secret out as soon as `lookup` finds it.
+    const isSameChart = !changed.includes(addon) &&
+      addons.some(({ name, kind }) => name === addon && kind === "chart");
+    if (live.kind === "Secret" && isSameChart) return "its chart may create it only once";
+    const unread = addons.find(({ name, once }) => once && handedOver?.has(name) === false);
+    return unread && `it may belong to ${unread.name}, which the master cannot render`;
   }
 
   appliedObjects(addon: Addon): AppliedObject[] {

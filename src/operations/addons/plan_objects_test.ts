@@ -1,16 +1,42 @@
 import assert from "node:assert/strict";
-import { isCustom } from "./plan_objects.ts";
+import { parseRendered } from "../../cluster/addons/addon_session.ts";
+import { parseInstalledAddons } from "../../cluster/addons/installed_addons.ts";
+import type { Addon } from "../../definition/cluster_definition.ts";
+import { type AddonsSituation, planObjects } from "./plan_objects.ts";
 
-Deno.test("isCustom() also knows operators whose API is below k8s.io", () => {
-  const custom = [
-    "objectstorage.k8s.io/v1alpha1",
-    "app.k8s.io/v1beta1",
-    "snapshot.storage.k8s.io/v1",
-    "postgresql.cnpg.io/v1",
-  ];
-  const plain = ["v1", "apps/v1", "storage.k8s.io/v1", "gateway.networking.k8s.io/v1"];
-  const found = [...custom, ...plain].filter((apiVersion) =>
-    isCustom({ apiVersion, kind: "Any", namespace: "shop", name: "one" })
-  );
-  assert.deepEqual(found, custom);
+const db = { name: "db", kind: "chart", namespace: "shop", once: false } as Addon;
+const flux = { name: "flux", kind: "manifest", namespace: "shop", once: true } as Addon;
+
+/** What happens to an object that the chart had in an earlier revision. */
+function actionFor(kind: string, changes: Partial<AddonsSituation> = {}) {
+  const installed = parseInstalledAddons({
+    records: [
+      "flux settings manifest shop yes digest - -",
+      "db settings chart shop no digest - -",
+      `db old v1 ${kind} shop login`,
+    ].join("\n"),
+    objects: `ready delete 1 helm,- shop/db v1 ${kind} shop login`,
+  });
+  const { leaving } = planObjects({
+    addons: [flux, db],
+    installed,
+    changed: [],
+    rendered: parseRendered("db done"),
+    edits: [],
+    removes: false,
+    ...changes,
+  });
+  return leaving.map(({ action }) => action).join();
+}
+
+Deno.test("planObjects() needs the flag for a Secret that an unchanged chart has left out", () => {
+  assert.equal(actionFor("Secret"), "postpone");
+  assert.equal(actionFor("Secret", { removes: true }), "delete");
+  assert.equal(actionFor("Secret", { changed: ["db"] }), "delete");
+  assert.equal(actionFor("ConfigMap"), "delete");
+});
+
+Deno.test("planObjects() needs the flag while an add-on with once cannot be rendered", () => {
+  assert.equal(actionFor("ConfigMap", { handedOver: new Map() }), "postpone");
+  assert.equal(actionFor("ConfigMap", { handedOver: new Map([["flux", []]]) }), "delete");
 });
