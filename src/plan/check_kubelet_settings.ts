@@ -59,6 +59,8 @@ function findProblems(settings: JsonObject): KubeletProblem[] {
     wrongLimits,
     wrongPeriods,
     unknownPolicies,
+    unknownNames,
+    wrongThresholds,
     missingReservations,
     missingGracePeriods,
     wrongUnits,
@@ -69,6 +71,10 @@ function findProblems(settings: JsonObject): KubeletProblem[] {
 
 function stops(keys: readonly string[], reason: string, hint: string): KubeletProblem[] {
   return [{ keys, message: `the kubelet does not start, because ${reason}`, hint }];
+}
+
+function asWarning(problem: KubeletProblem): KubeletProblem {
+  return { ...problem, isWarning: true };
 }
 
 function openAccess(settings: JsonObject): KubeletProblem[] {
@@ -147,7 +153,7 @@ function wrongPeriods(settings: JsonObject): KubeletProblem[] {
         `raise ${oldest}, or lower ${youngest}, which is "2m" by default`,
       )
       : [],
-  ].map((problem) => ({ ...problem, isWarning: true }));
+  ].map(asWarning);
 }
 
 const unitSeconds: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
@@ -179,6 +185,55 @@ function unknownPolicies(settings: JsonObject): KubeletProblem[] {
   });
 }
 
+const resources = ["cpu", "memory", "ephemeral-storage", "pid"];
+
+const signals = [
+  "memory.available",
+  "allocatableMemory.available",
+  "pid.available",
+  ...["nodefs", "imagefs", "containerfs"].flatMap((
+    disk,
+  ) => [`${disk}.available`, `${disk}.inodesFree`]),
+];
+
+/** From `parseResourceList` in `cmd/kubelet/app`, and `validSignal` in `pkg/kubelet/eviction`. */
+const knownNames: Readonly<Record<string, readonly string[]>> = {
+  kubeReserved: resources,
+  systemReserved: resources,
+  evictionHard: signals,
+  evictionSoft: signals,
+};
+
+/** A flag can replace these settings, and a newer kubelet may know more names, so these are only warnings. */
+function unknownNames(settings: JsonObject): KubeletProblem[] {
+  const check = (key: string, name: unknown, known: readonly string[]): KubeletProblem[] =>
+    !name || known.includes(`${name}`) ? [] : stops(
+      [key],
+      `it does not know ${quote(name)} in ${key}`,
+      `use ${listAlternatives(known.map(quote))}`,
+    );
+  return [
+    ...Object.entries(knownNames).flatMap(([key, known]) =>
+      Object.keys(settings[key] ?? {}).flatMap((name) => check(key, name, known))
+    ),
+    ...check("memorySwap", valueAt(settings, ["memorySwap", "swapBehavior"]), [
+      "NoSwap",
+      "LimitedSwap",
+    ]),
+  ].map(asWarning);
+}
+
+/** `parseThresholdStatement` in `pkg/kubelet/eviction`. A flag can replace the limits, so these are only warnings. */
+function wrongThresholds(settings: JsonObject): KubeletProblem[] {
+  const isWrong = (limit: string): boolean =>
+    limit.endsWith("%") ? parseFloat(limit) > 100 : parseFloat(limit) <= 0;
+  const hint = 'use a size above zero, or "0%" to "100%"';
+  return ["evictionHard", "evictionSoft"].flatMap((key) =>
+    Object.values(settings[key] ?? {}).map(String).filter(isWrong)
+      .flatMap((limit) => stops([key], `${quote(limit)} in ${key} is out of range`, hint))
+  ).map(asWarning);
+}
+
 /** The reservations can also be flags of the kubelet, so these are only warnings. */
 function missingReservations(settings: JsonObject): KubeletProblem[] {
   const has = (...path: string[]): boolean => valueAt(settings, path) !== undefined;
@@ -199,7 +254,7 @@ function missingReservations(settings: JsonObject): KubeletProblem[] {
         "add reservedMemory",
       )
       : [],
-  ].map((problem) => ({ ...problem, isWarning: true }));
+  ].map(asWarning);
 }
 
 /** `ParseThresholdConfig` in `pkg/kubelet/eviction`. The periods can also be a flag, so this is only a warning. */
@@ -216,7 +271,7 @@ function missingGracePeriods(settings: JsonObject): KubeletProblem[] {
         "add it to evictionSoftGracePeriod",
       )
     )
-    .map((problem) => ({ ...problem, isWarning: true }));
+    .map(asWarning);
 }
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
