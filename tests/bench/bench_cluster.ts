@@ -1,14 +1,12 @@
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { inNetwork, machines } from "../e2e/lab.ts";
-import { labVersion } from "../e2e/lab_versions.ts";
+import { inNetwork } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { inheritedDefinition } from "../operations/inherited_cluster.ts";
 
 /** The release that `deno task bench:apply` compares the current code with. */
 export const comparedCommit = "32fa728d";
 
 /**
- * Installs three masters and two workers in the lab, with a definition that the release accepts too.
+ * Installs three masters and two workers in the lab, with the default load balancer.
  * @param command starts hakube
  * @returns the definition
  */
@@ -18,12 +16,7 @@ export async function installBenchCluster(
 ): Promise<object> {
   const hakube = (...words: string[]) =>
     expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
-  const origin = {
-    commit: comparedCommit,
-    kubernetesVersion: labVersion("kubernetes"),
-    etcdVersion: labVersion("etcd"),
-  };
-  const definition = await inheritedDefinition(admin.key, origin, Object.keys(machines));
+  const { definition } = admin;
   await admin.define(definition, "json");
   await hakube("render", "cluster.json");
   await hakube("install", "cluster.json", "--accept-new-host-keys");

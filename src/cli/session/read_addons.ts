@@ -31,8 +31,10 @@ export async function readAddons(
   try {
     await using connection = await connect(master);
     await using session = await AddonSession.open(connection, master, program);
-    const installed = await session.installed();
-    const edits = installed && await session.edits(installed);
+    // For each of the two answers, kubectl reads all objects one after another. So they get a session each.
+    await using second = await AddonSession.open(connection, master, program);
+    const reading = session.installed();
+    const [installed, edits] = await Promise.all([reading, second.edits(reading)]);
     return edits === undefined ? { installed: undefined, edits: [] } : { installed, edits };
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;

@@ -60,11 +60,16 @@ export class AddonSession implements AsyncDisposable {
     return found === null ? undefined : parseInstalledAddons(found);
   }
 
-  /** The objects that someone has edited. @returns undefined if its API server does not answer */
-  async edits(installed: InstalledAddons): Promise<EditedObject[] | undefined> {
-    if (installed.records.length === 0) return [];
-    const found = await this.session.ask("fields");
-    return found === null ? undefined : findEdits(installed, found);
+  /**
+   * The objects that someone has edited.
+   * @param installed another session may still be reading them
+   * @returns undefined if its API server does not answer
+   */
+  async edits(
+    installed: InstalledAddons | Promise<InstalledAddons | undefined>,
+  ): Promise<EditedObject[] | undefined> {
+    const [known, found] = await Promise.all([installed, this.session.ask("fields")]);
+    return known === undefined || found === null ? undefined : findEdits(known, found);
   }
 
   /**

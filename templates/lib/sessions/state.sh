@@ -25,6 +25,8 @@ umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 # Only the cluster's CAs count here. Loading those of the system takes most of the time of openssl.
 export SSL_CERT_FILE=/dev/null
+# kubectl, kubeadm and etcdctl run side by side and only briefly. With one thread each, they take less processor time.
+export GOMAXPROCS=1
 
 # output_of COMMAND...: prints its standard output as a JSON string. Even a program that fails may print
 # something useful.

@@ -77,10 +77,13 @@ readyz() { # HOST:PORT...
 }
 
 # Each API server has its own certificate, which shows which one answers. `own` is that of this master. `seen` are
-# those that answer through the load balancer, which is asked several times.
+# those that answer through the load balancer, which is asked several times. The one on this node always prefers
+# this master, so once is enough there.
 answering_certificates() { # LB:PORT
+  local tries=4
+  if [[ $1 == 127.0.0.1:* ]]; then tries=1; fi
   print_certificate 'own ' </etc/kubernetes/pki/apiserver.crt
-  for _ in {1..4}; do
+  while ((tries-- > 0)); do
     print_certificate 'seen ' <<<"$(timeout 6 openssl s_client -connect "$1" </dev/null)" &
   done
   wait
