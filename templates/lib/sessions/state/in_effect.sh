@@ -9,14 +9,18 @@ in_effect() { # [--node-only] PATTERN...
     on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
       -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys)
   fi
-  answer units unit_states -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
+  answer units unit_states "$@" -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
     -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
     -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services "${on_master[@]}"
 }
 
-unit_states() {
-  TZ=UTC systemctl show --property=Id,LoadState,ActiveState,UnitFileState,StateChangeTimestamp \
-    containerd kubelet etcd keepalived hakube-{api-proxy,api-failover,autoscaling,mirror,routes,snapshot.timer}
+# Asks about the units of packages, and those among these files. One that does not exist would take systemd just as long.
+unit_states() { # PATTERN...
+  local file units=(containerd kubelet keepalived)
+  for file; do
+    if [[ $file =~ ^/etc/systemd/system/([a-z-]+\.(service|timer))$ ]]; then units+=("${BASH_REMATCH[1]%.service}"); fi
+  done
+  TZ=UTC systemctl show --property=Id,LoadState,ActiveState,UnitFileState,StateChangeTimestamp "${units[@]}"
 }
 
 # Prints the checksum of each file, and then its mode, its owner and when it was written.
