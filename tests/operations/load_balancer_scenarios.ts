@@ -137,16 +137,14 @@ async function listOfMasters(admin: Administrator, addMetric: AddMetric): Promis
   await lab("start", "w1");
   await assertHealthy(admin, masters, 5, address);
   await assertKnownMasters("w1", masters.map(addressOf));
-  const command = ["install"];
-  const problem =
-    "problem: w1: its load balancer has an old list of masters; to update it: hakube " +
-    command.join(" ");
+  const problem = "problem: w1: its load balancer has an old list of masters";
   await until(120, "status to report only this problem", async () => {
     const { code, stdout } = await admin.hakube("status");
     const problems = stdout.match(/^problem: .*/gm)?.join("\n");
     return code === 7 && problems === problem ? undefined : stdout;
   });
-  await expectSuccess(admin.hakube(...command));
+  assert.match((await admin.hakube("status")).stdout, /match the definition: hakube apply /);
+  await expectSuccess(admin.hakube(...apply));
   await assertKnownMasters("w1", all);
   await expectSuccess(admin.hakube("status"));
   const preflight = await admin.hakube("preflight", "w1");
