@@ -13,6 +13,8 @@ import { LoginResolver } from "../../src/ssh/resolve_login.ts";
 import { SshConfig } from "../../src/ssh/ssh_config.ts";
 import { RunOutputParser } from "../../src/runs/follow_run.ts";
 import { SecretMask } from "../../src/runs/secret_mask.ts";
+import { readManifest as readObjects } from "../../src/definition/addons/read_manifest.ts";
+import { readSigningKeys } from "../../src/preflight/signing_key.ts";
 import { readSafely } from "./reading.ts";
 
 /** Checks that a megabyte of any input is read within seconds. So no parser may need quadratic time. */
@@ -202,4 +204,15 @@ Deno.test("manifest.json of one megabyte is read within seconds", async () => {
     files.edit("/assets/manifest.json", text);
     assert.equal(await readSafely(() => readManifest(files, "/assets")), undefined);
   }
+});
+
+Deno.test("the manifest of an add-on with one megabyte of spaces is refused within seconds", async () => {
+  const content = await readSafely(() => readObjects(`kind: Secret\ndata:${many(" ")}}\n`));
+  assert.match(content?.problem ?? "", /is not valid YAML in line 2/);
+});
+
+Deno.test("a file with 50,000 signing keys is refused within seconds", async () => {
+  const packet = [0xc6, 1, 4];
+  const file = Uint8Array.from(Array(50_000).fill(packet).flat());
+  assert.deepEqual(await readSafely(() => readSigningKeys(file)), []);
 });
