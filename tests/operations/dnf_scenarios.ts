@@ -95,7 +95,9 @@ async function installAtGuardedSite(addMetric: AddMetric): Promise<void> {
     return seconds;
   };
   const install = ["install", "--accept-new-host-keys"];
-  addMetric("cluster installed", await apply({}, ...install));
+  // This is not the default for one master. Nothing answers at the address in the lab's `masterFQDNs` yet.
+  const local = { loadBalancer: { type: "local" }, masterFQDNs: undefined };
+  addMetric("cluster installed", await apply(local, ...install));
   const shared = { masterLoadBalancerAddress: loadBalancer, loadBalancer: { type: "keepalived" } };
   addMetric("moved to a virtual IP", await apply(shared, "apply", "--yes"));
 
