@@ -210,6 +210,9 @@ async function moveFromLocal(admin: Administrator, addMetric: AddMetric): Promis
   assert.equal(refused.code, 6, refused.stderr);
   assert.match(refused.stderr, /the virtual IP cannot change from \S+ to \S+ directly/);
   await changeDefinition(admin, keepalived);
+  // The assets have recorded the refused address as an unfinished change, which the next scenario must not inherit.
+  await expectSuccess(admin.hakube(...apply));
+  await assertMoved(admin, address, Object.keys(machines));
 }
 
 async function moveFromExternalAndBack(admin: Administrator, addMetric: AddMetric): Promise<void> {
