@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { gateway, lab, masters, networkNamespace, onMachine } from "../e2e/lab.ts";
 import { outputOf } from "../run_program.ts";
@@ -137,8 +138,9 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
   const enter = ["ip", "netns", "exec", networkNamespace];
   await using s3 = await S3Server.start(gateway, enter, admin.directory);
   const key = `${admin.directory}/age.key`;
-  await outputOf(["age-keygen", "-o", key]);
-  const recipient = (await outputOf(["age-keygen", "-y", key])).trim();
+  const identity = await generateX25519Identity();
+  await Deno.writeTextFile(key, `${identity}\n`, { mode: 0o600 });
+  const recipient = await identityToRecipient(identity);
   // Other scenarios on this cluster may have saved snapshots here.
   await outputOf(["rm", "--recursive", "--force", `${admin.directory}/snapshots`]);
   await expectSuccess(
