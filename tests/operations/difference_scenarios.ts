@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { gateway, lab, labDefinition, networkNamespace, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import { print } from "../lab_runs/print.ts";
-import { outputOf } from "../run_program.ts";
 import { S3Server } from "../s3_server.ts";
 import { oneMasterCluster } from "./cluster_shapes.ts";
 import {
@@ -24,6 +24,7 @@ export const differenceScenarios: readonly Scenario[] = [{
   what:
     "Services, a timer, flags, files, keys and ConfigMaps are broken by hand, one at a time. `status` names each " +
     "one, `apply` repairs it, and a second `apply` changes nothing",
+  build: ["--programs"],
   run: repairEach,
 }, {
   id: "first-node",
@@ -129,9 +130,7 @@ async function repairEach(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(names);
   const enter = ["ip", "netns", "exec", networkNamespace];
   await using s3 = await S3Server.start(gateway, enter, admin.directory);
-  const key = `${admin.directory}/age.key`;
-  await outputOf(["age-keygen", "-o", key]);
-  const recipient = (await outputOf(["age-keygen", "-y", key])).trim();
+  const recipient = await identityToRecipient(await generateX25519Identity());
   await admin.define({
     ...await labDefinition(admin.key, names),
     loadBalancer: { type: "local" },
