@@ -32,8 +32,15 @@ export interface DamagedState {
   readonly except?: Readonly<Record<string, Cell>>;
 }
 
+/** The requests that a rule declares for itself, and what a healthy cluster answers. A row names one like a field. */
+export function answersToRules(plan: ClusterPlan) {
+  return { network_pods: healthyNetworkPods(plan) };
+}
+
 type Health = ReturnType<typeof healthyAnswer>;
-type Field = { [Part in keyof Health]: keyof Health[Part] }[keyof Health] | "networkPods";
+type Field =
+  | { [Part in keyof Health]: keyof Health[Part] }[keyof Health]
+  | keyof ReturnType<typeof answersToRules>;
 type Replacement = readonly [field: Field, from: string | RegExp, to: string];
 
 /** Only `status` cares. */
@@ -296,7 +303,7 @@ const workerStates: readonly DamagedState[] = [
       /w0: has the address 10.88.0.99 in the cluster, but 10.88.0.20 in .* hakube reset \S+ w0, then/,
     answers: [
       inNode("w0", "10.88.0.20", "10.88.0.99"),
-      ["networkPods", /(?<=\tw0\t.*)True/, "False"],
+      ["network_pods", /(?<=\tw0\t.*)True/, "False"],
     ],
     cells: { ...harmless, restart: "refuses", apply: "refuses" },
     except: {
@@ -347,7 +354,7 @@ const smallFaults: readonly DamagedState[] = [
       ["pods", /^kube-scheduler-m1.*\n/m, ""],
       inPod("(kube-scheduler-m2|coredns)", "True", "False"),
       ["podRefusals", "", String.raw`failed calling webhook \"check.example\"`],
-      ["networkPods", /.+/s, ""],
+      ["network_pods", /.+/s, ""],
     ],
     cells: harmless,
   },
@@ -438,11 +445,11 @@ export const rulesWithoutRow: Readonly<Record<string, readonly string[]>> = {
 
 /** The requests whose answers have a field. */
 function requestsWith(field: Field, healthy: Health): string[] {
-  if (field === "networkPods") return ["network_pods"];
   if (field in healthy.etcd) return ["status", "etcd"];
   if (field in healthy.master) {
     return ["status", "master", ...field === "apiServers" ? ["ready"] : []];
   }
+  if (!(field in healthy.cluster)) return [field];
   return ["status", ...field === "nodes" ? ["versions"] : []];
 }
 
@@ -478,14 +485,18 @@ export function damage(
   const controlPlane = controlPlaneManifests(clusterSettings(installed));
   const empty = { given: "", network: "", cluster: "", kubelet: "", kubeProxy: "" };
   const settings = { ...empty, manifests: "compared", controlPlane };
+  const ofRules = Object.entries(answersToRules(installed)).map(([request, answer]) => {
+    const fields = Object.entries(answer).map((
+      [key, text],
+    ) => [key, changed({ [request]: text })[request]]);
+    return [request, Object.fromEntries(fields)];
+  });
   cluster.answers = answers.length === 0 ? { settings } : {
     settings,
     status,
     master,
     etcd: status.etcd,
-    network_pods: {
-      pods: changed({ networkPods: healthyNetworkPods(installed).pods }).networkPods,
-    },
+    ...Object.fromEntries(ofRules),
     ready: { apiServers: master.apiServers },
     versions: { apiServer, nodes, etcdFiles: "", upgrading: "" },
   };

@@ -8,7 +8,8 @@ import { parseFacts } from "../../src/runs/launcher.ts";
 import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
-import { healthyAnswer, healthyNetworkPods } from "./observed_masters.ts";
+import { answersToRules } from "./damaged_states.ts";
+import { healthyAnswer } from "./observed_masters.ts";
 
 /** What an attacker does who has root on all nodes of a running cluster. */
 export interface Attack {
@@ -156,7 +157,7 @@ class HostileNode implements SshConnection {
       status: { etcd, master, cluster },
       stored: storedAnswer(plan),
       in_effect: { ...inEffect, manifests: `compared${replaces() ? manual : ""}` },
-      network_pods: healthyNetworkPods(plan),
+      ...answersToRules(plan),
       ready: { apiServers: master.apiServers },
     };
     const certificates = { files: [{ path: btoa("/etc/etcd/pki/server.crt"), pem: btoa(pem) }] };

@@ -20,7 +20,7 @@ import { nodePaths } from "../../src/plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import { mirrorAssets } from "../../src/plan/site/pack_mirror.ts";
 import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../src/plan/taints.ts";
-import type { LoginKey, Ssh, SshChannel } from "../../src/ports.ts";
+import type { HostKey, LoginKey, Ssh, SshChannel } from "../../src/ports.ts";
 import type { MachineFacts } from "../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../src/runs/bundle.ts";
 import type { NodeFacts } from "../../src/runs/launcher.ts";
@@ -36,7 +36,8 @@ import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
 import { isBundledData, untar } from "./received_files.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
-import { healthyAnswer, healthyNetworkPods } from "./observed_masters.ts";
+import { answersToRules } from "./damaged_states.ts";
+import { healthyAnswer } from "./observed_masters.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
 import { SeededRandom } from "./seeded_random.ts";
 import { validHostKey } from "./valid_definition.ts";
@@ -103,6 +104,8 @@ export class SimulatedCluster {
   readonly received: string[] = [];
   /** Names of the nodes that do not answer. */
   readonly unreachable = new Set<string>();
+  /** The keys that machines present. hakube does not get to check the others. */
+  readonly hostKeys = new Map<string, HostKey>();
   /** Names of the nodes that accept no new pods. */
   readonly cordoned = new Set<string>();
   /** The run that fails. */
@@ -417,8 +420,10 @@ export class SimulatedCluster {
       return snapshotProgram(this.bucket);
     };
     return {
-      connect: ({ nodeName }) => {
+      connect: async ({ nodeName }, { verifyHostKey }) => {
         this.logins.push(nodeName);
+        const hostKey = this.hostKeys.get(nodeName);
+        if (hostKey !== undefined) await verifyHostKey(hostKey);
         if (this.unreachable.has(nodeName)) {
           return Promise.reject(new ConnectionError("unreachable", "no route to host", []));
         }
@@ -582,7 +587,7 @@ export class SimulatedCluster {
       status: { etcd, master, cluster },
       stored: this.#damaged(storedAnswer(this.#stored)),
       in_effect: this.#inEffect(name),
-      network_pods: healthyNetworkPods({
+      ...answersToRules({
         ...plan,
         nodes: plan.nodes.filter(({ node }) => this.nodes.has(node.nodeName)),
       }),
