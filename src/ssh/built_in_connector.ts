@@ -34,6 +34,8 @@ export interface BuiltInConnectorOptions {
   readonly concurrency: number;
   /** Time limit for each login, unless the user's configuration has a ConnectTimeout. */
   readonly timeoutSeconds?: number | undefined;
+  /** If nobody can approve an unknown host key, only the login to that host fails, unless no node is known at all. */
+  readonly toleratesUnknownHosts?: boolean | undefined;
   /** Shows all unknown host keys, and asks once whether to trust them. */
   readonly approveHostKeys: (unknown: readonly PresentedKey[]) => Promise<boolean>;
   /** Called with warnings about settings in `~/.ssh/config` that hakube ignores. */
@@ -77,7 +79,7 @@ export class BuiltInConnector implements NodeConnector {
       localUser: localUserName(options.environment),
     });
     const routes = new Map(nodes.map((node) => [node.nodeName, resolver.route(node)]));
-    const hosts = [...new Set([...routes.values()].flatMap(routeHops))];
+    const hosts = allHosts(routes);
     const byRoute = new Map(nodes.map((node) => [routes.get(node.nodeName), node]));
     const loginKeys = options.loginKeys ?? new LoginKeys({
       ...ports,
@@ -103,7 +105,7 @@ export class BuiltInConnector implements NodeConnector {
       verify: (route, key) => hostKeys.assertTrusted(route, key),
     };
     const logIn = logInWith(options.passwords, reached);
-    await approveHostKeys(hosts, hostKeys, connectorOptions, {
+    await approveHostKeys(hostsToApprove(routes, hostKeys, options), hostKeys, connectorOptions, {
       concurrency,
       acceptNew: options.acceptNewHostKeys,
       approveUnknown: ports.prompter.interactive ? options.approveHostKeys : undefined,
@@ -158,4 +160,22 @@ function logInWith(
 /** The name of the local user, as ssh determines it; empty if unknown. */
 export function localUserName(environment: (name: string) => string | undefined): string {
   return environment("USER") || environment("LOGNAME") || "";
+}
+
+/** The nodes and their jump hosts. */
+function allHosts(routes: ReadonlyMap<string, LoginRoute>): LoginRoute[] {
+  return [...new Set([...routes.values()].flatMap(routeHops))];
+}
+
+/** Each login checks the key again, and refuses a host that was left out here. */
+function hostsToApprove(
+  routes: ReadonlyMap<string, LoginRoute>,
+  hostKeys: HostKeys,
+  { toleratesUnknownHosts, acceptNewHostKeys, ports }: BuiltInConnectorOptions,
+): LoginRoute[] {
+  const canApprove = acceptNewHostKeys || ports.prompter.interactive;
+  const isKnown = (route: LoginRoute): boolean => hostKeys.knownTypes(route).length > 0;
+  return toleratesUnknownHosts && !canApprove && routes.values().some(isKnown)
+    ? []
+    : allHosts(routes);
 }

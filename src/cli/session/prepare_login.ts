@@ -23,6 +23,8 @@ export type LoginOptions = LoginFlags & {
   readonly concurrency: number;
   /** Time limit for each login, unless the user's configuration has a ConnectTimeout. */
   readonly timeoutSeconds?: number;
+  /** The command goes on without the nodes whose host keys are unknown. */
+  readonly toleratesUnknownHosts?: boolean;
 };
 
 /** A cluster that may have no assets yet. */
@@ -74,6 +76,7 @@ export async function shareLogins(
       loginKeys,
       environment: context.environment,
       concurrency: options.concurrency,
+      toleratesUnknownHosts: options.toleratesUnknownHosts,
       approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
       warn,
     });

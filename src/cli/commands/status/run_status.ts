@@ -54,7 +54,7 @@ export async function runStatus(
   await using access = await reachNodes(
     plan,
     allNodes(definition),
-    { ...options, timeoutSeconds },
+    { ...options, timeoutSeconds, toleratesUnknownHosts: true },
     context,
   );
   const mirrors = new MirrorReader(definition, ports);
