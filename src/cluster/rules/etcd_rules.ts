@@ -133,13 +133,17 @@ export function labelOf({ name, id, peerUrl }: EtcdMember): string {
 
 function describeGhost({ name, id, peerUrl, isHealthy }: EtcdMember, plan: ClusterPlan): Finding {
   const subject = `the etcd member "${name || id}" at ${peerUrl}`;
-  // A colleague may have replaced this master, so no hint may remove the new one.
-  const hasMoved = isHealthy && plan.definition.masters.some(({ nodeName }) => nodeName === name);
-  return {
-    message: hasMoved
-      ? `${subject} is healthy, but the definition has another address for it; your files may be old`
-      : `${subject} does not belong to a master in the definition; ` +
+  if (!isHealthy) {
+    return {
+      message: `${subject} does not belong to a master in the definition; ` +
         `to remove it: hakube reset DEFINITION ${quoteForShell(name || id)}`,
+    };
+  }
+  // A colleague may have added or replaced this master, so no hint may remove it.
+  const hasMoved = plan.definition.masters.some(({ nodeName }) => nodeName === name);
+  const difference = hasMoved ? "has another address for it" : "does not have it";
+  return {
+    message: `${subject} is healthy, but the definition ${difference}; your files may be old`,
   };
 }
 

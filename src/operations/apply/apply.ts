@@ -43,7 +43,7 @@ import { isEmpty } from "../upgrade/plan_upgrade.ts";
 import { upgradeNotes, upgradeStage, upgradeStepFields } from "../upgrade/upgrade.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { assertNothingToDo, assertTasksCanRun, remainingProblems } from "./check_tasks.ts";
-import { type Differences, findDifferences } from "./differences.ts";
+import { type Differences, type ExtraNode, findDifferences } from "./differences.ts";
 import { assertAllInEffect } from "./assert_in_effect.ts";
 import { servicesStage } from "./start_services.ts";
 import { networkStage } from "./network_stage.ts";
@@ -328,10 +328,15 @@ function describeApply(
         `${name} is left out: ${message}; run hakube apply again when it is back`
       ),
       ...loadBalancerNote(plan.definition, joiningMasters(situation)),
-      ...(situation.request.removesNodes ? [] : extra).map((name) =>
-        `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`
-      ),
+      ...(situation.request.removesNodes ? [] : differences.extra).map(describeExtra),
     ],
     hints: pendingFiles.length > 0 ? [] : comparisonHint(changedScripts.length, plan.nodes.length),
   };
+}
+
+/** A colleague may have added a master that works, so no hint removes it. */
+function describeExtra({ name, isMaster, isReady }: ExtraNode): string {
+  return isMaster && isReady
+    ? `"${name}" is a healthy master, but not in the definition, so it stays; your files may be old`
+    : `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`;
 }

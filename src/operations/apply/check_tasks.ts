@@ -28,7 +28,7 @@ export interface PlannedTasks extends ComparedCluster {
 export function assertTasksCanRun(planned: PlannedTasks, removesSettings: boolean): void {
   const { cluster, tasks, wanted } = planned;
   const { definition } = cluster.plan;
-  const { missing, needsRepairs, startsServices, damaged, changesNetwork } = wanted;
+  const { missing, needsRepairs, damaged, changesNetwork } = wanted;
   const leftOut = [...missing, ...namesIn(tasks.slice(0, 1), "remove")];
   const observed = withoutNodes(planned, leftOut);
   const staying = namesOf(planned.present).filter((name) => !leftOut.includes(name));
@@ -39,13 +39,18 @@ export function assertTasksCanRun(planned: PlannedTasks, removesSettings: boolea
   const changesAll = tasks.some(changesCluster);
   // New nodes may be the cure for a cluster that is not healthy. Restored data has old settings until its repair.
   const isNeeded = !needsRepairs && (missing.length === 0 || hasMaster && changesAll);
-  // The first stages repair these, and a broken pod network makes nodes NotReady.
-  const mustBeHealthy = isNeeded && !startsServices && damaged.length === 0 &&
-    (changesAll || !changesNetwork);
+  // The first stages repair these nodes. What a worker reports must not turn off the checks for the masters.
+  const started = planned.differences.filter(({ repair }) => repair === "start");
+  const repaired = new Set([...damaged, ...started.map(({ node }) => node)]);
+  const unrepaired = (names: readonly string[]): string[] =>
+    names.filter((name) => !repaired.has(name));
+  const repairsMaster = namesOf(definition.masters).some((name) => repaired.has(name));
+  // A broken pod network makes nodes NotReady.
+  const mustBeHealthy = isNeeded && !repairsMaster && (changesAll || !changesNetwork);
   if (mustBeHealthy && changesAll) {
     const versions = workingVersions(cluster, observed, leftOut);
     const target = targetVersions(definition);
-    assertSettingsCanChange(cluster, { ...planned, observed }, staying, {
+    assertSettingsCanChange(cluster, { ...planned, observed }, unrepaired(staying), {
       interrupted: interruptedMasters(versions, target),
       violations: versionViolations(versions, target),
     });
@@ -53,7 +58,7 @@ export function assertTasksCanRun(planned: PlannedTasks, removesSettings: boolea
   if (isNeeded && !removesSettings) assertNothingIsLost(cluster, planned);
   if (mustBeHealthy && !changesAll) {
     assertNotBlocked(cluster, observed, { kind: "compare", nodes: staying });
-    const nodes = tasks.some(({ kind }) => kind === "renew") ? staying : scripts;
+    const nodes = unrepaired(tasks.some(({ kind }) => kind === "renew") ? staying : scripts);
     if (nodes.length > 0) assertNotBlocked(cluster, observed, { kind: "restart", nodes });
   }
   if (wanted.changesSettings) assertPoliciesCanChange(definition, observed);

@@ -10,7 +10,7 @@ import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import { blameUnreachable, confirmQuorumLoss } from "../../cluster/preconditions.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
-import { etcd } from "../../cluster/facts/facts.ts";
+import { etcd, isApiReady } from "../../cluster/facts/facts.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
@@ -139,8 +139,15 @@ async function planRenewal(
 ): Promise<Renewal> {
   const { clusterName, masters } = cluster.plan.definition;
   const certificates = await observeCertificates(cluster);
-  const etcdMembers = knownOr((await observe(cluster, { etcd })).etcd, undefined);
-  const selected = sortUnhealthyFirst(named.filter(({ role }) => role === "master"), etcdMembers);
+  const seen = await observe(cluster, { etcd, isApiReady });
+  const etcdMembers = knownOr(seen.etcd, undefined);
+  // API servers that work restart last, because new certificates may bring the others back.
+  const rank = ({ nodeName }: NodeDefinition): number =>
+    Number(seen.isApiReady.get(nodeName) ?? true);
+  const selected = sortUnhealthyFirst(
+    named.filter(({ role }) => role === "master").toSorted((one, other) => rank(one) - rank(other)),
+    etcdMembers,
+  );
   const order = chooseRenewalOrder({
     clusterName,
     masters,
