@@ -47,8 +47,8 @@ export async function planAddressRelease(
   if (definition.loadBalancer.type !== "keepalived" || clusterRecord === undefined) {
     return noRelease;
   }
-  // The masters do not share this address yet.
-  if (oldAddresses(clusterRecord, plan).length > 0) return noRelease;
+  // The masters do not share this address yet. After a move away from it that did not finish, they still do.
+  if (oldAddresses({ settings: clusterRecord.settings }, plan).length > 0) return noRelease;
   const reached: NodeDefinition[] = [];
   const notes: string[] = [];
   const seen = await observe(cluster, { etcd });

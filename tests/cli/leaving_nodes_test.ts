@@ -39,6 +39,16 @@ Deno.test("a former master gives up the virtual IP before any other master chang
   }
 });
 
+Deno.test("a former master gives up the virtual IP also after a refused move to another one", async () => {
+  const cluster = await withKeepalived(0, 1, 2);
+  await cluster.edit({ masterLoadBalancerAddress: "10.88.0.7" });
+  cluster.failing = "m0 api_address";
+  assert.equal((await cluster.hakube("apply", "--yes")).code, 6);
+  await cluster.edit({ masterLoadBalancerAddress: "10.88.0.8", ...masters(0, 1, 3) });
+  const { stderr } = await cluster.hakube("reset", "m2", "--yes");
+  assert.equal(cluster.runs[0], "m2 release_address", stderr);
+});
+
 Deno.test("a former master gives up the virtual IP without its key in the assets", async () => {
   const cluster = await withKeepalived(0, 1, 3);
   assert.equal((await cluster.hakube("render", "--prune")).code, 0);
