@@ -53,6 +53,8 @@ async function rotate(admin: Administrator, addMetric: AddMetric): Promise<void>
 }
 
 async function rotateCAs(admin: Administrator, addMetric: AddMetric): Promise<void> {
+  // The runner has deleted all Secrets. `restore-rotated` needs some in the snapshots that this rotation takes.
+  await createSecrets(admin);
   await keepOldCertificates(admin);
   const kubeconfig = `${admin.directory}/kubeconfig`;
   // Until the old CAs are removed, this client only knows the old one.
