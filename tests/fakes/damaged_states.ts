@@ -32,15 +32,18 @@ export interface DamagedState {
   readonly except?: Readonly<Record<string, Cell>>;
 }
 
-/** The requests that a rule declares for itself, and what a healthy cluster answers. A row names one like a field. */
-export function answersToRules(plan: ClusterPlan) {
+/** The requests that a rule declares for itself. A row names one like a field. */
+type RuleRequest = "network_pods";
+
+/** What a healthy cluster answers to them. */
+export function answersToRules(plan: ClusterPlan): Record<RuleRequest, Record<string, string>> {
   return { network_pods: healthyNetworkPods(plan) };
 }
 
 type Health = ReturnType<typeof healthyAnswer>;
 type Field =
   | { [Part in keyof Health]: keyof Health[Part] }[keyof Health]
-  | keyof ReturnType<typeof answersToRules>;
+  | RuleRequest;
 type Replacement = readonly [field: Field, from: string | RegExp, to: string];
 
 /** Only `status` cares. */
