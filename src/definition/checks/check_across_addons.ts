@@ -1,6 +1,6 @@
-import { isObject } from "../../json.ts";
 import { listNames, quote } from "../../text.ts";
 import { addressesInUse, findOverlap, parsePoolRange } from "../addons/address_pools.ts";
+import { imagesIn } from "../addons/object_images.ts";
 import type { KubernetesObject } from "../addons/read_manifest.ts";
 import type { Addon, ClusterDefinition } from "../cluster_definition.ts";
 import { type Finding, warningAt } from "../finding.ts";
@@ -98,14 +98,4 @@ function checkImages({ pack }: ClusterDefinition, { addon, path, objects }: Read
     listNames(missing.map(quote), 3)
   }, which a pack would lack`;
   return [warningAt(path, "addon-images", message, "add what it runs to its key images")];
-}
-
-function imagesIn(value: unknown): string[] {
-  if (Array.isArray(value)) return value.flatMap(imagesIn);
-  return Object.entries(isObject(value) ? value : {}).flatMap(([key, inner]) => {
-    if (!/^(containers|initContainers)$/.test(key) || !Array.isArray(inner)) return imagesIn(inner);
-    return inner.map((container) => valueAt(container, ["image"])).filter((image) =>
-      typeof image === "string"
-    );
-  });
 }
