@@ -46,7 +46,8 @@ jobs:
           deno-version: 2.9.6
       - run: deno ci
       - run: >-
-          deno task hakube init --masters 10.0.0.10 --addons all --metallb-addresses 10.0.0.200-220
+          deno task hakube init --masters 10.0.0.10 --addons all,cert-manager,flux
+          --metallb-addresses 10.0.0.200-220
       - run: >-
           deno task hakube pack --output site.tar --system debian-13,rhel-9
           --distribution-mirror https://deb.debian.org/debian,https://deb.debian.org/debian-security

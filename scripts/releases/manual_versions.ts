@@ -39,6 +39,8 @@ const presetProjects: Record<keyof typeof presetPins, Project> = {
   metallb: { repository: "metallb/metallb", tagPrefix: "metallb-chart-" },
   gatewayApi: { module: "sigs.k8s.io/gateway-api" },
   traefik: { repository: "traefik/traefik-helm-chart", tagPrefix: "v" },
+  certManager: { module: "github.com/cert-manager/cert-manager" },
+  flux: { module: "github.com/fluxcd/flux2/v2" },
 };
 
 /** Everything in the catalog that `releases.ts` only reports. */

@@ -9,7 +9,8 @@ export const traefikTag = "v3.7.20";
 
 /**
  * The checksums of charts are those in each project's `index.yaml`. The manifest of local-path is in its Go module, and
- * `hack/build-install-yaml.sh` in the module of the Gateway API writes the released file.
+ * `hack/build-install-yaml.sh` in the module of the Gateway API writes the released file. So does kustomize with
+ * `manifests/install` of Flux. The checksum of cert-manager is the one on which several unrelated projects agree.
  */
 export const presetPins = {
   metricsServer: {
@@ -54,5 +55,34 @@ export const presetPins = {
       sha256: "30f8db73182019b2764179d7fc0a7efc9505670204f847ffc3a779bacaae3a1a",
     },
     images: [`docker.io/library/traefik:${traefikTag}`],
+  },
+  certManager: {
+    file: {
+      url: "https://charts.jetstack.io/charts/cert-manager-v1.21.3.tgz",
+      sha256: "9ec67938b2981d8b333af61b3fcf53e26b4f6f5deb7ccda3de4ea116bb373a17",
+    },
+    // Only a flag of the controller names the last one, which answers the challenges of ACME.
+    images: [
+      "quay.io/jetstack/cert-manager-controller:v1.21.3",
+      "quay.io/jetstack/cert-manager-cainjector:v1.21.3",
+      "quay.io/jetstack/cert-manager-webhook:v1.21.3",
+      "quay.io/jetstack/cert-manager-startupapicheck:v1.21.3",
+      "quay.io/jetstack/cert-manager-acmesolver:v1.21.3",
+    ],
+  },
+  flux: {
+    file: {
+      url: "https://github.com/fluxcd/flux2/releases/download/v2.9.5/install.yaml",
+      sha256: "cc3dcd743af16215838b6937e1fce83745bf24c0dcc6c59737c59df15429caaf",
+    },
+    images: [
+      "ghcr.io/fluxcd/source-controller:v1.9.5",
+      "ghcr.io/fluxcd/kustomize-controller:v1.9.5",
+      "ghcr.io/fluxcd/helm-controller:v1.6.4",
+      "ghcr.io/fluxcd/notification-controller:v1.9.4",
+      "ghcr.io/fluxcd/image-reflector-controller:v1.2.5",
+      "ghcr.io/fluxcd/image-automation-controller:v1.2.5",
+      "ghcr.io/fluxcd/source-watcher:v2.2.4",
+    ],
   },
 } satisfies Record<string, PresetPin>;

@@ -93,7 +93,29 @@ export const traefik: AddonInput = {
   images: presetPins.traefik.images,
 };
 
-/** Lets the pods of an add-on start in a cluster that enforces a Pod Security Standard by default. */
+/**
+ * A hook of the chart waits until the webhook answers, so the next add-on can have issuers and certificates.
+ * Its support for the Gateway API stays off, because with it the controller does not start without those CRDs.
+ */
+export const certManager: AddonInput = {
+  name: "cert-manager",
+  chart: presetPins.certManager.file,
+  namespace: "cert-manager",
+  values: { crds: { enabled: true } },
+  images: presetPins.certManager.images,
+};
+
+/** It has no `once`, because nothing else updates Flux until the user puts it into a repository. */
+export const flux: AddonInput = {
+  name: "flux",
+  manifest: presetPins.flux.file,
+  images: presetPins.flux.images,
+};
+
+/**
+ * Lets the pods of an add-on start in a cluster that enforces a Pod Security Standard by default. The presets without
+ * such an entry meet the standard `restricted`.
+ */
 function privileged(addon: string, namespace: string): AddonInput {
   const labels = Object.fromEntries(
     ["enforce", "audit", "warn"].map((

@@ -14,10 +14,20 @@ const presets: Readonly<Record<string, (addresses: readonly string[]) => AddonIn
     addresses,
   ) => [entries.metallbNamespace, entries.metallb, entries.addressPool(addresses)],
   "traefik": () => [entries.gatewayApi, entries.traefik],
+  "cert-manager": () => [entries.certManager],
+  "flux": () => [entries.flux],
 };
 
 /** In the order in which they are written. */
 export const presetNames: readonly string[] = Object.keys(presets);
+
+/** What `all` stands for. Scripts use that word, so it must not install more with a newer hakube. */
+export const basicPresets: readonly string[] = [
+  "metrics-server",
+  "local-storage",
+  "metallb",
+  "traefik",
+];
 
 /**
  * Reads names that are separated by commas or spaces, `all` or `none`.
@@ -31,7 +41,8 @@ export function parsePresets(text: string): string[] {
       didYouMean(unknown, presetNames),
     ]);
   }
-  return presetNames.filter((name) => words.includes(name) || words.includes("all"));
+  const names = words.flatMap((word) => word === "all" ? basicPresets : [word]);
+  return presetNames.filter((name) => names.includes(name));
 }
 
 /** The entries of these presets. @param addresses the ranges for MetalLB */
@@ -42,6 +53,19 @@ export function presetEntries(
   // None needs the pods of another one to start.
   return names.flatMap((name) => presets[name]?.(addresses) ?? [])
     .map(({ name, ...entry }) => ({ name, parallel: true, ...entry }));
+}
+
+/**
+ * How many add-ons of a definition stay before new entries of presets. Presets that are written later do not count,
+ * because many people end their list with a `flux` of their own, and the add-ons before it may need the new entries.
+ */
+export function presetPosition(
+  addons: readonly { readonly name: string }[],
+  added: readonly AddonInput[],
+): number {
+  const order = presetEntries(presetNames, []).map(({ name }) => name);
+  const earlier = order.slice(0, order.findIndex((name) => name === added.at(-1)?.name) + 1);
+  return addons.findLastIndex(({ name }) => earlier.includes(name)) + 1;
 }
 
 /** Whether a definition with these add-ons has an entry. One that has an add-on keeps its namespace as it is. */

@@ -59,6 +59,9 @@ export function addInitCommand(program: Program, context: CommandContext): void 
     });
 }
 
+const presetsHelp =
+  "metrics-server, local-storage, metallb, traefik (these four: all), cert-manager, flux, or none";
+
 function addAnswers(command: CommandUnknownOpts): void {
   command.optionsGroup("Cluster options:")
     .option("--cluster-name <name>", "name of the cluster; default: name of the directory")
@@ -103,7 +106,7 @@ function addAnswers(command: CommandUnknownOpts): void {
     .option("--pod-network <range>", "address range for pods")
     .option("--service-network <range>", "address range for services")
     .option("--kubernetes-version <version>", "Kubernetes version")
-    .option("--addons <presets>", "metrics-server, local-storage, metallb, traefik, all or none")
+    .option("--addons <presets>", presetsHelp)
     .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }

@@ -2,10 +2,19 @@ import { parseEndpoint } from "../../../definition/endpoint.ts";
 import { UsageError } from "../../../errors.ts";
 import type { Draft } from "../../../importers/draft.ts";
 import { parsePoolAddresses } from "../../../importers/presets/pool_addresses.ts";
-import { parsePresets, presetEntries, presetNames } from "../../../importers/presets/presets.ts";
+import {
+  basicPresets,
+  parsePresets,
+  presetEntries,
+  presetNames,
+} from "../../../importers/presets/presets.ts";
+
+const otherPresets = presetNames.filter((name) => !basicPresets.includes(name));
 
 /** The text of the question about presets. */
-export const presetsQuestion = `Add-ons (${presetNames.join(", ")}, all or none):`;
+export const presetsQuestion = `Add-ons (all = ${basicPresets.join(", ")}; also ${
+  otherPresets.join(", ")
+}; or none):`;
 
 /** Whether the answer about presets needs addresses. */
 export function hasMetallb(presets = ""): boolean {
