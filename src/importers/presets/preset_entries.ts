@@ -77,7 +77,7 @@ export const gatewayApi: AddonInput = {
   images: presetPins.gatewayApi.images,
 };
 
-/** It has a gateway for HTTP that routes of all namespaces can use, and serves Ingress objects too. */
+/** It has a gateway for HTTP and HTTPS that routes of all namespaces can use, and serves Ingress objects too. */
 export const traefik: AddonInput = {
   name: "traefik",
   chart: presetPins.traefik.file,
@@ -86,7 +86,19 @@ export const traefik: AddonInput = {
     image: { tag: traefikTag },
     deployment: { replicas: 2 },
     providers: { kubernetesGateway: { enabled: true } },
-    gateway: { name: "traefik", listeners: { web: { namespacePolicy: { from: "All" } } } },
+    gateway: {
+      name: "traefik",
+      listeners: {
+        web: { namespacePolicy: { from: "All" } },
+        // The service forwards 443 to this port. Until the Secret exists, only the listener for HTTP has routes.
+        websecure: {
+          port: 8443,
+          protocol: "HTTPS",
+          namespacePolicy: { from: "All" },
+          certificateRefs: [{ name: "traefik-tls" }],
+        },
+      },
+    },
     global: { checkNewVersion: false },
     readinessProbe: soon,
   },
