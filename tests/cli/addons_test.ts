@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { addonDigest } from "../../src/assets/scripts/addon_files.ts";
 import { sha256 } from "../../src/assets/digest.ts";
+import { traefik } from "../../src/importers/presets/preset_entries.ts";
 import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
 import { definitionPath } from "../errors/installed_site.ts";
 import { secretFile } from "../errors/provocation.ts";
@@ -42,6 +43,40 @@ Deno.test("addons add changes nothing in presets that have no entry for their na
   const text = JSON.stringify({ masters: ["10.2.0.10"], addons });
   const { code, stdout } = await runInProcess(["addons", "add", "-", "all"], { stdin: text });
   assert.deepEqual([code, stdout.trim()], [0, text]);
+});
+
+Deno.test("validate warns about a listener on port 443, and its hint can be pasted", async () => {
+  for (const file of ["cluster.yaml", "cluster.json"]) {
+    const { files } = await runInit([file, ...nodes, "--addons", "all", ...pool]);
+    const preset = await textOf(files, file);
+    const validate = async (port: string): Promise<string> => {
+      const stdin = preset.replace(/"?port"?: 8443/, port);
+      const { code, stdout, stderr } = await runInProcess(["validate", "-"], { stdin });
+      assert.equal(code, 0, stderr);
+      return stdout + stderr;
+    };
+    const said = await validate('"port": 443');
+    assert.match(said, /refuses the listener "websecure", because 443 is a port of the service/);
+    const [, hint = ""] = /if you write (.*)/.exec(said) ?? [];
+    assert.equal(hint, '"port": 8443');
+    assert.doesNotMatch(await validate(hint), /listener/);
+  }
+});
+
+Deno.test("the warning about a listener follows the ports in Traefik's values", async () => {
+  const cases = [
+    [80, {}, "8000"],
+    [443, { websecure: { port: 443 } }, undefined],
+    [443, { websecure: { port: 9443 } }, "9443"],
+    [22, { ssh: { port: 2222, exposedPort: 22 } }, "2222"],
+    [undefined, { ssh: { port: 2222 } }, undefined],
+  ] as const;
+  for (const [port, ports, expected] of cases) {
+    const addons = [{ ...traefik, values: { ports, gateway: { listeners: { web: { port } } } } }];
+    const stdin = JSON.stringify({ masters: ["10.2.0.10"], addons });
+    const { code, stdout, stderr } = await runInProcess(["validate", "-"], { stdin });
+    assert.deepEqual([code, /write "port": (\d+)/.exec(stdout + stderr)?.[1]], [0, expected]);
+  }
 });
 
 const web = { name: "web", manifest: "./web.yaml", secretFile: "./secret.yaml" };

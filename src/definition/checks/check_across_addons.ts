@@ -1,3 +1,4 @@
+import { isObject } from "../../json.ts";
 import { listNames, quote } from "../../text.ts";
 import { addressesInUse, findOverlap, parsePoolRange } from "../addons/address_pools.ts";
 import { imagesIn } from "../addons/object_images.ts";
@@ -24,6 +25,7 @@ export function checkAcrossAddons(
     ...addons.flatMap((one) => [...checkPools(definition, one), ...checkImages(definition, one)]),
     ...checkStrictArp(definition, addons),
     ...checkTraefik(definition, addons),
+    ...addons.flatMap(checkListeners),
   ];
 }
 
@@ -78,6 +80,41 @@ function checkTraefik(
   const hint =
     "add one: hakube addons add metallb --metallb-addresses FIRST-LAST; or use its NodePorts";
   return [warningAt(traefik.path, "no-load-balancer", message, hint)];
+}
+
+/** The defaults of `ports` in Traefik's chart, as far as its service exposes them. */
+const traefikPorts: Readonly<Record<string, object>> = {
+  web: { port: 8000, exposedPort: 80 },
+  websecure: { port: 8443, exposedPort: 443 },
+};
+
+/** Traefik's chart does not render if a listener names a port of the service instead of one of the pods. */
+function checkListeners(one: ReadAddon): Finding[] {
+  if (one.addon.kind !== "chart" || !isProject(one, /^traefik$|\/traefik-\d/)) return [];
+  const { values } = one.addon;
+  const keysAt = (...path: string[]): string[] => {
+    const value = valueAt(values, path);
+    return isObject(value) ? Object.keys(value) : [];
+  };
+  const setting = (name: string, key: string): unknown =>
+    valueAt(values, ["ports", name, key]) ?? valueAt(traefikPorts, [name, key]);
+  const names = [...Object.keys(traefikPorts), ...keysAt("ports")];
+  return keysAt("gateway", "listeners").flatMap((listener) => {
+    const path = ["gateway", "listeners", listener, "port"];
+    const port = valueAt(values, path);
+    if (port === undefined || names.some((name) => setting(name, "port") === port)) return [];
+    const meant = names.find((name) => setting(name, "exposedPort") === port);
+    const podPort = meant && setting(meant, "port");
+    if (typeof podPort !== "number") return [];
+    const message = `Traefik's chart refuses the listener ${
+      quote(listener)
+    }, because ${port} is a port of the service, not of the pods`;
+    // With its quotes, the key is valid in JSON and in YAML.
+    const hint = `clients still connect to ${port} if you write "port": ${podPort}`;
+    return [
+      warningAt([...one.path.slice(0, -1), "values", ...path], "listener-port", message, hint),
+    ];
+  });
 }
 
 function isProject({ addon: { name, source }, objects }: ReadAddon, project: RegExp): boolean {
