@@ -1,50 +1,30 @@
 import assert from "node:assert/strict";
-import { parse } from "jsonc-parser";
+import { parse } from "yaml";
 import { findCodeBlocks } from "../../scripts/command_lines/code_blocks.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { type HakubeEvent, HakubeProcess } from "../e2e/hakube_process.ts";
-import { gateway, inNetwork, labDefinition, labProgram } from "../e2e/lab.ts";
+import { gateway, inNetwork } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
-import { AddonFiles } from "../operations/addon_files.ts";
 import { measureSeconds } from "../operations/running_cluster.ts";
 import { presetsName } from "./bench_goals.ts";
 import type { Measurement, Samples } from "./measure.ts";
-
-/** See {@link benchAddons}. */
-export const presetsVariable = "HAKUBE_BENCH_PRESETS";
+import { PresetMirror, presetsDirectory } from "./preset_mirror.ts";
 
 const machines = ["m0", "w0", "w1"];
 const network = gateway.replace(/\d+$/, "");
 const apply = ["apply", "--render", "--yes", "--accept-new-host-keys"];
 
-const registry = `${gateway}:5100`;
-
 const guide = await Deno.readTextFile(new URL("../../docs/addons.md", import.meta.url));
 const [addPresets = "", application = "", commands = ""] = findCodeBlocks(guide)
   .map(({ lines }) => lines.join("\n").replaceAll("10.20.0.", network));
 
-async function define(admin: Administrator, files: AddonFiles): Promise<void> {
+async function define(admin: Administrator, mirror: PresetMirror): Promise<void> {
   await expectSuccess(admin.hakube(...addPresets.trim().split(" ").slice(1)));
   await Deno.writeTextFile(`${admin.directory}/web.yaml`, application);
   const { addons } = parse(await Deno.readTextFile(admin.definitionFile));
-  const base = await labDefinition(admin.key, machines) as {
-    mirrors: { manifests: object; images: object };
-  };
-  const manifests: Record<string, object> = { ...base.mirrors.manifests };
-  for (const { name, chart, manifest } of addons) {
-    if ((chart ?? manifest).url !== undefined) manifests[name] = await files.pinned(name);
-  }
-  const url = `http://${registry}`;
-  const images = { "docker.io": url, "quay.io": url, "registry.k8s.io": url };
-  await admin.define({
-    ...base,
+  await admin.redefine({
     addons: [...addons, { name: "web", manifest: "./web.yaml" }],
-    mirrors: {
-      ...base.mirrors,
-      manifests,
-      images: { ...base.mirrors.images, ...images },
-      helmReleases: await files.helmReleases(),
-    },
+    mirrors: await mirror.mirrorsFor(addons),
   });
 }
 
@@ -85,32 +65,15 @@ async function applyAgain(admin: Administrator): Promise<number> {
   return seconds;
 }
 
-/** Serves the storage of a registry in the lab's network. */
-async function serveImages(storage: string, directory: string): Promise<Deno.ChildProcess> {
-  const settings = {
-    version: "0.1",
-    storage: { filesystem: { rootdirectory: storage } },
-    http: { addr: registry },
-  };
-  await Deno.writeTextFile(`${directory}/registry.yml`, JSON.stringify(settings));
-  const args = ["net", "docker-registry", "serve", `${directory}/registry.yml`];
-  return new Deno.Command(labProgram, { args, stdout: "null", stderr: "null" }).spawn();
-}
-
 /**
  * Follows the guide in docs/addons.md on three machines in the lab, and measures what the presets add to the
- * installation. The lab does not build their programs, so `HAKUBE_BENCH_PRESETS` names a directory with:
- *
- * - `files/`: the files that `hakube images` lists for the presets, named like their add-ons
- * - `registry/`: the storage of a docker-registry with their images, that of the guide, and the lab's
+ * installation. preset_mirror.ts says what it needs.
  */
 export async function benchAddons(): Promise<Samples> {
-  const directory = Deno.env.get(presetsVariable);
-  assert.ok(directory, `set ${presetsVariable}, as tests/bench/addons_bench.ts describes it`);
+  const directory = presetsDirectory();
   await using admin = await Administrator.withFreshMachines(machines);
-  await using files = await AddonFiles.serve(`${directory}/files`);
-  await using _images = await serveImages(`${directory}/registry`, admin.directory);
-  await define(admin, files);
+  await using mirror = await PresetMirror.serve(directory, admin.directory);
+  await define(admin, mirror);
   const [whole, presets] = await install(admin);
   await useCluster(admin);
   const only = (wall: number): Measurement[] => [{ wall, cpu: NaN, megabytes: NaN }];

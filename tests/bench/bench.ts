@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { writeSection } from "../lab_runs/page_sections.ts";
-import { benchAddons, presetsVariable } from "./addons_bench.ts";
+import { benchAddons } from "./addons_bench.ts";
+import { presetsVariable } from "./preset_mirror.ts";
 import { benchGoals, type BenchPart } from "./bench_goals.ts";
 import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
