@@ -4,7 +4,7 @@ import { dirname } from "node:path/posix";
 export type TestSet = "quick" | "rest" | "all";
 
 /** Tests that need a cluster, machines or much time. CONTRIBUTING.md lists their commands. */
-const separateTests = /^tests\/(demo|e2e|infra|machines|package|vm)\//;
+const separateTests = /^tests\/(demo|e2e|infra|machines|package|renovate|vm)\//;
 
 /** The tests with real programs that are part of the quick set. They log in to a real SSH server. */
 const quickIntegrationTests: readonly string[] = [
