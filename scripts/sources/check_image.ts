@@ -30,7 +30,11 @@ export async function checkImage(check: ImageCheck, login?: string): Promise<voi
   }
 }
 
-function serversFor({ mirror }: ImageCheck, login: string | undefined): Servers {
+/** The client of `hakube pack`, with the login for one server. */
+export function serversFor(
+  { mirror }: Pick<ImageCheck, "mirror">,
+  login: string | undefined,
+): Servers {
   const [user = "", ...rest] = login?.split(":") ?? [];
   const file = mirror?.credentialsFile;
   return new Servers({

@@ -1,9 +1,10 @@
 import { mapLimit } from "../../src/concurrency.ts";
-import { checkImage } from "./check_image.ts";
+import { checkImage, serversFor } from "./check_image.ts";
 import { checkKey } from "./check_key.ts";
 import { checkPackages } from "./check_packages.ts";
 import { readVerified, reason, Server, SourceError } from "./server.ts";
 import type { SourceCheck } from "./source_checks.ts";
+import { downloadPinned } from "../../src/download/addon_file.ts";
 
 /** What is wrong with a source. A note does not keep a cluster from being installed. */
 export interface SourceFinding {
@@ -34,7 +35,9 @@ async function runCheck(check: SourceCheck, login: string | undefined): Promise<
   switch (check.kind) {
     case "file":
       if (check.sha256 === undefined) return [problem(`${check.url}: its SHA-256 is not known`)];
-      await readVerified(server, check.url, check.sha256);
+      if (check.lookup) {
+        await downloadPinned({ ...check, sha256: check.sha256 }, serversFor(check, login));
+      } else await readVerified(server, check.url, check.sha256);
       return [];
     case "image":
       await checkImage(check, login);

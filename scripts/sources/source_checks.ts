@@ -28,6 +28,7 @@ interface Located {
 
 export interface FileCheck extends Located {
   readonly kind: "file";
+  readonly lookup?: Download["lookup"];
   /** undefined if hakube has no checksum for this architecture. */
   readonly sha256: string | undefined;
 }
@@ -78,8 +79,10 @@ export function sourceChecks(
 }
 
 function fileChecks(files: readonly Download[], wanted: Architecture): FileCheck[] {
-  return files.flatMap(({ what, architecture, url, mirror, sha256 }): FileCheck[] => {
-    if ((architecture ?? wanted) === wanted) return [{ kind: "file", url, mirror, sha256 }];
+  return files.flatMap(({ what, architecture, url, mirror, sha256, lookup }): FileCheck[] => {
+    if ((architecture ?? wanted) === wanted) {
+      return [{ kind: "file", url, mirror, sha256, ...lookup && { lookup } }];
+    }
     if (files.some((other) => other.what === what && other.architecture === wanted)) return [];
     // The plan leaves out an archive without a checksum.
     const missing = url.replace(/\w+(?=\.tar\.gz$)/, wanted);

@@ -19,6 +19,7 @@ export const needs = {
   dnf: program("dnf", "dnf"),
   fish: program("fish", "fish"),
   "apt-get": program("apt-get", "apt"),
+  "docker-registry": program("docker-registry", "docker-registry"),
   firewalld: program("firewalld", "firewalld"),
   gcc: program("gcc", "gcc"),
   git: program("git", "git"),
@@ -107,6 +108,14 @@ const apiServer = [
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/compatibility/tasks_test.ts": ["git"],
   "tests/integration/addon_charts_test.ts": [...apiServer, "micromamba"],
+  "tests/integration/addon_downloads_test.ts": [
+    ...node,
+    "curl",
+    "docker-registry",
+    "kubectl",
+    "micromamba",
+    "openssl",
+  ],
   "tests/integration/addon_errors_test.ts": [...node],
   "tests/integration/addon_manifests_test.ts": [...apiServer, "curl", "socat"],
   "tests/integration/addon_property_test.ts": [...apiServer, "micromamba"],

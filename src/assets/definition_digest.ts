@@ -39,6 +39,7 @@ export function definitionDigest(definition: ClusterDefinition): string {
     hookText: () => undefined,
     fileText: () => undefined,
     localChart: () => ({}),
+    manifestDirectory: () => undefined,
     localPath: (path) => path,
   });
   const written = writtenDefinition({ ...definition, ignorePreflight: [] });
@@ -86,12 +87,16 @@ function fileTexts(
     ...mirrorCAs,
     ...apiServerFiles.map(({ flag, text }) => [`apiServerFiles.${flag}`, text]),
     ["snapshots", snapshots?.s3.ca],
-    ...addons.map(({ name, source }) => [`addons.${name}`, localContent(source)]),
+    ...addons.flatMap(({ name, source, access, valuesFiles }) => [
+      [`addons.${name}`, localContent(source)],
+      [`addons.${name}.ca`, access?.ca],
+      ...valuesFiles.map(({ text }, index) => [`addons.${name}.values.${index}`, text]),
+    ]),
   ]);
 }
 
 function localContent(source: AddonSource): unknown {
   if (source.from === "manifest-file") return source.text;
-  if (source.from !== "chart-files") return undefined;
+  if (!("files" in source)) return undefined;
   return [...source.files].map(([path, bytes]) => [path, sha256(bytes)]);
 }

@@ -1,9 +1,10 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
-import { archivePath } from "../definition/cluster_definition.ts";
+import { archivePath, type ManifestFiles } from "../definition/cluster_definition.ts";
 import type { LocalChart } from "../definition/definition_facts.ts";
 import type { Files } from "../ports.ts";
 import { isInside, type Manifest, readManifest, sharedScripts } from "./manifest.ts";
+import { addonFileNames } from "./scripts/addon_files.ts";
 
 /**
  * The assets have a copy of each hook and of each add-on. With these copies, a backup or a login does not depend on
@@ -33,27 +34,41 @@ export class RenderedInputs {
     return undefined;
   }
 
-  async manifestOf(addon: string): Promise<string | undefined> {
-    const [, path] = this.#pathsOf(addon).find(([name]) => name === "manifest.yaml") ?? [];
+  async textOf(addon: string, file: string): Promise<string | undefined> {
+    const [, path] = this.#pathsOf(addon).find(([name]) => name === file) ?? [];
     return path === undefined ? undefined : await this.#text(path);
   }
 
   async chartOf(addon: string): Promise<LocalChart | undefined> {
+    const files = await this.#filesOf(addon, "chart");
+    // The digest of a definition depends on the order in which a chart is read: one level after another.
+    const key = (path: string): string =>
+      `${String(path.split("/").length).padStart(4)}${path.replaceAll("/", "\0")}`;
+    files.sort(([one], [other]) => key(one) < key(other) ? -1 : 1);
+    return files.length === 0 ? undefined : { files: new Map(files) };
+  }
+
+  async manifestFilesOf(addon: string): Promise<ManifestFiles | undefined> {
+    const files = (await this.#filesOf(addon, "manifest")).sort(([one], [other]) =>
+      one < other ? -1 : 1
+    );
+    const kustomization = (await this.textOf(addon, addonFileNames.kustomization))?.slice(0, -1);
+    return files.length === 0 ? undefined : { files: new Map(files), kustomization };
+  }
+
+  /** The files below a directory of an add-on, or the archive that stands in its place. */
+  async #filesOf(addon: string, directory: string): Promise<[path: string, bytes: Uint8Array][]> {
     const files: [string, Uint8Array][] = [];
     for (const [name, path] of this.#pathsOf(addon)) {
-      const [isChart, encoded, inside] = /^(base64\/)?chart(?:\.tgz|\/(.+))$/.exec(name) ?? [];
-      if (isChart === undefined) continue;
+      const [, encoded, top, inside] = /^(base64\/)?(\w+)(?:\.tgz|\/(.+))$/.exec(name) ?? [];
+      if (top !== directory) continue;
       const bytes = await this.files.read(join(this.directory, path)) ?? new Uint8Array();
       files.push([
         inside ?? archivePath,
         encoded ? Buffer.from(Buffer.from(bytes).toString(), "base64") : bytes,
       ]);
     }
-    // The digest of a definition depends on the order in which a chart is read: one level after another.
-    const key = (path: string): string =>
-      `${String(path.split("/").length).padStart(4)}${path.replaceAll("/", "\0")}`;
-    files.sort(([one], [other]) => key(one) < key(other) ? -1 : 1);
-    return files.length === 0 ? undefined : { files: new Map(files) };
+    return files;
   }
 
   /** The files of an add-on: their names in its directory, and their paths in the assets. */

@@ -48,6 +48,7 @@ import { assertJsonNames, selectedJsonNames } from "./output/json_names.ts";
 import { convertDocuments, type Terminal, withJsonNames } from "./output/terminal.ts";
 import { helpTopics } from "./reference/help_topics.ts";
 import { setDefaultDirectories, workingDirectories } from "./session/cluster_directories.ts";
+import { parseWords } from "./commands/about/complete.ts";
 
 /**
  * This folder is the command line. It parses arguments, prints and asks, and leaves decisions about a cluster to the
@@ -106,7 +107,7 @@ async function runCommand(
     });
   try {
     if (json) assertJsonNames(context.environment);
-    const words = await withDefaultDefinition(program, args, context);
+    const words = await withDefaultDefinition(program, withVersionValue(program, args), context);
     await program.parseAsync(words, { from: "user" });
     return code;
   } catch (error) {
@@ -119,6 +120,15 @@ async function runCommand(
     if (json) reportError(new UsageError("no command was given"), terminal, { json });
     return exitCodes.usage;
   }
+}
+
+/** commander takes `--version` for that of hakube wherever it stands, but leaves `--version=V` to the command. */
+function withVersionValue(program: CommandUnknownOpts, args: readonly string[]): readonly string[] {
+  const index = args.indexOf("--version");
+  if (index < 0) return args;
+  const { command } = parseWords(program, [...args.slice(0, index), ""]);
+  const takesValue = command.options.some(({ long, required }) => long === "--version" && required);
+  return takesValue ? args.toSpliced(index, 2, `--version=${args[index + 1] ?? ""}`) : args;
 }
 
 /** The cluster definition that the user named, if the command takes one. */

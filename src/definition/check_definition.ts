@@ -37,6 +37,7 @@ import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./
 import { whenApplied } from "./checks/when_applied.ts";
 import { checkAddonSources } from "./checks/check_addon_sources.ts";
 import { checkOldBooleans } from "./checks/check_old_booleans.ts";
+import { checkAddonDownloads } from "./checks/check_addon_downloads.ts";
 
 /** A valid definition and its warnings. */
 export interface CheckedDefinition {
@@ -169,6 +170,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkDirectories(draft),
     ...checkHooks(draft, facts),
     ...checkAddons(draft, facts),
+    ...checkAddonDownloads(draft, facts),
     ...checkEncoding(draft).map((error) => whenApplied(error, facts)),
     ...checkCloud(draft, facts),
     ...checkNetworkProvider(draft, facts),

@@ -195,8 +195,12 @@ export interface Addon {
   readonly kind: "chart" | "manifest";
   readonly source: AddonSource;
   readonly namespace: string;
-  /** Empty for a manifest. */
+  /** The CA and the login for the server of its source; undefined if it has neither. */
+  readonly access: Pick<Mirror, "ca" | "credentialsFile"> | undefined;
+  /** Those that are in the definition itself. Empty for a manifest. */
   readonly values: JsonObject;
+  /** In the order in which Helm merges them. */
+  readonly valuesFiles: readonly { readonly reference: string; readonly text: string }[];
   /** Path as written. `apply` reads it, `render` does not. */
   readonly secretFile: string | undefined;
   /** undefined: the definition does not say which images it needs. */
@@ -211,9 +215,27 @@ export interface Addon {
 
 export type AddonSource =
   | { readonly from: "url"; readonly url: string; readonly sha256: string }
+  | { readonly from: "repository"; readonly sha256: string } & NamedChart
+  | { readonly from: "manifest-files"; readonly reference: string } & ManifestFiles
   | { readonly from: "objects"; readonly objects: readonly JsonObject[] }
   | { readonly from: "manifest-file"; readonly reference: string; readonly text: string }
   | { readonly from: "chart-files"; readonly reference: string; readonly files: ChartFiles };
+
+/** A chart in a Helm repository or an OCI registry. */
+export interface NamedChart {
+  /** Without a slash at the end. */
+  readonly repository: string;
+  readonly name: string;
+  readonly version: string;
+}
+
+/** What kubectl reads from a directory. */
+export interface ManifestFiles {
+  /** By their path below a directory that has all of them, sorted. A kustomization can name files above its own. */
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The directory that kustomize builds, as such a path; undefined if the files are plain manifests. */
+  readonly kustomization: string | undefined;
+}
 
 /** The files of a chart's directory by their path in it, or an archive under the empty path. */
 export type ChartFiles = ReadonlyMap<string, Uint8Array>;

@@ -37,7 +37,7 @@ import { minorVersion } from "./version.ts";
 
 type CompletionFacts = Pick<
   DefinitionFacts,
-  "releases" | "hookText" | "fileText" | "localChart" | "localPath"
+  "releases" | "hookText" | "fileText" | "localChart" | "manifestDirectory" | "localPath"
 >;
 
 /** Applies the defaults to a definition that has passed all checks. */

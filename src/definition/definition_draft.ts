@@ -1,5 +1,6 @@
 import type { DefinitionInput, MirrorInput } from "./definition_schema.ts";
 import { type JsonPath, valueAt } from "./json_path.ts";
+import type { RemoteInput } from "./keys/addon_keys.ts";
 
 type Draft<T> = T extends string | number | boolean | null | undefined ? T
   : T extends readonly (infer Item)[] ? readonly (Draft<Item> | undefined)[]
@@ -70,5 +71,23 @@ export function draftMirrors({ mirrors = {} }: DefinitionDraft): LocatedMirror[]
   const groups = [[[], others], [["manifests"], manifests], [["images"], images]] as const;
   return groups.flatMap(([group, named]) =>
     Object.entries(named).map(([name, mirror]) => ({ path: ["mirrors", ...group, name], mirror }))
+  );
+}
+
+/** A chart or a manifest of a draft that is on a server, and its path. */
+export interface LocatedRemote {
+  readonly path: JsonPath;
+  readonly remote: Draft<RemoteInput>;
+}
+
+/** Returns the sources of all add-ons that a master downloads. */
+export function draftRemotes({ addons = [] }: DefinitionDraft): LocatedRemote[] {
+  return addons.flatMap((addon, index) =>
+    (["chart", "manifest"] as const).flatMap((key) => {
+      const remote = addon?.[key];
+      return typeof remote !== "object" || "length" in remote
+        ? []
+        : [{ path: ["addons", index, key], remote }];
+    })
   );
 }

@@ -1,4 +1,4 @@
-import type { ChartFiles, ClusterDefinition } from "./cluster_definition.ts";
+import type { ChartFiles, ClusterDefinition, ManifestFiles } from "./cluster_definition.ts";
 import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 import type { KnownReleases } from "./known_releases.ts";
@@ -40,6 +40,8 @@ export interface DefinitionFacts {
   fileText(reference: string): string | undefined;
   /** Returns a chart that `chartReferences` listed. */
   localChart(reference: string): LocalChart;
+  /** Returns a manifest that `manifestReferences` listed; undefined if it is no directory. */
+  manifestDirectory(reference: string): ManifestDirectory | undefined;
   /** Whether a hook or another file has no text because it is too large to read. */
   isTooLarge(reference: string): boolean;
   /**
@@ -59,6 +61,16 @@ export interface LocalChart {
   readonly hint?: string;
   /** Only with {@link DefinitionFacts.examinesAddons}. */
   readonly contents?: ChartContents;
+}
+
+/** A directory with manifests on this machine. It has either its content or a problem. */
+export interface ManifestDirectory {
+  readonly content?: ManifestFiles;
+  /** The directories in it that kubectl does not read, although they have manifests. */
+  readonly skipped?: readonly string[];
+  /** The end of the sentence `manifest "x" ...`. */
+  readonly problem?: string;
+  readonly hint?: string | undefined;
 }
 
 /** `nestedValues`: `values` is a document, and not a list of environment variables. */

@@ -1,16 +1,17 @@
 import type { ParsedDefinition } from "./parse_definition.ts";
 
 /**
- * Lists the CAs, manifests and files for API servers whose text {@link DefinitionFacts} must provide. Accepts any input and skips
+ * Lists the CAs, manifests, values and files for API servers whose text {@link DefinitionFacts} must provide. Accepts any input and skips
  * invalid references, which `checkDefinition` reports.
  */
 export function fileReferences({ value }: ParsedDefinition): string[] {
   const trusted = record(value)["trustedCAs"];
   return [
     ...(Array.isArray(trusted) ? trusted : []),
-    ...mirrorsIn(value).map((mirror) => mirror["ca"]),
+    ...serversIn(value).map((mirror) => mirror["ca"]),
     s3In(value)["ca"],
     ...addonsIn(value).map((addon) => addon["manifest"]),
+    ...addonsIn(value).flatMap((addon) => addon["values"]),
     ...Object.values(record(record(value)["apiServerFiles"])),
   ].filter(isReference);
 }
@@ -20,10 +21,15 @@ export function chartReferences({ value }: ParsedDefinition): string[] {
   return addonsIn(value).map((addon) => addon["chart"]).filter(isReference);
 }
 
+/** Lists the paths of manifests, which can be files or directories. */
+export function manifestReferences({ value }: ParsedDefinition): string[] {
+  return addonsIn(value).map((addon) => addon["manifest"]).filter(isReference);
+}
+
 /** Lists the files with secrets, which only `hakube install` reads: credentials, the cloud configuration, and those of add-ons. */
 export function secretFileReferences({ value }: ParsedDefinition): string[] {
   return [
-    ...mirrorsIn(value).map((mirror) => mirror["credentialsFile"]),
+    ...serversIn(value).map((mirror) => mirror["credentialsFile"]),
     s3In(value)["credentialsFile"],
     record(record(value)["hooks"])["cloudProviderConfig"],
     ...addonsIn(value).map((addon) => addon["secretFile"]),
@@ -35,9 +41,12 @@ export function addonSecretReferences({ value }: ParsedDefinition): string[] {
   return addonsIn(value).map((addon) => addon["secretFile"]).filter(isReference);
 }
 
-function mirrorsIn(value: unknown): Record<string, unknown>[] {
+function serversIn(value: unknown): Record<string, unknown>[] {
   const { manifests, images, ...others } = record(record(value)["mirrors"]);
-  return [others, record(manifests), record(images)].flatMap(Object.values).map(record);
+  return [
+    ...[others, record(manifests), record(images)].flatMap(Object.values),
+    ...addonsIn(value).map((addon) => addon["chart"] ?? addon["manifest"]),
+  ].map(record);
 }
 
 function addonsIn(value: unknown): Record<string, unknown>[] {

@@ -43,7 +43,9 @@ export function schemaFindings(issue: Issue, value: unknown): Finding[] {
   const input = valueAt(value, path);
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.slice(0, maxProblems).map((key) => unknownKeyFinding([...path, key]));
+      return issue.keys.slice(0, maxProblems).map((key) =>
+        unknownKeyFinding([...path, key], value)
+      );
     case "invalid_key":
       return [formatFinding([...path], issueFormat(issue.issues[0]), path.at(-1), errorAtKey)];
     case "invalid_format":
@@ -78,7 +80,8 @@ function formatFinding(
   const text = String(input);
   const secret = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
   const message = `${subject} ${quote(secret ? `${secret}...` : text)} is not ${expected}`;
-  return makeFinding(path, formatName, message, format && formatHint(text, format));
+  const hint = pinHint(path) ?? (format && formatHint(text, format));
+  return makeFinding(path, format?.rule ?? formatName, message, hint);
 }
 
 /** Names the cause. What is hard to see comes first. */
@@ -99,12 +102,18 @@ export function typeFinding(path: JsonPath, expected: string, input: unknown): F
   if (input === undefined) {
     const hint = path.length === 1 && path[0] === "masterLoadBalancerAddress"
       ? addressHint
-      : `add ${quote(path.at(-1))} (${expected})`;
+      : pinHint(path) ?? `add ${quote(path.at(-1))} (${expected})`;
     return errorAt(path, "missing-key", `${label} is missing`, hint);
   }
-  const hint = quotesHint(path, expected, input) ?? listHint(expected, input) ??
+  const hint = pinHint(path) ?? quotesHint(path, expected, input) ?? listHint(expected, input) ??
     commaHint(path, expected, input) ?? keysHint(path, expected, input);
   return mustBe(path, "wrong-type", expected, input, hint);
+}
+
+function pinHint(path: JsonPath): string | undefined {
+  return path[0] === "addons" && path[3] === "sha256"
+    ? "to fill it in, run: hakube addons pin DEFINITION"
+    : undefined;
 }
 
 /** Reports a value as the user typed it: `1.30`, and not `1.3`. */
@@ -191,7 +200,7 @@ function quotesHint(path: JsonPath, expected: string, input: unknown): string | 
   const isPlain = typeof input === "number" || typeof input === "boolean";
   if (!isPlain || expected !== typeNames["string"]) return undefined;
   // In YAML, 1.36 is a number.
-  return /Version$/.test(String(path.at(-1)))
+  return /[vV]ersion$/.test(String(path.at(-1)))
     ? 'write all three parts in double quotes, such as "1.2.3"'
     : putInQuotes;
 }

@@ -9,6 +9,8 @@ export interface TextFormat {
   readonly pattern: RegExp;
   /** Completes the sentence `sshHost "x" is not ...`. */
   readonly expected: string;
+  /** The name of the rule in problems, if it is not that of the format. */
+  readonly rule?: string;
   /** Hints for common mistakes. The first matching pattern wins. */
   readonly advice?: readonly (readonly [RegExp, string | ((text: string) => string)])[];
 }
@@ -105,6 +107,14 @@ const addressAdvice = [
   [/^(?=.*[A-Za-z])[A-Za-z0-9.-]+$/, "write the IP address here, and put the name into sshHost"],
 ] as const;
 
+const loginAdvice = [
+  /^[a-z0-9+.-]+:\/\/[^/]*@/i,
+  "put user name and password into credentialsFile",
+] as const;
+
+/** A character in the path or the query of a URL. Brackets and braces are missing, because curl expands them. */
+const urlCharacter = "(?:[A-Za-z0-9._~:+=&,;@-]|%[0-9A-Fa-f]{2})";
+
 /** Formats for the keys that describe a site: mirrors, proxy, network interface and S3. */
 const siteTextFormats = {
   "manifest-name": {
@@ -126,12 +136,28 @@ const siteTextFormats = {
     pattern: new RegExp(`^https?://${urlHost}(?::${port})?(?:/[A-Za-z0-9._~:+-]+)*/?$`),
     expected: "an http or https URL",
     advice: [
-      [/^[a-z0-9+.-]+:\/\/[^/]*@/i, "put user name and password into credentialsFile"],
+      loginAdvice,
       bracketsAdvice,
       [/[?#]/, "remove the query and the fragment"],
       portAdvice,
       [/^(?!https?:\/\/)/, "start it with http:// or https://"],
       [/[^A-Za-z0-9._~:+\/-]/, "use only letters, digits and . _ ~ : + - /"],
+    ],
+  },
+  "file-url": {
+    pattern: new RegExp(
+      `^https?://${urlHost}(?::${port})?(?:/${urlCharacter}+)*/?(?:\\?(?:${urlCharacter}|/)+)?$`,
+    ),
+    expected: "an http or https URL",
+    rule: "url",
+    advice: [
+      loginAdvice,
+      [/^oci:/, 'for a chart in a registry, write "repository", "name" and "version" instead'],
+      bracketsAdvice,
+      [/#/, 'remove "#" and what follows it'],
+      portAdvice,
+      [/^(?!https?:\/\/)/, "start it with http:// or https://"],
+      [/[^\w.~:+=&,;@/?-]/, 'write special characters with "%" and two digits, such as %20'],
     ],
   },
   "proxy-url": {
@@ -189,6 +215,29 @@ const addonTextFormats = {
     pattern: new RegExp(`^(?=.{1,53}$)${label}$`),
     expected: 'a name of at most 53 lowercase letters, digits and "-"',
     advice: [lowercaseAdvice, underscoreAdvice],
+  },
+  "chart-repository": {
+    pattern: new RegExp(
+      `^(?:https?://${urlHost}(?::${port})?(?:/${urlCharacter}+)*` +
+        `|oci://(?=[^/]*[.:])(?!.*[A-Z])${host}(?::${port})?(?:/[a-z0-9][a-z0-9._-]*)*)/?$`,
+    ),
+    expected: "the address of a Helm repository, with https:// or oci://",
+    advice: [
+      loginAdvice,
+      [/^[\w/-]+$/, 'write the URL that "helm repo add" gets, not the short name'],
+      [/^oci:\/\/.*\/.*[:@]/, 'remove the name and the tag: they belong into "name" and "version"'],
+      [/[?#]/, "remove the query and the fragment"],
+    ],
+  },
+  "chart-name": {
+    pattern: /^[A-Za-z0-9][A-Za-z0-9._-]{0,249}$/,
+    expected: "the name of a chart",
+    advice: [[/\//, 'write only the part after the last "/"']],
+  },
+  "chart-version": {
+    pattern: /^(?=.{1,128}$)v?\d+\.\d+\.\d+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?$/,
+    expected: 'an exact version such as "1.4.0"',
+    advice: [[/^/, 'write all three numbers: a range or "latest" cannot have a checksum']],
   },
   "namespace": {
     pattern: new RegExp(`^${label}$`),

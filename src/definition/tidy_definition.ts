@@ -23,7 +23,8 @@ export function tidyDefinition(value: unknown): unknown {
 /** Whether a key without a value means the same as no key. */
 export function canBeEmpty(schema: z.core.$ZodType | undefined): boolean {
   return schema instanceof z.ZodOptional &&
-    ["array", "object", "record"].includes(schema.unwrap()._zod.def.type);
+    (["array", "object"].includes(schema.unwrap()._zod.def.type) ||
+      formsOf(schema)[0] instanceof z.ZodRecord);
 }
 
 function tidy(value: unknown, schema: z.core.$ZodType | undefined): unknown {

@@ -1,15 +1,17 @@
 import { isIpv6 } from "./address.ts";
 import { errorAtKey, type Finding } from "./finding.ts";
-import type { JsonPath } from "./json_path.ts";
+import { type JsonPath, valueAt } from "./json_path.ts";
 import { keysAt } from "./keys/schema_at.ts";
 import { oddCharacterHint, spaceHint } from "./odd_characters.ts";
 import { listAlternatives, quote } from "../text.ts";
 import { closestMatch, didYouMean } from "./suggest.ts";
+import { addonKeyHint } from "./addons/source_hints.ts";
 
-/** Reports an unknown key, and names the key that was meant. */
-export function unknownKeyFinding(path: JsonPath): Finding {
+/** Reports an unknown key, and names the key that was meant. @param value the whole definition */
+export function unknownKeyFinding(path: JsonPath, value: unknown): Finding {
   const key = String(path.at(-1));
-  const hint = unknownKeyHint(path, key);
+  const ofAddon = path[0] === "addons" && addonKeyHint(key, valueAt(value, path.slice(0, 2)));
+  const hint = ofAddon || unknownKeyHint(path, key);
   const finding = errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, hint);
   if (path.length > 1 || closestMatch(key, keysAt([])) !== undefined) return finding;
   const rename = `if it only holds anchors, name it ${quote(`x-${key.replace(/^\W+/, "")}`)}`;
@@ -41,7 +43,7 @@ const otherNodeNames: typeof otherNames = {
 function unknownKeyHint(path: JsonPath, key: string): string {
   const parent = path.slice(0, -1);
   const siblings = keysAt(parent);
-  const special = mirrorHint(path, key) ?? chartHint(path, key) ?? spaceHint(key) ??
+  const special = mirrorHint(path, key) ?? spaceHint(key) ??
     oddCharacterHint(key);
   if (special !== undefined) return special;
   // YAML reads `fd00::` as the key `fd00:`.
@@ -65,14 +67,6 @@ function keyPlaces(key: string, parent: JsonPath): string[] {
   if (parent.length > 0) return [];
   return keysAt([]).filter((outer) => keysAt([outer]).includes(key))
     .map((outer) => `into ${quote(outer)}`);
-}
-
-/** Other tools name a chart by its repository, its name and its version. */
-function chartHint([top, , source]: JsonPath, key: string): string | undefined {
-  if (top !== "addons" || source === "manifest") return undefined;
-  if (!/^(repo(sitory)?(url)?|(chart)?(name|version)|chart)$/i.test(key)) return undefined;
-  return 'a chart needs "url" and "sha256": take "urls" and "digest" of its version from the ' +
-    "repository's index.yaml";
 }
 
 function mirrorHint([top, mirror]: JsonPath, key: string): string | undefined {

@@ -6,7 +6,7 @@ import { checksumError, DownloadError, unusableError } from "./download_error.ts
 import type { Servers, Source } from "./servers.ts";
 
 export const ociIndex = "application/vnd.oci.image.index.v1+json";
-const ociManifest = "application/vnd.oci.image.manifest.v1+json";
+export const ociManifest = "application/vnd.oci.image.manifest.v1+json";
 const mediaTypes = [
   ociIndex,
   ociManifest,

@@ -87,11 +87,18 @@ export class Servers {
     this.#options = options;
   }
 
-  /** Downloads a small file. */
-  read(source: Source, headers: RequestHeaders = {}): Promise<Answer> {
+  /** Downloads a file into memory. */
+  read(
+    source: Source,
+    headers: RequestHeaders = {},
+    maxBytes: number = maxSmallBytes,
+  ): Promise<Answer> {
     return this.retry(async () => {
       using response = await this.open(source, headers);
-      return { content: await readSmall(source.url, response), headers: response.headers };
+      return {
+        content: await readSmall(source.url, response, maxBytes),
+        headers: response.headers,
+      };
     });
   }
 
@@ -273,7 +280,7 @@ export class Servers {
 }
 
 function tokenKey({ mirror }: Source, { origin, pathname }: URL): string {
-  const repository = pathname.replace(/\/(manifests|blobs)\/[^/]*$/, "");
+  const repository = pathname.replace(/\/(manifests|blobs|tags)\/[^/]*$/, "");
   return `${mirror?.credentialsFile} ${origin}${repository}`;
 }
 
@@ -291,13 +298,17 @@ async function* explained(url: string, body: HttpResponse["body"]): AsyncGenerat
   }
 }
 
-async function readSmall(url: string, { body }: Pick<HttpResponse, "body">): Promise<Uint8Array> {
+async function readSmall(
+  url: string,
+  { body }: Pick<HttpResponse, "body">,
+  maxBytes: number = maxSmallBytes,
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {
     chunks.push(chunk.slice());
     size += chunk.length;
-    if (size > maxSmallBytes) throw unusableError(url, `it has more than ${maxSmallBytes} bytes`);
+    if (size > maxBytes) throw unusableError(url, `it has more than ${maxBytes} bytes`);
   }
   return Buffer.concat(chunks);
 }

@@ -12,6 +12,7 @@ import { repositoryParts } from "./packages/cluster_packages.ts";
 import { distributionParts, type PackedSuite } from "./packages/distribution_packages.ts";
 import { keyParts } from "./packages/signing_keys.ts";
 import { listedPart, type Part, pathOf } from "./parts.ts";
+import { findArchive } from "../download/charts.ts";
 
 /** The nodes that a pack is for. */
 export interface PackScope {
@@ -43,7 +44,7 @@ export async function findContents(
     if (systems.some((system) => system.packageManager === packageManager)) continue;
     context.warn(`the pack does not include packages for the nodes with ${packageManager}`);
   }
-  const parts = fileParts(sources.files, scope, context);
+  const parts = await fileParts(sources.files, scope, context);
   const suites: PackedSuite[] = [];
   try {
     context.say("reading the lists of packages");
@@ -62,24 +63,24 @@ export async function findContents(
   }
 }
 
-function fileParts(
+async function fileParts(
   files: readonly Download[],
   { architectures }: PackScope,
-  { warn }: PackContext,
-): Part[] {
+  { warn, servers }: PackContext,
+): Promise<Part[]> {
   for (const [what, versions] of Map.groupBy(files, ({ what }) => what)) {
     for (const wanted of architectures) {
       if (versions.some(({ architecture = wanted }) => architecture === wanted)) continue;
       warn(`the pack does not include ${what} for ${wanted}: the definition has no sha256 for it`);
     }
   }
-  return files
-    .filter(({ architecture }) =>
-      architecture === undefined || architectures.includes(architecture)
-    )
-    .map(({ url, mirror, origin, sha256 }) =>
-      listedPart({ url, mirror, path: pathOf(origin) }, `sha256:${sha256}`)
-    );
+  const parts: Part[] = [];
+  for (const { architecture, url, mirror, origin, packedAs = origin, lookup, sha256 } of files) {
+    if (architecture !== undefined && !architectures.includes(architecture)) continue;
+    const source = lookup ? (await findArchive(lookup, servers)).source : { url, mirror };
+    parts.push(listedPart({ ...source, path: pathOf(packedAs) }, `sha256:${sha256}`));
+  }
+  return parts;
 }
 
 async function packageParts(

@@ -1,5 +1,6 @@
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
 import { downloadMirrors } from "./site/mirror_access.ts";
+import { addonAccess } from "./addons/addon_downloads.ts";
 
 /** A file of the user with a secret. */
 export interface SecretFile {
@@ -7,8 +8,10 @@ export interface SecretFile {
   readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile" | "sshLoginKey";
   /** Its path, as the definition has it. */
   readonly reference: string;
-  /** The name of the add-on, for a `secretFile`. */
+  /** The name of the add-on, if only that needs the file. */
   readonly addon?: string;
+  /** No node gets it, and no download needs it. */
+  readonly isUnused?: boolean;
 }
 
 /** The one list of the secret files that a definition names. hakube copies none of them, and masks what it sends. */
@@ -24,9 +27,20 @@ export function secretFiles(definition: ClusterDefinition): SecretFile[] {
   return [
     ...named("credentialsFile", servers.map((server) => server?.credentialsFile)),
     ...named("cloudProviderConfig", [hooks.cloudProviderConfig]),
-    ...addons.flatMap(({ name, secretFile }) =>
-      named("secretFile", [secretFile]).map((file) => ({ ...file, addon: name }))
-    ),
-    ...named("sshLoginKey", allNodes(definition).map(({ ssh }) => ssh.loginKey)),
+    ...addons.flatMap((addon) => {
+      // A mirror or a pack takes the place of the add-on's server.
+      const isUnused = addonAccess(definition, addon) === undefined;
+      return [
+        ...named("secretFile", [addon.secretFile]),
+        ...named("credentialsFile", [addon.access?.credentialsFile]).map((file) => ({
+          ...file,
+          isUnused,
+        })),
+      ].map((file) => ({ ...file, addon: addon.name }));
+    }),
+    ...named("sshLoginKey", allNodes(definition).map(({ ssh }) => ssh.loginKey)).map((file) => ({
+      ...file,
+      isUnused: true,
+    })),
   ];
 }

@@ -13,11 +13,12 @@ import {
   listSources,
   type NodeMeasurement,
 } from "./measurements.ts";
-import { fetchRequest } from "./node_downloads.ts";
+import { fetchRequest, hasLoginFor } from "./node_downloads.ts";
 import { NodeHttp } from "./node_http.ts";
 import type { CheckId } from "./preflight_checks.ts";
 import type { MachineFacts, PreflightSession } from "./preflight_protocol.ts";
 import { listRepositories } from "./repositories.ts";
+import { measureCharts } from "./chart_sources.ts";
 
 export interface MeasureOptions extends RepositoryOptions {
   /** Ignored checks are not measured if that takes time. */
@@ -44,7 +45,7 @@ export async function measureNode(
     : await timeEtcdDisk(session, facts);
   // The masters may not serve their pack yet.
   const downloads = ignored.has("sources") || definition.pack !== undefined
-    ? { sources: [], repositories: [], imageProblems: [] }
+    ? { sources: [], repositories: [], imageProblems: [], chartProblems: [] }
     : await measureDownloads(node, session, facts, options);
   const { host } = definition.masterLoadBalancerAddress;
   return {
@@ -108,9 +109,9 @@ async function measureDownloads(
   session: PreflightSession,
   facts: MachineFacts,
   options: MeasureOptions,
-): Promise<Pick<NodeMeasurement, "sources" | "repositories" | "imageProblems">> {
+): Promise<Pick<NodeMeasurement, "sources" | "repositories" | "imageProblems" | "chartProblems">> {
   const { definition } = options;
-  const wanted = listSources(definition, node, facts);
+  const wanted = listSources(definition, node, facts).filter((one) => hasLoginFor(one, options));
   const { fetch } = await session.ask("fetch", ...fetchRequest(wanted, options));
   const sources = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
   const available = sources.flatMap(({ source, result }) =>
@@ -124,8 +125,10 @@ async function measureDownloads(
     ...options,
     looksAhead,
   });
-  const imageProblems = fetch === null
-    ? []
-    : await measureImages(node, facts, new NodeHttp(session, definition), options);
-  return { sources, repositories, imageProblems };
+  const http = new NodeHttp(session, definition);
+  const [imageProblems, chartProblems] = fetch === null ? [[], []] : await Promise.all([
+    measureImages(node, facts, http, options),
+    node.role === "master" ? measureCharts(http, options) : [],
+  ]);
+  return { sources, repositories, imageProblems, chartProblems };
 }

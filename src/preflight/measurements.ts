@@ -16,6 +16,7 @@ import type { DownloadTarget } from "./node_downloads.ts";
 import { type CheckId, NodeFindings } from "./preflight_checks.ts";
 import type { FetchResult, MachineFacts, ProbeResult } from "./preflight_protocol.ts";
 import { listRepositories, type SystemFacts } from "./repositories.ts";
+import type { DownloadError } from "../download/download_error.ts";
 
 /** A node's clock compared with the clock of this machine. */
 export interface ClockReading {
@@ -44,6 +45,7 @@ export interface NodeMeasurement {
   }[];
   readonly repositories: readonly RepositoryMeasurement[];
   readonly imageProblems: readonly ImageProblem[];
+  readonly chartProblems: readonly DownloadError[];
   /** Packages of the distribution that are not installed. Only measured if the definition has a mirror for packages. */
   readonly absentPackages: readonly string[];
   readonly firewall: FirewallState;
@@ -197,7 +199,8 @@ export function listSources(
   const sources = listRepositories(definition, node, facts)
     .map(({ name, keyUrl, mirror }) => file(name, keyUrl, mirror));
   if (role === "master") {
-    const own = downloads(definition)
+    // `chart_sources.ts` asks for the charts that have to be looked up.
+    const own = downloads(definition).filter(({ lookup }) => lookup === undefined)
       .filter((one) => one.architecture === undefined || one.architecture === architecture);
     sources.push(...own.map(({ what, url, mirror }) => file(what, url, mirror)));
   }

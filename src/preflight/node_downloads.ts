@@ -31,6 +31,14 @@ export interface NodeRequest {
   readonly options: HttpOptions;
 }
 
+/** Whether hakube can ask for a file. A colleague may lack the login of an add-on that does not change. */
+export function hasLoginFor(
+  { mirror }: DownloadTarget,
+  { credentials }: DownloadSettings,
+): boolean {
+  return mirror?.credentialsFile === undefined || credentials.has(mirror.credentialsFile);
+}
+
 /** The arguments of `fetch`, which only asks whether the files exist. */
 export function fetchRequest(
   targets: readonly DownloadTarget[],

@@ -49,6 +49,7 @@ import {
 } from "./preflight_checks.ts";
 import { openPreflight, type PreflightSession } from "./preflight_protocol.ts";
 import { makeReport, type PreflightReport } from "./preflight_report.ts";
+import { checkCharts } from "./chart_sources.ts";
 
 /**
  * This folder checks machines and their network before an installation. Some files measure the nodes, and pure
@@ -185,6 +186,7 @@ export function checkMeasurements(
     checkFirewall(measurement, context, own);
     checkSources(measurement, own);
     checkImages(measurement.imageProblems, context, own);
+    checkCharts(measurement.chartProblems, context, own);
     checkVirtualAddress(measurement, measurements, context, own);
     checkVirtualRouterId(measurement, measurements, context, own);
     checkLoadBalancer(measurement, measurements, context, own);

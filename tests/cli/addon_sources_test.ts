@@ -251,3 +251,93 @@ Deno.test("validate warns about a secret file that apply would refuse", async ()
   );
   assert.deepEqual([code, /warning: secretFile .* is still encrypted/.test(said)], [0, true]);
 });
+
+const withDirectory = "addons: [{ name: app, manifest: ./app }]";
+
+Deno.test("render copies only the files that kubectl or Helm reads", async () => {
+  const copies = async (keys: string, texts: Texts) => {
+    const { code, said, files } = await hakube(keys, texts, "render");
+    assert.equal(code, 0, said);
+    return [...files.files.keys()].flatMap((path) => path.split("/addons/app/")[1] ?? []).sort()
+      .join(" ");
+  };
+  const others = { "app/a.yaml": object("Service"), "app/.sops.yaml": "a: 1", "app/notes.txt": "" };
+  assert.equal(await copies(withDirectory, others), "manifest/a.yaml settings.sh");
+  assert.equal(
+    await copies(withDirectory, {
+      ...others,
+      "app/kustomization.yaml": "resources: [../base]\ntransformers: [t.yaml]",
+      "app/t.yaml": "{ apiVersion: builtin, kind: PatchTransformer, path: notes.txt }",
+      "base/Kustomization": "resources: [b.yaml]",
+      "base/b.yaml": object("Service"),
+    }),
+    "kustomization.txt manifest/app/kustomization.yaml manifest/app/notes.txt manifest/app/t.yaml " +
+      "manifest/base/Kustomization manifest/base/b.yaml settings.sh",
+  );
+  assert.equal(
+    await copies("addons: [{ name: app, chart: ./app, values: ./v.yaml }]", {
+      "app/Chart.yaml": chart(),
+      "v.yaml": "# none",
+    }),
+    "chart/Chart.yaml settings.sh values-1.yaml",
+  );
+});
+
+Deno.test("validate names what is wrong in a directory, a kustomization or a file of values", async () => {
+  const kustomization = (text: string) => ({
+    "app/kustomization.yaml": text,
+    "a.yaml": object("Service"),
+  });
+  const remotes = [
+    "https://a.example/b.yaml",
+    "github.com/a/b//c?ref=v1",
+    "git@a.example:b/c",
+    "ssh://a.example/b",
+  ];
+  const directories: [Texts, RegExp][] = [
+    [{ "app/a.yaml": object("A") + object("B") }, /error: .*app\/a.yaml.*line 4/],
+    [{ "app/a.yaml": "# nothing" }, /error: .*has no Kubernetes objects/],
+    [
+      { "app/a.yaml": object("A"), "app/setup/b.yaml": "" },
+      /warning: .*"setup", which is not applied/,
+    ],
+    ...remotes.map((url): [Texts, RegExp] => [
+      {
+        ...kustomization("resources: [../base]"),
+        "base/kustomization.yaml": `components: ["${url}"]`,
+      },
+      /error: .*base\/kustomization.yaml.*remote and has no checksum/,
+    ]),
+    [kustomization("patches: [{ path: 'https://a.example/p' }]"), /error: .*remote/],
+    [kustomization("resources: [../a.yaml]"), /error: .*outside of its directory/],
+    [kustomization("resources: [b.yaml]"), /error: .*does not exist/],
+    [kustomization("helmCharts: [{ name: a }]"), /error: .*has Helm charts/],
+    [kustomization("secretGenerator: [{ envs: [.env] }]"), /error: .*makes a Secret of ".env"/],
+    [kustomization("secretGenerator: [{ literals: [a=b] }]"), /warning: .*has a Secret/],
+  ];
+  for (const [texts, expected] of directories) {
+    assert.match((await hakube(withDirectory, texts)).said, expected);
+  }
+  const values = [["- a", /error: .*has no keys/], ["sops: { mac: a }", /error: .*SOPS/], [
+    "a: 1\n---\nb: 2",
+    /warning: .*several documents/,
+  ]] as const;
+  for (const [text, expected] of values) {
+    const { said } = await hakube("addons: [{ name: app, chart: ./app, values: [./v.yaml] }]", {
+      "app/Chart.yaml": chart(),
+      "v.yaml": text,
+    });
+    assert.match(said, expected);
+  }
+});
+
+Deno.test("render asks before a kustomization takes a hidden file", async () => {
+  const texts = {
+    "app/kustomization.yaml": "configMapGenerator: [{ name: a, envs: [.env] }]",
+    "app/.env": "A=1",
+  };
+  assert.match(
+    (await hakube(withDirectory, texts, "render")).said,
+    /app\/.env.*\n.*--allow-outside-files/,
+  );
+});

@@ -62,6 +62,7 @@ const columns: Readonly<Record<string, Column>> = {
 
 /** Commands that log in to nodes, but do not look at the state of a cluster that hakube manages. */
 const withoutColumn: Readonly<Record<string, string>> = {
+  "addons images": "renders on any machine, without a cluster",
   "adopt": "takes a cluster of kubeadm; see adopt_test.ts",
   "cancel": "only speaks to the launcher",
   "logs": "only speaks to the launcher",

@@ -49,6 +49,9 @@ Deno.test("the list of documents is sorted by kind, without duplicates", () => {
 
 /** Kinds that other tests check with `documentsIn`. */
 const elsewhere: Readonly<Record<string, string>> = {
+  AddonImages: "tests/cli/addon_lookup_test.ts",
+  AddonVersions: "tests/cli/addon_lookup_test.ts",
+  AddonsPinned: "tests/cli/addon_lookup_test.ts",
   AddonsAdded: "tests/cli/addons_test.ts",
   AdoptionPlan: "tests/cli/adopt_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",

@@ -17,7 +17,14 @@ const rows: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   networkProvider: { "network.sh": "true\n" },
   cloudControllerManager: { "cloud.sh": "true\n" },
   cloudProviderConfig: { "cloud.conf": "[Global]\n" },
-  manifest: { "web.yaml": object("ConfigMap") },
+  manifest: {
+    "web.yaml": object("ConfigMap"),
+    "plain/a.yaml": object("ServiceAccount"),
+    "overlay/kustomization.yaml": "resources: [../base]\n",
+    "base/kustomization.yaml": "resources: [a.yaml]\n",
+    "base/a.yaml": object("LimitRange"),
+  },
+  values: { "one.yaml": "a: 1\n", "two.yaml": "a: 2\n" },
   chart: {
     "chart/Chart.yaml": "{ apiVersion: v2, name: shop, version: 1.0.0 }\n",
     "chart/templates/a.yaml": object("Service"),
@@ -49,7 +56,15 @@ const keys = {
   mirrors: { kubernetesPackages: server, etcdReleases: server },
   addons: [
     { name: "web", manifest: "./web.yaml" },
-    { name: "shop", chart: "./chart", secretFile: "./secret.yaml" },
+    {
+      name: "shop",
+      chart: "./chart",
+      secretFile: "./secret.yaml",
+      values: ["./one.yaml", "./two.yaml"],
+    },
+    { name: "plain", manifest: "./plain" },
+    { name: "overlay", manifest: "./overlay" },
+    { name: "private", manifest: { ...server, sha256: "a".repeat(64) } },
   ],
 };
 
@@ -103,7 +118,9 @@ Deno.test("commands work while a file that they do not use is missing, changed o
     JSON.stringify(record).replace('"none"', '"custom"'),
   );
   cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
-  await cluster.files.makeDirectory("/site/chart/templates", 0o755);
+  for (const name of ["chart/templates", "plain", "overlay", "base"]) {
+    await cluster.files.makeDirectory(`/site/${name}`, 0o755);
+  }
   const write = (
     files: Readonly<Record<string, string>>,
     change: (text: string) => string | undefined,

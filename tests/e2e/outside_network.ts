@@ -23,15 +23,7 @@ export class OutsideNetwork implements AsyncDisposable {
   private constructor(readonly directory: string) {}
 
   static async start(): Promise<OutsideNetwork> {
-    const { programs, kubernetes } = distributionPackages.apt;
-    const packages = [
-      ...programs,
-      ...kubernetes,
-      ...loadBalancerPackages.local,
-      webServerPackages.apt,
-    ];
-    const distribution = `${cache}/distribution`;
-    await expectSuccess(run(copyDistribution, [distribution, ...packages], { seconds: 900 }));
+    const distribution = await copyOfDistribution();
     const outside = new OutsideNetwork(await Deno.makeTempDir({ prefix: "hakube-outside-" }));
     const mirror = `${outside.directory}/mirror`;
     await Deno.mkdir(mirror);
@@ -82,4 +74,18 @@ export class OutsideNetwork implements AsyncDisposable {
     const env = { HAKUBE_LAB_CACHE: cwd, HAKUBE_LAB_NAME: "outside", HAKUBE_LAB_NET: net };
     return run(labProgram, args, { cwd, env, seconds: 600 });
   }
+}
+
+/** Copies the packages that a pack needs from the distribution. @returns their directory */
+export async function copyOfDistribution(): Promise<string> {
+  const { programs, kubernetes } = distributionPackages.apt;
+  const packages = [
+    ...programs,
+    ...kubernetes,
+    ...loadBalancerPackages.local,
+    webServerPackages.apt,
+  ];
+  const distribution = `${cache}/distribution`;
+  await expectSuccess(run(copyDistribution, [distribution, ...packages], { seconds: 900 }));
+  return distribution;
 }

@@ -13,6 +13,7 @@ import { releaseErrors } from "./provoke_releases.ts";
 import { uploadErrors } from "./provoke_upload.ts";
 import { usageErrors } from "./provoke_usage.ts";
 import type { Provocation, Provoked } from "./provocation.ts";
+import { addonErrors } from "./provoke_addons.ts";
 
 /** The catalogue contains the error messages that users see, so that people can review them. */
 export const catalogueDirectory = fileURLToPath(new URL("catalogue", import.meta.url));
@@ -20,6 +21,7 @@ export const catalogueDirectory = fileURLToPath(new URL("catalogue", import.meta
 const groups: Readonly<Record<string, readonly Provocation[]>> = {
   archives: archiveErrors,
   assets: assetsErrors,
+  addons: addonErrors,
   connection: connectionErrors,
   definition: definitionErrors,
   init: initErrors,

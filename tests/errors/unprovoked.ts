@@ -27,6 +27,18 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     "Ctrl-C at a terminal: tests/integration/terminal_prompter_test.ts",
   ],
   "src/assets/archive/tar_archive.ts": [1, "the message has several parts; see archives.txt"],
+  "src/cli/commands/addons/addon_renderer.ts": [
+    1,
+    "a machine with an architecture for which Helm has no checksum",
+  ],
+  "src/cli/commands/addons/edited_definition.ts": [
+    1,
+    "an edit during a download: tests/cli/addon_lookup_test.ts",
+  ],
+  "src/cluster/addons/render_session.ts": [
+    1,
+    "real Helm: tests/integration/addon_downloads_test.ts",
+  ],
   "src/assets/assets_tree.ts": [
     2,
     "files that disappear during the export, or are devices: src/assets/archive/import_assets_test.ts",

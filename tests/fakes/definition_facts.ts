@@ -28,6 +28,7 @@ export function definitionFacts(overrides: Partial<DefinitionFacts> = {}): Defin
       !isHookPath(reference) || reference.endsWith(".sh") ? "echo done\n" : undefined,
     fileText: () => undefined,
     localChart: () => ({}),
+    manifestDirectory: () => undefined,
     isTooLarge: () => false,
     hasSecretFile: () => true,
     localPath: (reference) => reference,

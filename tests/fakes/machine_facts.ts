@@ -79,6 +79,7 @@ export function nodeMeasurement(
     sources: [],
     repositories: [],
     imageProblems: [],
+    chartProblems: [],
     absentPackages: [],
     firewall: { name: "", commands: [] },
     loadBalancerAddress: "10.88.0.9",

@@ -54,8 +54,10 @@ const withoutLine = {
     "ssh",
     "status",
   ],
+  "write the definition with the code of addons add": ["addons images", "addons pin"],
   "write nothing": [
     "__complete",
+    "addons outdated",
     "completions",
     "help",
     "images",

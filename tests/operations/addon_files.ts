@@ -6,7 +6,7 @@ import { condaHelm } from "../integration/conda_helm.ts";
 
 /** Serves the files of a directory in the lab's network, and Helm under the name of its release. */
 export class AddonFiles implements AsyncDisposable {
-  readonly #url = `http://${gateway}:8100`;
+  readonly url = `http://${gateway}:8100`;
 
   private constructor(readonly directory: string, readonly server: Deno.ChildProcess) {}
 
@@ -16,7 +16,7 @@ export class AddonFiles implements AsyncDisposable {
     const server = new Deno.Command(labProgram, { args, stdout: "null", stderr: "null" }).spawn();
     const files = new AddonFiles(directory, server);
     await until(30, "the server for add-ons", async () => {
-      const { code, stderr } = await inNetwork(["curl", "--fail", "--noproxy", "*", files.#url]);
+      const { code, stderr } = await inNetwork(["curl", "--fail", "--noproxy", "*", files.url]);
       return code === 0 ? undefined : stderr;
     });
     return files;
@@ -25,7 +25,7 @@ export class AddonFiles implements AsyncDisposable {
   /** A file of the directory, as a source or a mirror. */
   async pinned(name: string): Promise<{ url: string; sha256: string }> {
     const bytes = await Deno.readFile(`${this.directory}/${name}`);
-    return { url: `${this.#url}/${name}`, sha256: sha256(bytes) };
+    return { url: `${this.url}/${name}`, sha256: sha256(bytes) };
   }
 
   /** The value of `mirrors.helmReleases`. A definition with a mirror gets Helm 3, unless it asks for 4. */
@@ -33,7 +33,7 @@ export class AddonFiles implements AsyncDisposable {
     const tools = await condaHelm(major);
     const name = `helm-v${(major === 3 ? helm3 : helm).version}-linux-amd64.tar.gz`;
     await Deno.copyFile(`${tools}/helm.tar.gz`, `${this.directory}/${name}`);
-    return { url: this.#url, sha256: { amd64: (await this.pinned(name)).sha256 } };
+    return { url: this.url, sha256: { amd64: (await this.pinned(name)).sha256 } };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

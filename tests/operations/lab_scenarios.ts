@@ -33,6 +33,7 @@ import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
 import { virtualIpScenarios } from "./virtual_ip_scenarios.ts";
 import { addonMoveScenarios } from "./addon_move_scenarios.ts";
+import { namedChartScenarios } from "./named_chart_scenarios.ts";
 
 const all: readonly Scenario[] = [
   ...replaceScenarios,
@@ -45,6 +46,7 @@ const all: readonly Scenario[] = [
   ...networkScenarios,
   ...addonScenarios,
   ...addonMoveScenarios,
+  ...namedChartScenarios,
   ...sizeScenarios,
   ...snapshotScenarios,
   ...oldSnapshotScenarios,

@@ -4,14 +4,24 @@ import {
   archivePath,
   type ClusterDefinition,
 } from "../../definition/cluster_definition.ts";
-import { addonDownload, addonHelm } from "../../plan/addons/addon_downloads.ts";
+import { addonAccess, addonDownload, addonHelm } from "../../plan/addons/addon_downloads.ts";
 import { curlOptions } from "../../plan/site/mirror_access.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
 import { jsonDigest } from "../digest.ts";
 import { groupsText, type ValueGroup } from "./assignments.ts";
 import { helmValues } from "../../plan/helm.ts";
+import { lookupUrl } from "../../plan/addons/chart_place.ts";
 
 type File = readonly [path: string, text: string];
+
+/** Files in the directory of an add-on. */
+export const addonFileNames = {
+  manifest: "manifest.yaml",
+  ca: "ca.crt",
+  /** Has one line: the directory below `manifest/` that kustomize builds. */
+  kustomization: "kustomization.txt",
+  values: (index: number): string => `values-${index + 1}.yaml`,
+} as const;
 
 /**
  * What `lib/operations/addons.sh` reads, by path next to the boot scripts. None of it is in a boot script, so that a
@@ -21,7 +31,7 @@ export function addonFiles(definition: ClusterDefinition): Map<string, string> {
   return new Map([
     ...helmFiles(definition),
     ...definition.addons.flatMap((addon) =>
-      [settingsFile(definition, addon), ...contentFiles(addon)]
+      [settingsFile(definition, addon), ...caFile(definition, addon), ...contentFiles(addon)]
         .map(([path, text]): File => [`${addonDirectory(addon)}/${path}`, text])
     ),
   ]);
@@ -35,8 +45,16 @@ export function addonDirectory({ name }: Addon): string {
 /** Changes if the add-on has to be applied again. Another mirror or another timeout is no reason for that. */
 export function addonDigest(definition: ClusterDefinition, addon: Addon): string {
   const { kind, namespace } = addon;
-  const download = addonDownload(definition, addon)?.sha256;
-  return jsonDigest({ kind, namespace, download, files: Object.fromEntries(contentFiles(addon)) });
+  const { sha256: download, chart } = addonDownload(definition, addon) ?? {};
+  // A new version with the old checksum must fail, instead of passing for unchanged.
+  const version = chart && `${chart.name} ${chart.version}`;
+  return jsonDigest({
+    kind,
+    namespace,
+    download,
+    version,
+    files: Object.fromEntries(contentFiles(addon)),
+  });
 }
 
 function helmFiles(definition: ClusterDefinition): File[] {
@@ -48,8 +66,14 @@ function helmFiles(definition: ClusterDefinition): File[] {
   ]];
 }
 
+function caFile(definition: ClusterDefinition, addon: Addon): File[] {
+  const ca = addon.access?.ca ?? addonAccess(definition, addon)?.ca;
+  return ca === undefined ? [] : [[addonFileNames.ca, ca]];
+}
+
 function settingsFile(definition: ClusterDefinition, addon: Addon): File {
   const download = addonDownload(definition, addon);
+  const lookup = download?.lookup;
   const values = {
     addon_kind: addon.kind,
     addon_namespace: addon.namespace,
@@ -59,7 +83,10 @@ function settingsFile(definition: ClusterDefinition, addon: Addon): File {
     addon_helm_options: addon.skipSchemaValidation ? ["--skip-schema-validation"] : [],
     addon_seconds: `${addon.timeoutSeconds}`,
     addon_file: sourceName(addon),
-    addon_url: download?.url ?? "",
+    addon_values: valuesFiles(addon).map(([name]) => name),
+    addon_server: lookup?.server ?? (addonAccess(definition, addon) ? "private_server" : "url"),
+    addon_url: lookup ? lookupUrl(lookup) : download?.url ?? "",
+    ...lookup && { addon_chart: lookup.name, addon_version: lookup.version },
     addon_sha256: download?.sha256 ?? "",
     addon_curl: curlOptions(definition, `manifests-${addon.name}`),
     addon_digest: addonDigest(definition, addon),
@@ -73,17 +100,28 @@ function valuesText(title: string, values: ValueGroup["values"]): string {
 }
 
 function sourceName({ kind, source }: Addon): string {
-  if (kind === "manifest") return "manifest.yaml";
+  if (kind === "manifest") {
+    return source.from === "manifest-files" ? "manifest" : addonFileNames.manifest;
+  }
   return source.from === "chart-files" && !source.files.has(archivePath) ? "chart" : "chart.tgz";
 }
 
+/** The values of a chart, in the order in which Helm gets them. */
+export function valuesFiles({ kind, values, valuesFiles: files }: Addon): File[] {
+  if (files.length > 0) return files.map(({ text }, index) => [addonFileNames.values(index), text]);
+  return kind === "chart" ? [["values.yaml", toYaml([values])]] : [];
+}
+
 function contentFiles(addon: Addon): File[] {
-  const { kind, source, values } = addon;
+  const { source } = addon;
   const name = sourceName(addon);
-  const files: File[] = kind === "chart" ? [["values.yaml", toYaml([values])]] : [];
+  const files = valuesFiles(addon);
   if (source.from === "objects") files.push([name, toYaml(source.objects)]);
   if (source.from === "manifest-file") files.push([name, source.text]);
-  if (source.from !== "chart-files") return files;
+  if (source.from === "manifest-files" && source.kustomization !== undefined) {
+    files.push([addonFileNames.kustomization, `${source.kustomization}\n`]);
+  }
+  if (!("files" in source)) return files;
   for (const [path, bytes] of source.files) {
     files.push(asText(path === archivePath ? name : `${name}/${path}`, bytes));
   }

@@ -59,6 +59,7 @@ export const programParts = {
     "sessions/state.sh",
   ],
   addons: ["shared/etcd_client.sh", "shared/addon_objects.sh", "sessions/addons.sh"],
+  render: ["shared/addon_errors.sh", "sessions/render.sh"],
   snapshot: ["sessions/snapshot.sh"],
   pack: ["shared/pack_store.sh", "sessions/pack.sh"],
   availability_probe: ["sessions/availability_probe.sh"],

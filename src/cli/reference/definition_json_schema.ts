@@ -32,7 +32,13 @@ export function definitionJsonSchema(): JsonSchema {
       const expected = textFormat(jsonSchema.format ?? "")?.expected;
       if (expected !== undefined) jsonSchema["patternErrorMessage"] = `This is not ${expected}.`;
       delete jsonSchema.format;
-      if (canBeEmpty(zodSchema)) Object.assign(jsonSchema, { type: [jsonSchema.type, "null"] });
+      if (canBeEmpty(zodSchema)) {
+        const { anyOf, type } = jsonSchema;
+        Object.assign(
+          jsonSchema,
+          anyOf ? { anyOf: [...anyOf, { type: "null" }] } : { type: [type, "null"] },
+        );
+      }
       const notes = notesOf(zodSchema, releaseCatalog);
       if (notes !== undefined) Object.assign(jsonSchema, annotations(notes, zodSchema));
     },

@@ -72,17 +72,16 @@ async function copiedFiles(
   { addons, hooks, apiServerFiles }: ClusterDefinition,
 ): Promise<[name: string, text: string][]> {
   const ofAddons: [string, string][] = [];
-  for (const { name, source } of addons) {
+  for (const { name, kind, source, valuesFiles } of addons) {
+    for (const { reference, text } of valuesFiles) ofAddons.push([`values "${reference}"`, text]);
     if (source.from === "manifest-file") ofAddons.push([`the manifest of ${name}`, source.text]);
     if (source.from === "objects") {
       ofAddons.push([`the manifest of ${name}`, toYaml(source.objects)]);
     }
     for (
-      const [path, bytes] of source.from === "chart-files"
-        ? await withUnpacked([...source.files])
-        : []
+      const [path, bytes] of "files" in source ? await withUnpacked([...source.files]) : []
     ) {
-      ofAddons.push([`"${path}" in the chart of ${name}`, new TextDecoder().decode(bytes)]);
+      ofAddons.push([`"${path}" in the ${kind} of ${name}`, new TextDecoder().decode(bytes)]);
     }
   }
   return [

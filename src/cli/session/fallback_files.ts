@@ -1,10 +1,11 @@
 import { RenderedInputs } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
-import type { LocalChart } from "../../definition/definition_facts.ts";
+import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
 import { hookKinds, hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";
 import type { Files } from "../../ports.ts";
+import { addonFileNames } from "../../assets/scripts/addon_files.ts";
 
 /** Takes the hooks and add-ons of a definition from the assets, instead of from the user's files. */
 export interface Fallback {
@@ -25,6 +26,7 @@ export function fallbacks(assetsDir: string): Fallback[] {
 export interface FallbackFiles {
   readonly texts: Map<string, string>;
   readonly charts: Map<string, LocalChart>;
+  readonly directories: Map<string, ManifestDirectory>;
 }
 
 /** These stand for files that were never rendered. They pass the checks, and no node ever gets them. */
@@ -39,24 +41,39 @@ export async function readFallbackFiles(
   files: Pick<Files, "read">,
 ): Promise<FallbackFiles> {
   const rendered = await RenderedInputs.open(files, assetsDir);
-  const found: FallbackFiles = { texts: new Map(), charts: new Map() };
+  const found: FallbackFiles = { texts: new Map(), charts: new Map(), directories: new Map() };
   const hooks = hookReferences(parsed).filter(({ reference }) => isHookPath(reference));
   for (const [index, { reference }] of hooks.entries()) {
     const text = await rendered.hook(reference) ?? unknownHook;
     found.texts.set(reference, trimmedHooks >> index & 1 ? text.slice(0, -1) : text);
   }
   const addons = valueAt(parsed.value, ["addons"]);
-  for (const addon of Array.isArray(addons) ? addons : []) {
-    const [name, manifest, chart] = ["name", "manifest", "chart"].map((key) =>
-      valueAt(addon, [key])
-    );
-    if (typeof name !== "string") continue;
-    if (typeof manifest === "string") {
-      found.texts.set(manifest, await rendered.manifestOf(name) ?? unknownManifest);
-    }
-    if (typeof chart === "string") {
-      found.charts.set(chart, await rendered.chartOf(name) ?? unknownChart);
-    }
-  }
+  for (const addon of Array.isArray(addons) ? addons : []) await addAddon(addon, rendered, found);
   return found;
+}
+
+async function addAddon(
+  addon: unknown,
+  rendered: RenderedInputs,
+  found: FallbackFiles,
+): Promise<void> {
+  const [name, manifest, chart, values] = ["name", "manifest", "chart", "values"].map((key) =>
+    valueAt(addon, [key])
+  );
+  if (typeof name !== "string") return;
+  const addText = async (reference: unknown, file: string, otherwise?: string): Promise<void> => {
+    if (typeof reference !== "string") return;
+    const text = await rendered.textOf(name, file) ?? otherwise;
+    if (text !== undefined) found.texts.set(reference, text);
+  };
+  await addText(manifest, addonFileNames.manifest, unknownManifest);
+  await addText(valueAt(chart ?? manifest, ["ca"]), addonFileNames.ca);
+  for (const [index, reference] of [values].flat().entries()) {
+    await addText(reference, addonFileNames.values(index), "");
+  }
+  if (typeof chart === "string") {
+    found.charts.set(chart, await rendered.chartOf(name) ?? unknownChart);
+  }
+  const content = await rendered.manifestFilesOf(name);
+  if (typeof manifest === "string" && content) found.directories.set(manifest, { content });
 }

@@ -12,12 +12,13 @@ import {
   addonSecretReferences,
   chartReferences,
   fileReferences,
+  manifestReferences,
   secretFileReferences,
 } from "../../definition/file_references.ts";
 import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { maxFileSize } from "../../definition/limits.ts";
-import type { LocalChart } from "../../definition/definition_facts.ts";
+import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
 import { type ParsedDefinition, parseDefinition } from "../../definition/parse_definition.ts";
 import { tooLarge } from "../../definition/syntax_tree.ts";
 import { AssetsError, DefinitionError, HakubeError, UsageError } from "../../errors.ts";
@@ -38,6 +39,8 @@ import { readLocalCharts } from "./local_charts.ts";
 import { type Fallback, fallbacks, readFallbackFiles } from "./fallback_files.ts";
 import { warn } from "../output/terminal.ts";
 import { readChartContents } from "../../definition/addons/chart_contents.ts";
+import { readManifestDirectories } from "./manifest_directories.ts";
+import { withPlaceholderChecksums } from "../../definition/addons/unpinned.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -142,6 +145,8 @@ export interface DefinitionOptions {
   readonly allowTwoMasters: boolean;
   /** The command creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
   readonly changesSettings?: boolean;
+  /** The command only edits the definition, so its add-ons may lack their checksums. */
+  readonly allowsUnpinned?: boolean;
   /** They have the default versions. Without them, these are the defaults for a new cluster. */
   readonly assets?: ExistingAssets | undefined;
   readonly fallback?: Fallback | undefined;
@@ -196,11 +201,13 @@ export async function checkDefinitionText(
   { files, clock }: ReadingPorts,
   options: DefinitionOptions,
 ): Promise<CheckedDefinition> {
-  const parsed = parseDefinition(text, file);
-  const { texts, charts } = await readNamedFiles(parsed, directory, files, options.fallback);
+  const written = parseDefinition(text, file);
+  const parsed = options.allowsUnpinned ? withPlaceholderChecksums(written) : written;
+  const named = await readNamedFiles(parsed, directory, files, options.fallback);
+  const { texts, charts, directories } = named;
   // These commands render, or show what a render would do.
   const examinesAddons = Boolean(options.changesSettings || options.assets?.rendersAgain);
-  if (examinesAddons) await readMoreOfAddons(parsed, { texts, charts }, directory, files);
+  if (examinesAddons) await readMoreOfAddons(parsed, named, directory, files);
   const missingSecrets = await findMissingFiles(secretFileReferences(parsed), directory, files);
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
   const checked = checkDefinition(parsed, {
@@ -216,6 +223,7 @@ export async function checkDefinitionText(
     hookText: (reference) => texts.get(reference),
     fileText: (reference) => texts.get(reference),
     localChart: (reference) => charts.get(reference) ?? {},
+    manifestDirectory: (reference) => directories.get(reference),
     isTooLarge: (reference) => texts.has(reference) && texts.get(reference) === undefined,
     hasSecretFile: (reference) => !missingSecrets.has(reference),
     localPath: (reference) =>
@@ -227,26 +235,35 @@ export async function checkDefinitionText(
     : checked;
 }
 
+/** By their path, as the definition has it. */
+interface NamedFiles {
+  readonly texts: Map<string, string | undefined>;
+  readonly charts: Map<string, LocalChart>;
+  readonly directories: Map<string, ManifestDirectory>;
+}
+
 /** Reads the files that a definition names, except those with secrets. */
 async function readNamedFiles(
   parsed: ParsedDefinition,
   directory: string,
   files: ReadableFiles,
   fallback: Fallback | undefined,
-): Promise<{ texts: Map<string, string | undefined>; charts: Map<string, LocalChart> }> {
+): Promise<NamedFiles> {
   const copies = fallback && await readFallbackFiles(parsed, fallback, files);
   const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
   const references = [...hooks, ...fileReferences(parsed)].filter((one) => !copies?.texts.has(one));
   return {
     texts: new Map([...await readTexts(references, directory, files), ...copies?.texts ?? []]),
     charts: copies?.charts ?? await readLocalCharts(chartReferences(parsed), directory, files),
+    directories: copies?.directories ??
+      await readManifestDirectories(manifestReferences(parsed), directory, files),
   };
 }
 
 /** Adds the metadata of charts, and the secret files that this machine has. */
 async function readMoreOfAddons(
   parsed: ParsedDefinition,
-  { texts, charts }: Awaited<ReturnType<typeof readNamedFiles>>,
+  { texts, charts }: NamedFiles,
   directory: string,
   files: ReadableFiles,
 ): Promise<void> {

@@ -1,5 +1,5 @@
-import { isAbsolute, relative, resolve } from "node:path";
-import type { ClusterDefinition, Hook } from "../../definition/cluster_definition.ts";
+import { isAbsolute, join, relative, resolve } from "node:path";
+import type { Addon, ClusterDefinition, Hook } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import type { Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
@@ -21,10 +21,18 @@ export async function findOutsideFiles(
   path: string,
   context: CliContext,
 ): Promise<OutsideFile[]> {
+  return await findOutside(sentFiles(definition), path, context);
+}
+
+async function findOutside(
+  candidates: readonly SentFile[],
+  path: string,
+  context: CliContext,
+): Promise<OutsideFile[]> {
   const { files } = context.ports;
   const directory = resolve(definitionDirectory(path));
   const root = await files.realPath(directory) ?? directory;
-  const sent = sentFiles(definition).map(async ([key, reference, hook]): Promise<OutsideFile[]> => {
+  const sent = candidates.map(async ([key, reference, hook]): Promise<OutsideFile[]> => {
     const home = reference.startsWith("~") ? homeDirectory(context) : "";
     const file = relativeToDefinition(path, reference, home);
     const real = await files.realPath(file) ?? file;
@@ -55,11 +63,19 @@ function sentFiles(definition: ClusterDefinition): SentFile[] {
     ): SentFile => [`apiServerFiles.${flag}`, reference]),
     ...secretFiles(definition).filter(({ key }) => key === "credentialsFile")
       .map(({ key, reference }): SentFile => [key, reference]),
-    ...definition.addons.flatMap(({ name, source, secretFile }) =>
-      ["reference" in source ? source.reference : [], secretFile ?? []].flat()
-        .map((reference): SentFile => [`add-on ${name}`, reference])
+    ...definition.addons.flatMap((addon) =>
+      filesOf(addon).map((reference): SentFile => [`add-on ${addon.name}`, reference])
     ),
   ];
+}
+
+function filesOf({ source, secretFile, valuesFiles }: Addon): string[] {
+  const named = [...valuesFiles, source].flatMap((one) => "reference" in one ? one.reference : []);
+  // A kustomization can lead out of its directory, and to hidden files.
+  const further = source.from !== "manifest-files" ? [] : [...source.files.keys()]
+    .map((path) => relative(`/${source.kustomization ?? ""}`, `/${path}`))
+    .filter((path) => /(^|\/)\./.test(path)).map((path) => join(source.reference, path));
+  return [...named, ...further, ...secretFile ? [secretFile] : []];
 }
 
 /**
@@ -75,19 +91,43 @@ export async function confirmOutsideFiles(
 ): Promise<string[]> {
   const outside = await findOutsideFiles(target.definition, target.path, context);
   const added = allowed ? [] : await withoutApproved(outside, target, context);
-  if (added.length > 0) await confirm(added.map(({ line }) => line), context.ports.prompter);
+  if (added.length > 0) {
+    await confirm(added.map(({ line }) => line), "nodes", context.ports.prompter);
+  }
   return outside.map(({ entry }) => entry).sort();
 }
 
-async function confirm(outside: readonly string[], prompter: Prompter): Promise<void> {
+/** The same for a command that sends only these logins to their servers. */
+export async function confirmOutsideLogins(
+  target: RenderTarget,
+  logins: readonly string[],
+  context: CliContext,
+): Promise<void> {
+  const outside = await findOutside(
+    logins.map((login) => ["credentialsFile", login]),
+    target.path,
+    context,
+  );
+  const lines = (await withoutApproved(outside, target, context)).map(({ line }) => line);
+  if (lines.length > 0) await confirm(lines, "servers", context.ports.prompter);
+}
+
+async function confirm(
+  outside: readonly string[],
+  receivers: "nodes" | "servers",
+  prompter: Prompter,
+): Promise<void> {
   if (!prompter.interactive) {
-    throw new UsageError("the definition sends files to the nodes that are not in its directory", [
-      ...outside,
-      "if the nodes may have these files, add --allow-outside-files",
-    ]);
+    throw new UsageError(
+      `the definition sends files to the ${receivers} that are not in its directory`,
+      [
+        ...outside,
+        `if the ${receivers} may have these files, add --allow-outside-files`,
+      ],
+    );
   }
   const list = safeLines(outside.map((line) => `  ${line}`));
   const question =
-    safe`The definition sends files to the nodes that are not in its directory:\n${list}May the nodes have these files?`;
+    safe`The definition sends files to the ${receivers} that are not in its directory:\n${list}May the ${receivers} have these files?`;
   if (!await prompter.confirm(question)) throw new InterruptedError("nothing was changed");
 }

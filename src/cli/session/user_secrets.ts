@@ -24,14 +24,14 @@ export async function readUsableSecrets(
   const [credentials, addonFiles] = [new Map<string, Credentials>(), new Map<string, Uint8Array>()];
   const unusable: UnusableSecret[] = [];
   let cloudConfig: Uint8Array | undefined;
-  for (const secret of secretFiles(definition).filter(({ key }) => key !== "sshLoginKey")) {
+  for (const secret of secretFiles(definition).filter(({ isUnused }) => !isUnused)) {
     const { key, reference, addon = "" } = secret;
     const file = relativeToDefinition(path, reference, homeDirectory(context));
     try {
       if (key === "credentialsFile") {
         credentials.set(
           reference,
-          parseCredentials(await readPasswordFile(files, file, key), reference),
+          await readLogin(reference, path, context),
         );
       } else if (key === "secretFile") {
         const name = `secretFile of the add-on ${addon}`;
@@ -46,23 +46,23 @@ export async function readUsableSecrets(
 }
 
 /**
- * Like {@link readUsableSecrets}, for a command that needs all files of some kinds. By default, those of boot scripts.
+ * Like {@link readUsableSecrets}, for a command that needs some of the files. By default, those of boot scripts.
  * @throws UsageError when one of them is missing or not valid, or when other users can read it
  */
 export async function readUserSecrets(
   definition: ClusterDefinition,
   path: string,
   context: CliContext,
-  needed: readonly SecretFile["key"][] = ["credentialsFile", "cloudProviderConfig"],
+  isNeeded: (file: SecretFile) => boolean = ({ addon }) => addon === undefined,
 ): Promise<UserSecrets> {
   const secrets = await readUsableSecrets(definition, path, context);
-  const first = secrets.unusable.find(({ key }) => needed.includes(key));
+  const first = secrets.unusable.find(isNeeded);
   if (first !== undefined) throw first.error;
   return secrets;
 }
 
 /**
- * Reads the logins for mirrors and S3.
+ * Reads the logins for mirrors, add-ons and S3.
  * @returns the logins, by file name as in the definition
  * @throws UsageError when a file is missing or not valid, or when other users can read it
  */
@@ -71,7 +71,21 @@ export async function readCredentials(
   path: string,
   context: CliContext,
 ): Promise<ReadonlyMap<string, Credentials>> {
-  return (await readUserSecrets(definition, path, context, ["credentialsFile"])).credentials;
+  return (await readUserSecrets(definition, path, context, ({ key }) => key === "credentialsFile"))
+    .credentials;
+}
+
+/** Reads one `credentialsFile`. @param path of the definition @throws UsageError */
+export async function readLogin(
+  reference: string,
+  path: string,
+  context: CliContext,
+): Promise<Credentials> {
+  const file = relativeToDefinition(path, reference, homeDirectory(context));
+  return parseCredentials(
+    await readPasswordFile(context.ports.files, file, "credentialsFile"),
+    reference,
+  );
 }
 
 /** Refuses a secret file that Helm or kubectl would misread. @throws UsageError that does not quote it */

@@ -1,11 +1,12 @@
-import { sortKeys } from "../../json.ts";
+import { isObject, sortKeys } from "../../json.ts";
 import type { Addon, AddonSource, JsonObject } from "../cluster_definition.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { durationHours } from "../duration.ts";
-import { type AddonInput, addonSchema } from "../keys/addon_keys.ts";
+import { type AddonInput, addonSchema, type RemoteInput } from "../keys/addon_keys.ts";
 import { defaultsOf } from "../keys/key.ts";
+import { extractCertificates } from "../certificates.ts";
 
-type Facts = Pick<DefinitionFacts, "fileText" | "localChart">;
+type Facts = Pick<DefinitionFacts, "fileText" | "localChart" | "manifestDirectory">;
 
 /** Applies the defaults to an add-on that has passed all checks. */
 export function completeAddon(input: AddonInput, facts: Facts): Addon {
@@ -14,9 +15,12 @@ export function completeAddon(input: AddonInput, facts: Facts): Addon {
     name: input.name,
     kind: input.chart === undefined ? "manifest" : "chart",
     source: completeSource(input, facts),
+    access: completeAccess(input, facts),
     namespace: input.namespace ?? defaults.namespace,
     // The parser returns only JSON values. The order of their keys must not cause an upgrade.
-    values: sortKeys((input.values ?? {}) as JsonObject),
+    values: sortKeys((isObject(input.values) ? input.values : {}) as JsonObject),
+    valuesFiles: [input.values].flat().filter((one) => typeof one === "string")
+      .map((reference) => ({ reference, text: facts.fileText(reference) ?? "" })),
     secretFile: input.secretFile,
     images: input.images,
     once: input.once ?? defaults.once,
@@ -35,13 +39,29 @@ export function timeoutSeconds(duration: string): number {
 function completeSource({ name, chart, manifest }: AddonInput, facts: Facts): AddonSource {
   const source = chart ?? manifest ?? [];
   if (Array.isArray(source)) return { from: "objects", objects: sortKeys(source as JsonObject[]) };
-  if (typeof source !== "string") {
-    return { from: "url", url: source.url, sha256: source.sha256.toLowerCase() };
-  }
+  if (typeof source !== "string") return completeRemote(source);
   if (chart === undefined) {
+    const content = facts.manifestDirectory(source)?.content;
+    if (content !== undefined) return { from: "manifest-files", reference: source, ...content };
     return { from: "manifest-file", reference: source, text: facts.fileText(source) ?? "" };
   }
   const { files } = facts.localChart(source);
   if (files === undefined) throw new Error(`no files for the chart of ${name}`);
   return { from: "chart-files", reference: source, files };
+}
+
+function completeRemote(input: RemoteInput): AddonSource {
+  const { url, repository = "", name = "", version = "" } = input;
+  const sha256 = input.sha256.toLowerCase();
+  return url === undefined
+    ? { from: "repository", repository: repository.replace(/\/$/, ""), name, version, sha256 }
+    : { from: "url", url, sha256 };
+}
+
+function completeAccess({ chart, manifest }: AddonInput, { fileText }: Facts): Addon["access"] {
+  const source = chart ?? manifest;
+  if (typeof source !== "object" || Array.isArray(source)) return undefined;
+  const { ca, credentialsFile } = source;
+  if (ca === undefined && credentialsFile === undefined) return undefined;
+  return { ca: ca && extractCertificates(fileText(ca) ?? ""), credentialsFile };
 }

@@ -19,8 +19,11 @@ export interface ManifestContent {
 /** Enough for a file of 8 MiB with CRDs. */
 const maxManifestTokens = 2_000_000;
 
-/** Reads a manifest as `kubectl apply --filename` does. */
-export function readManifest(text: string): ManifestContent {
+/** Reads a manifest as `kubectl apply --filename` does. In a directory, a file may be empty. */
+export function readManifest(
+  text: string,
+  { mayBeEmpty = false }: { readonly mayBeEmpty?: boolean } = {},
+): ManifestContent {
   const { documents, lines, problem, kind } = readDocuments(text);
   if (documents === undefined) {
     const hint = kind === "duplicate-key" || /\}\r?\n\{/.test(text)
@@ -45,7 +48,7 @@ export function readManifest(text: string): ManifestContent {
       else return { objects: [], ...describeMissing(object, missing, lines[index]) };
     }
   }
-  if (documents.length > 0) return { objects };
+  if (documents.length > 0 || mayBeEmpty) return { objects };
   return {
     objects,
     problem: "has no Kubernetes objects",
@@ -76,10 +79,12 @@ function describeMissing(
   missing: string | undefined,
   line: number | undefined,
 ): Pick<ManifestContent, "problem" | "hint"> {
-  if (valueAt(value, ["kind"]) === "Kustomization") {
+  if (
+    valueAt(value, ["kind"]) === "Kustomization" || Array.isArray(valueAt(value, ["resources"]))
+  ) {
     return {
       problem: "has no Kubernetes objects",
-      hint: "for kustomize, name a file with its output",
+      hint: "for kustomize, name the directory with the kustomization.yaml",
     };
   }
   const cause = isObject(value) ? `it has no ${missing}` : "it has no keys";

@@ -118,7 +118,13 @@ function checkListeners(one: ReadAddon): Finding[] {
 }
 
 function isProject({ addon: { name, source }, objects }: ReadAddon, project: RegExp): boolean {
-  const place = "url" in source ? source.url : "reference" in source ? source.reference : "";
+  const place = "url" in source
+    ? source.url
+    : "name" in source
+    ? source.name
+    : "reference" in source
+    ? source.reference
+    : "";
   return [name, place, ...objects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`)]
     .some((text) => project.test(text));
 }
@@ -134,5 +140,12 @@ function checkImages({ pack }: ClusterDefinition, { addon, path, objects }: Read
   const message = `add-on ${quote(addon.name)} runs ${
     listNames(missing.map(quote), 3)
   }, which a pack would lack`;
-  return [warningAt(path, "addon-images", message, "add what it runs to its key images")];
+  return [
+    warningAt(
+      path,
+      "addon-images",
+      message,
+      "to complete its key images, run: hakube addons images DEFINITION",
+    ),
+  ];
 }

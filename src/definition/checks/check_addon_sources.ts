@@ -7,13 +7,15 @@ import {
   missingField,
   readManifest,
 } from "../addons/read_manifest.ts";
-import type { Addon, ClusterDefinition } from "../cluster_definition.ts";
+import type { Addon, ClusterDefinition, JsonObject, ManifestFiles } from "../cluster_definition.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import { checkAcrossAddons, type ReadAddon } from "./check_across_addons.ts";
 import { whenApplied } from "./when_applied.ts";
 import { findSecretProblem } from "../addons/secret_problem.ts";
+import { mergeValues, readValues } from "../addons/read_values.ts";
+import { readYaml } from "../../formats/read_yaml.ts";
 
 /** Reads the local manifests and charts by the rules of kubectl and Helm. That takes time, so not every command does it. */
 export function checkAddonSources(
@@ -26,11 +28,15 @@ export function checkAddonSources(
     const { objects, problems } = addon.kind === "chart"
       ? { objects: [], problems: checkChart(path, addon, definition, facts) }
       : checkManifest(path, addon);
+    const { values, problems: ofValues } = checkValues(["addons", index, "values"], addon);
     findings.push(
-      ...problems.map((one) => one.severity === "error" ? whenApplied(one, facts) : one),
+      ...checkSkipped(path, addon, definition, facts),
+      ...[...problems, ...ofValues].map((one) =>
+        one.severity === "error" ? whenApplied(one, facts) : one
+      ),
     );
     findings.push(...checkSecretFile(["addons", index, "secretFile"], addon, facts));
-    return { addon, path, objects };
+    return { addon: { ...addon, values }, path, objects };
   });
   return [
     ...findings,
@@ -40,20 +46,105 @@ export function checkAddonSources(
   ];
 }
 
+interface CheckedObjects {
+  readonly objects: readonly KubernetesObject[];
+  readonly problems: Finding[];
+}
+
 function checkManifest(
   path: JsonPath,
   { source }: Addon,
-): { readonly objects: readonly KubernetesObject[]; readonly problems: Finding[] } {
+): CheckedObjects {
   if (source.from === "objects") {
     const objects = source.objects.flatMap(itemsOf).filter((one) =>
       missingField(one) === undefined
     );
     return { objects: objects as KubernetesObject[], problems: [] };
   }
-  if (source.from !== "manifest-file") return { objects: [], problems: [] };
-  const { objects, problem, hint, mayWork } = readManifest(source.text);
+  if (source.from === "manifest-file") return checkText(path, source.reference, source.text);
+  if (source.from !== "manifest-files") return { objects: [], problems: [] };
+  if (source.kustomization !== undefined) {
+    return { objects: [], problems: checkKustomization(path, source) };
+  }
+  const checked = Array.from(
+    source.files,
+    ([name, bytes]) =>
+      checkText(
+        path,
+        `${source.reference.replace(/\/$/, "")}/${name}`,
+        new TextDecoder().decode(bytes),
+        true,
+      ),
+  );
+  const [objects, problems] = [
+    checked.flatMap((one) => one.objects),
+    checked.flatMap((one) => one.problems),
+  ];
+  return objects.length + problems.length > 0
+    ? { objects, problems }
+    : checkText(path, source.reference, "");
+}
+
+/** Only a master builds it, so its objects are not known here. But its files show whether it has a Secret. */
+function checkKustomization(path: JsonPath, { files }: ManifestFiles): Finding[] {
+  return [...files].flatMap(([name, bytes]) => {
+    const text = new TextDecoder().decode(bytes);
+    const documents = /secret/i.test(text) && readYaml(text, { rules: "kubernetes" }).documents ||
+      [];
+    const hasSecret = documents.flatMap(itemsOf).some((one) =>
+      isFilledSecret(one) || valueAt(one, ["secretGenerator", 0])
+    );
+    return hasSecret ? [secretWarning(path, `${quote(name)} in the kustomization`)] : [];
+  });
+}
+
+function checkSkipped(
+  path: JsonPath,
+  { source }: Addon,
+  { addons }: ClusterDefinition,
+  facts: DefinitionFacts,
+): Finding[] {
+  if (source.from !== "manifest-files") return [];
+  const used = addons.flatMap((one) =>
+    "reference" in one.source ? facts.localPath(one.source.reference) : []
+  );
+  return (facts.manifestDirectory(source.reference)?.skipped ?? [])
+    .filter((name) => !used.includes(facts.localPath(`${source.reference}/${name}`)))
+    .map((name) =>
+      warningAt(
+        path,
+        "addon-subdirectory",
+        `manifest ${quote(source.reference)} has the directory ${
+          quote(name)
+        }, which is not applied`,
+        "make another add-on of it, or list the files in a kustomization.yaml",
+      )
+    );
+}
+
+/** @returns also the merged values, for the checks that look into them */
+function checkValues(
+  path: JsonPath,
+  addon: Addon,
+): { readonly values: JsonObject; readonly problems: Finding[] } {
+  const read = addon.valuesFiles.map(({ reference, text }) => ({ reference, ...readValues(text) }));
+  return {
+    values: read.map(({ values = {} }) => values).reduce(mergeValues, addon.values),
+    problems: read.filter(({ problem }) => problem).map(({ reference, problem, hint, mayWork }) =>
+      (mayWork ? warningAt : errorAt)(
+        path,
+        "addon-file",
+        `values ${quote(reference)} ${problem}`,
+        hint,
+      )
+    ),
+  };
+}
+
+function checkText(path: JsonPath, file: string, text: string, mayBeEmpty = false): CheckedObjects {
+  const { objects, problem, hint, mayWork } = readManifest(text, { mayBeEmpty });
   if (problem === undefined) return { objects, problems: [] };
-  const message = `manifest ${quote(source.reference)} ${problem}`;
+  const message = `manifest ${quote(file)} ${problem}`;
   const finding = mayWork
     ? warningAt(
       path,
@@ -114,15 +205,21 @@ function checkSecretFile(path: JsonPath, addon: Addon, facts: DefinitionFacts): 
 }
 
 function checkSecrets({ addon: { source }, path, objects }: ReadAddon): Finding[] {
-  const hasContent = (object: KubernetesObject): boolean =>
-    ["data", "stringData"].some((key) => Object.keys(valueAt(object, [key]) ?? {}).length > 0);
-  const secret = objects.find((object) => object["kind"] === "Secret" && hasContent(object));
+  const secret = objects.find(isFilledSecret);
   if (secret === undefined) return [];
   const index = source.from === "objects" ? source.objects.findIndex((one) => one === secret) : -1;
   const subject = "reference" in source ? `manifest ${quote(source.reference)}` : "the manifest";
+  return [secretWarning(index < 0 ? path : [...path, index], subject)];
+}
+
+function isFilledSecret(object: unknown): boolean {
+  return valueAt(object, ["kind"]) === "Secret" &&
+    ["data", "stringData"].some((key) => Object.keys(valueAt(object, [key]) ?? {}).length > 0);
+}
+
+function secretWarning(path: JsonPath, subject: string): Finding {
   const message = `${subject} has a Secret, but hakube diff and inspect show it`;
-  const place = index < 0 ? path : [...path, index];
-  return [warningAt(place, "addon-secret", message, "move the Secret into secretFile")];
+  return warningAt(path, "addon-secret", message, "move the Secret into secretFile");
 }
 
 /** kubectl applies both without a word. Two add-ons may share an object, because each one keeps its own fields. */

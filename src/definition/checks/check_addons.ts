@@ -7,7 +7,7 @@ import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../../text.ts";
-import { checkUrl } from "./check_mirrors.ts";
+import { addressHint } from "../addons/source_hints.ts";
 import { pathHint } from "./path_hint.ts";
 import { missingField } from "../addons/read_manifest.ts";
 
@@ -23,8 +23,9 @@ export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Fin
     return [
       ...checkName([...path, "name"], addon.name, names, network),
       ...checkKeys(path, addon),
-      ...checkChart([...path, "chart"], addon.chart, facts),
-      ...checkManifest([...path, "manifest"], addon.manifest, facts),
+      ...checkChart([...path, "chart"], addon, facts),
+      ...checkManifest([...path, "manifest"], addon, facts),
+      ...checkValuesFiles([...path, "values"], addon, facts),
       ...checkSecretFile([...path, "secretFile"], addon.secretFile, draft, facts),
       ...checkTimeout([...path, "timeout"], addon.timeout),
     ];
@@ -63,14 +64,20 @@ function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
   return [errorAtKey([...path, "values"], "values-without-chart", message, "remove values")];
 }
 
-function checkChart(path: JsonPath, chart: AddonDraft["chart"], facts: DefinitionFacts): Finding[] {
-  if (typeof chart !== "string") return checkDownload(path, chart?.url);
+function checkChart(
+  path: JsonPath,
+  { chart, name }: AddonDraft,
+  facts: DefinitionFacts,
+): Finding[] {
+  if (typeof chart !== "string") return [];
   const { files, problem, hint } = facts.localChart(chart);
   const error = (text: string, hint: string | undefined): Finding[] => [
     errorAt(path, "addon-file", `chart ${quote(chart)} ${text}`, hint),
   ];
   if (problem !== undefined) return error(problem, hint ?? "name an archive instead: helm package");
-  if (files === undefined) return error("does not exist", sourceHint(chart));
+  if (files === undefined) {
+    return error("does not exist", addressHint("chart", chart, name) ?? pathHint(chart));
+  }
   const archive = files.get(archivePath);
   if (archive === undefined) {
     return files.has("Chart.yaml") ? [] : error(
@@ -86,12 +93,12 @@ function checkChart(path: JsonPath, chart: AddonDraft["chart"], facts: Definitio
 
 function checkManifest(
   path: JsonPath,
-  manifest: AddonDraft["manifest"],
+  { manifest, name }: AddonDraft,
   facts: DefinitionFacts,
 ): Finding[] {
   if (manifest === undefined) return [];
-  if (typeof manifest === "string") return checkManifestFile(path, manifest, facts);
-  if (!("length" in manifest)) return checkDownload(path, manifest.url);
+  if (typeof manifest === "string") return checkLocalManifest(path, manifest, name, facts);
+  if (!("length" in manifest)) return [];
   if (manifest.length === 0) {
     return [errorAt(path, "addon-object", "manifest has no objects", "remove the add-on")];
   }
@@ -103,51 +110,77 @@ function checkManifest(
   });
 }
 
-function checkManifestFile(path: JsonPath, file: string, facts: DefinitionFacts): Finding[] {
+function checkLocalManifest(
+  path: JsonPath,
+  file: string,
+  name: string | undefined,
+  facts: DefinitionFacts,
+): Finding[] {
   const text = facts.fileText(file);
   const error = (problem: string, hint: string | undefined): Finding[] => [
     errorAt(path, "addon-file", `manifest ${quote(file)} ${problem}`, hint),
   ];
+  const directory = facts.manifestDirectory(file);
+  if (directory !== undefined) {
+    return directory.problem ? error(directory.problem, directory.hint) : [];
+  }
   if (facts.isTooLarge(file)) {
     return error(`is larger than ${formatLimit(maxFileSize)}`, "write url and sha256 instead");
   }
-  if (text === undefined) return error("is not a file", sourceHint(file));
+  if (text === undefined) {
+    return error("is not a file", addressHint("manifest", file, name) ?? pathHint(file));
+  }
   if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
   if (text.includes("\0")) return error("is not text", 'for an archive, use the key "chart"');
   if (text.includes("\ufffd")) return error("is not UTF-8", "save it as UTF-8");
   return [];
 }
 
-/** Local charts and manifests are copied into the assets, which many users keep in Git. */
+function checkValuesFiles(
+  path: JsonPath,
+  { values }: AddonDraft,
+  facts: DefinitionFacts,
+): Finding[] {
+  return [values].flat().flatMap((file, index) => {
+    if (typeof file !== "string") return [];
+    const place = Array.isArray(values) ? [...path, index] : path;
+    const error = (problem: string, hint: string): Finding[] => [
+      errorAt(place, "addon-file", `values ${quote(file)} ${problem}`, hint),
+    ];
+    const text = facts.fileText(file);
+    if (facts.isTooLarge(file)) {
+      return error(`is larger than ${formatLimit(maxFileSize)}`, "check that it is the right file");
+    }
+    if (text === undefined) return error("is not a file", pathHint(file));
+    return text.includes("\0") || text.includes("\ufffd")
+      ? error("is not UTF-8", "save it as UTF-8")
+      : [];
+  });
+}
+
+/** Local charts, manifests and values are copied into the assets, which many users keep in Git. */
 function checkSecretFile(
   path: JsonPath,
   file: string | undefined,
   { addons = [] }: DefinitionDraft,
-  { localPath, localChart }: DefinitionFacts,
+  { localPath, localChart, manifestDirectory }: DefinitionFacts,
 ): Finding[] {
   if (file === undefined) return [];
   const isCopiedWith = (source: string): boolean => {
     const [path, directory] = [localPath(file), `${localPath(source)}/`];
+    const { files } = manifestDirectory(source)?.content ?? localChart(source);
     // The chart's .helmignore can leave it out.
     return `${path}/` === directory ||
       path.startsWith(directory) &&
-        (localChart(source).files?.has(path.slice(directory.length)) ?? false);
+        (files?.has(path.slice(directory.length)) ?? false);
   };
-  const source = addons.map((addon) => addon?.chart ?? addon?.manifest)
+  const source = addons.flatMap((addon): unknown[] =>
+    [addon?.chart ?? addon?.manifest, addon?.values].flat()
+  )
     .find((one) => typeof one === "string" && isCopiedWith(one));
   if (source === undefined) return [];
   const message = `secretFile ${quote(file)} would be copied into the assets with ${quote(source)}`;
   return [errorAt(path, "secret-in-addon", message, "move it next to the definition")];
-}
-
-function checkDownload(path: JsonPath, url: string | undefined): Finding[] {
-  return url === undefined ? [] : checkUrl([...path, "url"], url);
-}
-
-function sourceHint(reference: string): string | undefined {
-  if (/^https?:/.test(reference)) return 'write { "url": "URL", "sha256": "CHECKSUM" }';
-  if (!/^oci:|^[\w-]+\/[\w-]+$/.test(reference)) return pathHint(reference);
-  return "to use a chart of a repository, download it with helm pull, and name the file";
 }
 
 function checkTimeout(path: JsonPath, timeout: string | undefined): Finding[] {

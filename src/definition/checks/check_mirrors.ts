@@ -20,13 +20,24 @@ export function checkMirrors(draft: DefinitionDraft, facts: DefinitionFacts): Fi
   ];
 }
 
-/** With plain http, a CA has no effect and credentials are sent unencrypted. */
 function checkMirror({ path, mirror }: LocatedMirror, facts: DefinitionFacts): Finding[] {
   if (typeof mirror === "string") return checkUrl(path, mirror);
   if (mirror?.url === undefined) return [];
-  const { url, ca, credentialsFile } = mirror;
+  return [
+    ...checkUrl([...path, "url"], mirror.url),
+    ...checkAccess(path, mirror.url, mirror, facts),
+  ];
+}
+
+/** Checks the CA and the login for a server. With plain http, a CA has no effect and credentials are sent unencrypted. */
+export function checkAccess(
+  path: JsonPath,
+  url: string,
+  { ca, credentialsFile }: Partial<Record<"ca" | "credentialsFile", string | undefined>>,
+  facts: DefinitionFacts,
+): Finding[] {
   const isPlain = url.startsWith("http://");
-  const findings = checkUrl([...path, "url"], url);
+  const findings: Finding[] = [];
   if (ca !== undefined) {
     findings.push(...checkCA([...path, "ca"], ca, facts));
     if (isPlain) {
@@ -93,6 +104,11 @@ function hostname(url: string | undefined): string | undefined {
 
 /** Programs disagree about the meaning of `.` and `..` in a URL. */
 export function checkUrl(path: JsonPath, url: string): Finding[] {
+  if (/[?&][\w-]*(token|password|secret|signature|sig|api[_-]?key)=/i.test(url)) {
+    const message = "the URL has a secret in its query, and would be in scripts and logs";
+    const hint = "use credentialsFile, or download the file and write its path";
+    return [errorAt(path, "secret-in-url", message, hint)];
+  }
   const hasDots = url.split("/").some((part) => part === "." || part === "..");
   if (URL.canParse(url) && !hasDots) return [];
   const hint = hasDots ? 'remove "." and ".." from the path' : undefined;

@@ -1,4 +1,9 @@
-import { type DefinitionDraft, draftMirrors, draftNodes } from "../definition_draft.ts";
+import {
+  type DefinitionDraft,
+  draftMirrors,
+  draftNodes,
+  draftRemotes,
+} from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { type Finding, warningAt } from "../finding.ts";
 import { isHookPath } from "../hook_references.ts";
@@ -23,6 +28,9 @@ export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts)
       const file = typeof mirror === "object" ? mirror.credentialsFile : undefined;
       return file === undefined ? [] : checkFile([...path, "credentialsFile"], file, facts);
     }),
+    ...draftRemotes(draft).flatMap(({ path, remote: { credentialsFile: file } }) =>
+      file === undefined ? [] : checkFile([...path, "credentialsFile"], file, facts)
+    ),
     ...(credentials === undefined
       ? []
       : checkFile(["snapshots", "s3", "credentialsFile"], credentials, facts)),

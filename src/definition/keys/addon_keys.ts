@@ -1,19 +1,42 @@
 import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";
+import { access } from "./mirror_keys.ts";
 
-const download = (url: string) =>
-  object({
-    url: required(text("url"), {
-      meaning: "URL of the file. A master downloads it, from `mirrors.manifests` if that has " +
-        "the name of the add-on.",
-      example: url,
-    }),
-    sha256: required(text("sha256"), {
-      meaning: "SHA-256 of the file.",
-      example: "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
-    }),
-  });
+const sha256 = required(text("sha256"), {
+  meaning: "SHA-256 of the file. `hakube addons pin` writes it.",
+  example: "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+});
+
+const remoteChart = object({
+  repository: optional(text("chart-repository"), {
+    meaning: "A Helm repository, or `oci://` with a registry and a path, without the chart's name.",
+    example: "https://charts.example",
+  }),
+  name: optional(text("chart-name"), {
+    meaning: "Name of the chart in `repository`.",
+    example: "web",
+  }),
+  version: optional(text("chart-version"), {
+    meaning: "Its exact version, as `repository` spells it.",
+    example: "1.0.0",
+  }),
+  url: optional(text("file-url"), {
+    meaning: "URL of the archive, instead of `repository`, `name` and `version`.",
+    example: "https://charts.example/web-1.0.0.tgz",
+  }),
+  sha256,
+  ...access,
+});
+
+const remoteManifest = object({
+  url: required(text("file-url"), {
+    meaning: "URL of the file.",
+    example: "https://files.example/web.yaml",
+  }),
+  sha256,
+  ...access,
+});
 
 const document = z.record(z.string(), z.unknown());
 
@@ -23,14 +46,17 @@ export const addonSchema = object({
     meaning: "Name of the add-on, and of its Helm release.",
     example: "web",
   }),
-  chart: optional(z.union([text("key-path"), download("https://charts.example/web-1.0.0.tgz")]), {
-    meaning: "A Helm chart: the path of a directory or an archive, or `url` and `sha256`.",
+  chart: optional(z.union([text("key-path"), remoteChart]), {
+    meaning: "A Helm chart: the path of a directory or an archive, or an object that says " +
+      "where a master downloads it.",
     example: "./charts/web",
   }),
   manifest: optional(
-    z.union([text("key-path"), download("https://files.example/web.yaml"), z.array(document)]),
+    z.union([text("key-path"), remoteManifest, z.array(document)]),
     {
-      meaning: "Kubernetes objects: the path of a file, `url` and `sha256`, or a list of objects.",
+      meaning:
+        "Kubernetes objects: the path of a file, a directory or a kustomization's directory, " +
+        "`url` and `sha256`, or a list of objects.",
       example: "./web.yaml",
     },
   ),
@@ -39,8 +65,10 @@ export const addonSchema = object({
     default: "default",
     example: "web",
   }),
-  values: optional(document, {
-    meaning: "Values for the chart. They become part of the assets, so they are not secret.",
+  values: optional(z.union([document, text("key-path"), z.array(text("key-path"))]), {
+    meaning:
+      "Values for the chart: an object, a file, or a list of files in which later ones win. " +
+      "They become part of the assets, so they are not secret.",
     example: { replicas: 2 },
   }),
   secretFile: optional(text("key-path"), {
@@ -49,7 +77,8 @@ export const addonSchema = object({
     example: "./web.secret.yaml",
   }),
   images: optional(z.array(text("image")), {
-    meaning: "The images that it needs, for `hakube images` and `hakube pack`.",
+    meaning: "The images that it needs, for `hakube images` and `hakube pack`. " +
+      "`hakube addons images` writes them.",
     example: ["registry.example/team/web:1.0.0"],
   }),
   once: optional(z.boolean(), {
@@ -84,3 +113,6 @@ export const addonSchema = object({
 
 /** An entry of `addons` as written, after the schema has accepted it. */
 export type AddonInput = z.infer<typeof addonSchema>;
+
+/** A chart or a manifest on a server, as written. */
+export type RemoteInput = z.infer<typeof remoteChart>;

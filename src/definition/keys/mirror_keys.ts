@@ -2,7 +2,8 @@ import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { type Key, object, optional, required } from "./key.ts";
 
-const access = {
+/** The keys for a server with its own CA or a login. */
+export const access = {
   ca: optional(text("key-path"), {
     meaning: "PEM file with the CA that signed the server's certificate.",
     otherwise: "the CAs that the nodes trust",
@@ -17,8 +18,9 @@ const access = {
 
 /** A URL, or an object with the URL and the keys that pin its content. */
 function mirror<Pins extends Record<string, Key>>(example: string, pins: Pins, of = "mirror") {
-  const url = required(text("url"), { meaning: `URL of the ${of}.`, example });
-  return z.union([text("url"), object({ url, ...pins, ...access })]);
+  const format = of === "file" ? "file-url" : "url";
+  const url = required(text(format), { meaning: `URL of the ${of}.`, example });
+  return z.union([text(format), object({ url, ...pins, ...access })]);
 }
 
 /** A package repository. Packages are signed, so the key is pinned. */

@@ -64,8 +64,8 @@ function findMissing(plan: ClusterPlan, index: PackIndex): string[] {
     ...new Set([
       ...(index.kubernetesVersion === kubernetesVersion ? [] : [`Kubernetes ${kubernetesVersion}`]),
       ...(index.containerdVersion === containerdVersion ? [] : [`containerd ${containerdVersion}`]),
-      ...files.filter(({ architecture, origin, sha256 }) =>
-        isPacked(architecture) && checksums.get(pathOf(origin)) !== sha256 &&
+      ...files.filter(({ architecture, origin, packedAs = origin, sha256 }) =>
+        isPacked(architecture) && checksums.get(pathOf(packedAs)) !== sha256 &&
         !hasOlderHelm(origin, architecture)
       ).map(({ what, version }) => `${what} ${version}`.trim()),
       ...images.map(({ image }) => image)

@@ -2,16 +2,23 @@ import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import type { PlannedSecret } from "../plan.ts";
+import { addonAccess } from "./addon_downloads.ts";
 
-/** The secret files of add-ons. Only the master that applies them gets them, and only for that run. */
-export function addonSecrets({ addons }: ClusterDefinition): PlannedSecret[] {
-  return addons.flatMap(({ name, secretFile }): PlannedSecret[] =>
-    secretFile === undefined ? [] : [{
-      source: { kind: "addon-file", addon: name },
-      bundlePath: `addons/${name}.yaml`,
+/** The secret files and logins of add-ons. Only the master that applies them gets them, and only for that run. */
+export function addonSecrets(definition: ClusterDefinition): PlannedSecret[] {
+  return definition.addons.flatMap((addon) => {
+    const { name, secretFile } = addon;
+    const { credentialsFile } = addonAccess(definition, addon) ?? {};
+    const secret = (source: PlannedSecret["source"], ending: string): PlannedSecret => ({
+      source,
+      bundlePath: `addons/${name}.${ending}`,
       installAs: undefined,
-    }]
-  );
+    });
+    return [
+      ...secretFile ? [secret({ kind: "addon-file", addon: name }, "yaml")] : [],
+      ...credentialsFile ? [secret({ kind: "curl-login", credentialsFile }, "curl")] : [],
+    ];
+  });
 }
 
 /** The texts in a secret file that Helm or kubectl could quote in an error. The names of objects are no secrets. */

@@ -8,7 +8,8 @@ export function addonFiles(definition: ClusterDefinition): AddonFile[] {
   return definition.addons.flatMap((addon) => {
     const download = addonDownload(definition, addon);
     if (download === undefined) return [];
-    const version = /\d+\.\d+\.\d+/.exec(new URL(download.origin).pathname)?.[0] ?? "";
+    const version = download.chart?.version ??
+      /\d+\.\d+\.\d+/.exec(new URL(download.origin).pathname)?.[0] ?? "";
     return [{ what: `${addon.name} ${addon.kind}`, version, architecture: undefined, ...download }];
   });
 }
@@ -21,5 +22,7 @@ export function addonImages({ addons }: ClusterDefinition): string[] {
 /** hakube renders no chart on this machine, and some programs name further images in their configuration. */
 export function unknownAddonImages({ addons }: ClusterDefinition): string[] {
   return addons.filter(({ images }) => images === undefined)
-    .map(({ name }) => `images of the add-on ${name}, because it does not have the key images`);
+    .map(({ name }) =>
+      `images of the add-on ${name}, because it does not have the key images; hakube addons images writes it`
+    );
 }

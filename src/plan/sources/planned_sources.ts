@@ -8,7 +8,7 @@ import {
 } from "../../definition/cluster_definition.ts";
 import { hookKinds } from "../../definition/hook_references.ts";
 import { fullImageName, parseImageName, registryServer } from "../../definition/image_name.ts";
-import { addonHelm } from "../addons/addon_downloads.ts";
+import { type AddonDownload, addonHelm } from "../addons/addon_downloads.ts";
 import { cloudImages } from "../cloud/cloud_files.ts";
 import { registryApi } from "../containerd_config.ts";
 import { helmDownload, networkFile } from "../network/network_downloads.ts";
@@ -170,7 +170,7 @@ export function imageLocation(
 }
 
 /** A file that masters download with curl and verify by its checksum. */
-export interface Download {
+export interface Download extends Partial<Pick<AddonDownload, "packedAs" | "chart" | "lookup">> {
   /** For people: `etcd`, `flannel manifest`. */
   readonly what: string;
   readonly version: string;

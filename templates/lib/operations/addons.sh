@@ -9,7 +9,7 @@
 use shared/helm.sh shared/addon_objects.sh operations/parts/addon_lists.sh operations/parts/addon_records.sh
 use operations/parts/addon_sources.sh operations/parts/addon_preview.sh operations/parts/addon_moves.sh
 use operations/parts/addon_charts.sh operations/parts/addon_manifests.sh operations/parts/addon_waits.sh
-use operations/parts/addon_deletions.sh
+use shared/addon_errors.sh operations/parts/addon_downloads.sh operations/parts/addon_deletions.sh
 
 # Not in the bundle, because /run may not allow programs. It has no secrets.
 readonly downloads=/var/lib/hakube/addons
@@ -117,10 +117,6 @@ apply_addon() { with_addon_lock update_addon; }
 with_addon_lock() { # FUNCTION
   holding_lock "$etcd_endpoint" addons "$1" 2>&1 | sed --unbuffered '/^Error: exit status /d' | without_objects >&2
 }
-
-# Errors of Helm and kubectl quote whole objects, as JSON or as Go prints them. They can have old or generated
-# passwords, which hakube does not know and cannot mask.
-without_objects() { sed --unbuffered --regexp-extended 's/(\{\\*"|&?\{?map\[|\[\]byte\{).*[]}]/[an object]/'; }
 
 update_addon() {
   local was_installed

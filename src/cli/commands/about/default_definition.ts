@@ -54,7 +54,8 @@ async function namesDefinition(
   if (positionals.length < minimum || positionals.length === 1 && first.endsWith(".db")) {
     return false;
   }
-  return first.includes("/") || await files.stat(first) !== undefined;
+  // An add-on often has a directory with its name.
+  return first.includes("/") || ![undefined, "directory"].includes((await files.stat(first))?.kind);
 }
 
 function asksForHelp(args: readonly string[]): boolean {

@@ -1,34 +1,122 @@
-import type { CommandContext, Program } from "../../cli_context.ts";
-import { clusterCommand } from "../../options.ts";
+import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
+import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** This folder has the `addons` commands, which edit the add-ons in a definition. */
 
-/** `hakube addons add DEFINITION PRESET...` */
+const publicOption = ["--public", "ignore the mirrors and the proxy of the definition"] as const;
+const outsideOption = [
+  "--allow-outside-files",
+  "send files and logins that are outside of the definition's directory",
+] as const;
+const namesArgument = ["[addons...]", "names of add-ons (default: all)"] as const;
+
+/** `hakube addons add|pin|outdated|images DEFINITION` */
 export function addAddonsCommand(program: Program, context: CommandContext): void {
   const addons = program
     .command("addons")
-    .summary("add presets for storage, load balancers, HTTP and metrics")
-    .description("Add presets to the add-ons in a definition. hakube apply installs them.")
-    .addHelpText("after", example("hakube addons add metrics-server"));
+    .summary("add charts, manifests and presets, and find newer versions")
+    .description("Edit the add-ons in a definition. hakube apply installs them.")
+    .addHelpText("after", example("hakube addons add metrics-server", "hakube addons outdated"));
+  addAdd(addons, context);
+  addPin(addons, context);
+  addOutdated(addons, context);
+  addImages(addons, context);
+}
+
+function addAdd(addons: ParentCommand, context: CommandContext): void {
   clusterCommand(addons, "add")
-    .summary("add presets to the definition")
+    .summary("add a chart, a manifest or presets to the definition")
     .description(
-      "Write the entries of presets into the definition, with fixed versions. This does not change the cluster.\n\n" +
+      "Write add-ons into the definition, with fixed versions and checksums. This does not change the cluster.\n\n" +
+        "With --chart or --manifest, the argument is the name of the new add-on. Otherwise, name presets: " +
         "metrics-server is for kubectl top, local-storage for volumes on the disks of the nodes, metallb for " +
-        "services of the type LoadBalancer, and traefik for HTTP routes with the Gateway API.",
+        "services of the type LoadBalancer, and traefik for HTTP and HTTPS. The word all means these four. " +
+        "cert-manager issues certificates, and flux applies a Git repository.",
     )
-    .argument("<presets...>", "metrics-server, local-storage, metallb, traefik, or all")
+    .argument("<presets...>", "presets, or the name for --chart or --manifest")
     .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
+    .option(
+      "--chart <address>",
+      "REPOSITORY/CHART, oci://REGISTRY/CHART, or a URL or path of a chart",
+    )
+    .option("--version <version>", "version of the chart (default: the newest stable one)")
+    .option("--manifest <address>", "URL, file or directory with Kubernetes objects")
+    .option("--namespace <name>", "namespace of the add-on")
+    .option(
+      "--values <file>",
+      "values for the chart; can be repeated",
+      (file: string, earlier: string[] | undefined) => [...earlier ?? [], file],
+    )
+    .option("--ca <file>", "CA that signed the certificate of the server")
+    .option("--credentials-file <file>", "file with user:password for the server")
+    .option(...publicOption)
+    .option(...outsideOption)
     .addHelpText(
       "after",
       example(
         "hakube addons add metrics-server local-storage",
         "hakube addons add metallb traefik --metallb-addresses 10.2.0.200-220",
+        "hakube addons add shop --chart https://charts.example/shop --version 1.4.0",
+        "hakube addons add db --chart oci://registry.example/charts/db",
+        "hakube addons add web --manifest https://files.example/web.yaml",
       ),
     )
-    .action(async (path, presets, _options, command) => {
+    .action(async (path, names, _options, command) => {
       const { runAddonsAdd } = await import("./run_addons_add.ts");
-      await runAddonsAdd(path, presets, command.optsWithGlobals(), context);
+      await runAddonsAdd(path, names, command.optsWithGlobals(), context);
+    });
+}
+
+function addPin(addons: ParentCommand, context: CommandContext): void {
+  clusterCommand(addons, "pin")
+    .summary("fill in or update the checksums of add-ons")
+    .description(
+      "Download the charts and manifests that the definition names, and write their checksums into it. " +
+        "Run this after you change a version or a URL. It changes no version.",
+    )
+    .argument(...namesArgument)
+    .option(...publicOption)
+    .option(...outsideOption)
+    .addHelpText("after", example("hakube addons pin", "hakube addons pin shop"))
+    .action(async (path, names, _options, command) => {
+      const { runAddonsPin } = await import("./run_addons_pin.ts");
+      await runAddonsPin(path, names, command.optsWithGlobals(), context);
+    });
+}
+
+function addOutdated(addons: ParentCommand, context: CommandContext): void {
+  clusterCommand(addons, "outdated")
+    .summary("list newer versions of charts")
+    .description("Ask the repository of each chart for newer versions. This changes nothing.")
+    .argument(...namesArgument)
+    .option(...publicOption)
+    .option(...outsideOption)
+    .addHelpText("after", example("hakube addons outdated"))
+    .action(async (path, names, _options, command) => {
+      const { runAddonsOutdated } = await import("./run_addons_outdated.ts");
+      await runAddonsOutdated(path, names, command.optsWithGlobals(), context);
+    });
+}
+
+function addImages(addons: ParentCommand, context: CommandContext): void {
+  withLoginOptions(clusterCommand(addons, "images"))
+    .summary("find the images of add-ons, for a pack or a mirror")
+    .description(
+      "Render the add-ons, and write their images into the definition.\n\n" +
+        "This computer downloads the charts and Helm. A master renders them, in memory. It needs no " +
+        "cluster and no internet. If you cannot reach the masters, name any Linux machine with --host.",
+    )
+    .argument(...namesArgument)
+    .option("--host <address>", "render on this machine: [USER@]HOST[:PORT], with root or sudo")
+    .option(...publicOption)
+    .option(...outsideOption)
+    .addHelpText(
+      "after",
+      example("hakube addons images", "hakube addons images --public --host admin@build.example"),
+    )
+    .action(async (path, names, _options, command) => {
+      const { runAddonsImages } = await import("./run_addons_images.ts");
+      await runAddonsImages(path, names, command.optsWithGlobals(), context);
     });
 }

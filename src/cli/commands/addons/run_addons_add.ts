@@ -3,82 +3,75 @@ import type { ClusterDefinition } from "../../../definition/cluster_definition.t
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
 import { UsageError } from "../../../errors.ts";
-import { insertAddons } from "../../../importers/presets/insert_addons.ts";
+import { insertAddons } from "../../../importers/addons/insert_addons.ts";
 import { parsePoolAddresses } from "../../../importers/presets/pool_addresses.ts";
 import {
   hasEntry,
   parsePresets,
   presetEntries,
-  presetNames,
+  presetPosition,
 } from "../../../importers/presets/presets.ts";
 import { jsonDocument } from "../../../json_document.ts";
-import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
-import { clusterArguments } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import {
-  checkDefinitionText,
-  type DefinitionText,
-  readDefinitionText,
-} from "../../session/load_cluster.ts";
+import type { DefinitionText } from "../../session/load_cluster.ts";
+import { EditedDefinition, textField } from "./edited_definition.ts";
+import { type EntryFlags, lookUpEntry, writtenEntries } from "./new_entry.ts";
 import { addressesInUse } from "../../../definition/addons/address_pools.ts";
 
 export const addonsAddedDocument = jsonDocument("AddonsAdded", {
   commands: ["addons add"],
-  meaning: "Presets were written into the definition.",
+  meaning: "Add-ons were written into the definition.",
 }, {
   added: z.array(z.string()).describe("Names of the new add-ons. Those that it had already stay."),
-  text: z.string().optional().describe("With `-`: the new definition."),
+  ...textField,
 });
 
-type Options = ClusterFlags & { readonly metallbAddresses?: string | undefined };
+type Options = ClusterFlags & EntryFlags;
 
 /** Runs `hakube addons add`. The file changes only if the result is valid. @throws UsageError, DefinitionError */
 export async function runAddonsAdd(
   path: string,
   words: readonly string[],
   options: Options,
-  { ports, readInput, terminal }: CommandContext,
+  context: CommandContext,
 ): Promise<void> {
-  const presets = parsePresets(words.join(" "));
-  const old = await readDefinitionText(path, ports.files, readInput);
-  const how = { allowTwoMasters: options.allowTwoMasters ?? false };
-  const { definition } = await checkDefinitionText(old, ports, how);
-  const entries = missingEntries(definition, presets, options.metallbAddresses);
+  const readings = writtenEntries(words, options, path, context);
+  const presets = readings === undefined ? parsePresets(words.join(" ")) : [];
+  const edited = await EditedDefinition.read(path, options, context);
+  const definition = await edited.check();
+  const { addons } = definition;
+  // The presets come before the user's own add-ons, which may need them.
+  const textWith = (entries: readonly AddonInput[]): string =>
+    withEntries(edited.source, entries, readings ? addons.length : presetPosition(addons, entries));
+  const entries = readings === undefined
+    ? missingEntries(definition, presets, options.metallbAddresses)
+    : [await lookUpEntry(readings, edited, (entry) => textWith([entry]))];
+  const lines = entries.length === 0 ? [`${path} has these add-ons already, and stays as it is`] : [
+    `added ${entries.map(describeEntry).join(", ")} to ${path}`,
+    "Next: hakube apply --render DEFINITION",
+  ];
+  const saved = await edited.save(textWith(entries), lines);
+  if (!options.json) return;
   const added = entries.map(({ name }) => name);
-  const text = added.length === 0 ? old.text : withEntries(old, definition, entries);
-  await checkDefinitionText({ ...old, text }, ports, how);
-  if (path !== "-" && added.length > 0) {
-    await ports.files.rewrite(path, new TextEncoder().encode(text), 0o644);
-  }
-  if (options.json) {
-    const fields = { added, ...path === "-" && { text } };
-    return printDocument<typeof addonsAddedDocument>(terminal, { kind: "AddonsAdded", ...fields });
-  }
-  if (path === "-") return terminal.out(safeDocument(text));
-  if (options.quiet) return;
-  const next = `hakube apply --render ${clusterArguments(path, options.assetsDir)}`;
-  terminal.err(
-    added.length === 0
-      ? safe`${path} has these add-ons already, and stays as it is\n`
-      : safe`added ${added.join(", ")} to ${path}\nNext: ${next}\n`,
-  );
+  printDocument<typeof addonsAddedDocument>(context.terminal, {
+    kind: "AddonsAdded",
+    added,
+    ...saved,
+  });
 }
 
-/** The presets come before the user's own add-ons, which may need them. */
+function describeEntry({ name, chart }: AddonInput): string {
+  return typeof chart === "object" && chart.version ? `${name} ${chart.version}` : name;
+}
+
 function withEntries(
   { text, file }: DefinitionText,
-  { addons }: ClusterDefinition,
   entries: readonly AddonInput[],
+  position: number,
 ): string {
-  const ofPresets = presetEntries(presetNames, []).map(({ name }) => name);
-  const position = addons.findLastIndex(({ name }) => ofPresets.includes(name)) + 1;
-  if (text.includes("\ufffd")) {
-    throw new UsageError(`${file} has characters that are not UTF-8, and would lose them`, [
-      "save it as UTF-8",
-    ]);
-  }
+  if (entries.length === 0) return text;
   const result = insertAddons(text, parseDefinition(text, file).format, entries, position);
   if (result !== undefined) return result;
   throw new UsageError(`the add-ons of ${file} come from an alias, so hakube cannot add to them`, [

@@ -63,7 +63,12 @@ async function printSources(
   } else {
     terminal.out(safeDocument(view.mirrorList(format, sources)));
     // An incomplete list would only be noticed at the air-gapped site.
-    const unknown = sources.unknown.map((one) => `warning: the list does not include ${one}`);
+    const charts = sources.files.flatMap(({ what, chart }) =>
+      chart && format === "aria2" ? [`the ${what}; to get it, run: ${view.pullCommand(chart)}`] : []
+    );
+    const unknown = [...sources.unknown, ...charts].map((one) =>
+      `warning: the list does not include ${one}`
+    );
     if (!quiet) terminal.err(safeLines(unknown));
   }
 }

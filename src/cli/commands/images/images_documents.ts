@@ -29,6 +29,10 @@ const fileShape = z.object({
   url: z.string().describe(
     "URL that the masters use. It differs from `origin` if there is a mirror.",
   ),
+  chart: z.object({
+    repository: z.string().describe("Its Helm repository, or its registry with `oci://`."),
+    name: z.string().describe("Its name there."),
+  }).optional().describe("Only for a chart by name. Then `origin` is not the URL of a file."),
 });
 
 const imageShape = z.object({

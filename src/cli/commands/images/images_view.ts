@@ -1,4 +1,4 @@
-import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import type { ClusterDefinition, NamedChart } from "../../../definition/cluster_definition.ts";
 import { isRegistryServer, parseImageName } from "../../../definition/image_name.ts";
 import { UsageError } from "../../../errors.ts";
 import type {
@@ -9,6 +9,7 @@ import type {
 } from "../../../plan/sources/planned_sources.ts";
 import type { DocumentFields } from "../../../json_document.ts";
 import type { imagesDocument } from "./images_documents.ts";
+import { quoteForShell } from "../../../quote_for_shell.ts";
 
 /** Everything to mirror, as text. */
 export function sourcesText(definition: ClusterDefinition, sources: PlannedSources): string {
@@ -44,7 +45,15 @@ export function sourcesFields(
     containerdVersion,
     ...sources,
     // Without the mirror's CA and the name of its credentials file, which are only for hakube.
-    files: sources.files.map(({ mirror: _, ...file }) => file),
+    files: sources.files.map(({ what, version, architecture, sha256, origin, url, chart }) => ({
+      what,
+      version,
+      architecture,
+      origin,
+      url,
+      sha256,
+      chart: chart && { repository: chart.repository, name: chart.name },
+    })),
   };
 }
 
@@ -60,12 +69,21 @@ function repositoryText(repository: PackageRepository): string {
   ].join("\n");
 }
 
-function fileText({ what, version, architecture, sha256, origin, url }: Download): string {
+function fileText({ what, version, architecture, sha256, origin, url, chart }: Download): string {
   return [
     `  ${what} ${version}${architecture === undefined ? "" : `, ${architecture}`}`,
     ...urlLines(origin, url),
     `    sha256    ${sha256}`,
+    ...chart ? [`    download  ${pullCommand(chart)}`] : [],
   ].join("\n");
+}
+
+/** The command that downloads a chart by name. Only its repository knows the URL of the archive. */
+export function pullCommand({ repository, name, version }: NamedChart): string {
+  const chart = repository.startsWith("oci:")
+    ? [`${repository}/${name}`]
+    : [name, "--repo", repository];
+  return ["helm", "pull", ...chart, "--version", version].map(quoteForShell).join(" ");
 }
 
 /** The official URL, and the URL of the mirror if there is one. */
@@ -95,7 +113,7 @@ export function mirrorList(
   { images, files }: PlannedSources,
 ): string {
   if (format === "list") return images.map(({ image }) => `${image}\n`).join("");
-  if (format === "aria2") return files.map(aria2Entry).join("");
+  if (format === "aria2") return files.filter(({ chart }) => !chart).map(aria2Entry).join("");
   const copies = images.filter((image) => !isInPlace(image))
     .map((image) => ({ image, to: mirrorDestination(image) }));
   if (format === "crane") {
@@ -123,7 +141,13 @@ function mirrorDestination({ tagged, registry, mirror, mirrored }: ContainerImag
 }
 
 /** See "Input File" in aria2c(1): a URI, followed by indented options. */
-function aria2Entry({ origin, url, sha256 }: PlannedSources["files"][number]): string {
-  const out = decodeURIComponent(new URL(url).pathname).replace(/^\//, "");
+function aria2Entry(
+  { origin, url, packedAs = origin, sha256 }: PlannedSources["files"][number],
+): string {
+  // Of the encoded characters, a line feed would start another option, and a slash could leave the directory.
+  const out = new URL(url === origin ? packedAs : url).pathname.slice(1).replaceAll(
+    /%(?!2f|7f)[2-7][0-9a-f]/gi,
+    decodeURIComponent,
+  );
   return `${origin}\n  out=${out}\n  checksum=sha-256=${sha256}\n`;
 }

@@ -6,6 +6,7 @@ import { sharedScriptPath } from "../../../plan/plan.ts";
 type AddonFields = Pick<Addon, "name" | "kind" | "namespace" | "secretFile" | "once"> & {
   readonly directory: string;
   readonly url: string | undefined;
+  readonly version: string | undefined;
   readonly sha256: string | undefined;
 };
 
@@ -13,9 +14,19 @@ type AddonFields = Pick<Addon, "name" | "kind" | "namespace" | "secretFile" | "o
 export function addonFields(definition: ClusterDefinition): AddonFields[] {
   return definition.addons.map((addon) => {
     const { name, kind, namespace, secretFile, once } = addon;
-    const { url, sha256 } = addonDownload(definition, addon) ?? {};
+    const { url, sha256, chart } = addonDownload(definition, addon) ?? {};
     const directory = sharedScriptPath(definition, addonDirectory(addon));
-    return { name, kind, namespace, directory, url, sha256, secretFile, once };
+    return {
+      name,
+      kind,
+      namespace,
+      directory,
+      url,
+      version: chart?.version,
+      sha256,
+      secretFile,
+      once,
+    };
   });
 }
 
@@ -32,6 +43,7 @@ export function addonLines(definition: ClusterDefinition): string[][] {
     }`,
     `      files     ${addon.directory}/`,
     ...addon.url ? [`      downloads ${addon.url}`, `      sha256    ${addon.sha256}`] : [],
+    ...addon.version ? [`      version   ${addon.version}`] : [],
     ...addon.secretFile ? [`      secrets   ${addon.secretFile}, only for this run`] : [],
   ]);
   const title = "ADD-ONS (last, in this order, on one master; see lib/operations/addons.sh)";

@@ -106,6 +106,7 @@ export const inspectionDocument = jsonDocument("Inspection", {
     namespace: z.string().describe("Its namespace."),
     directory: z.string().describe("Its files, relative to the assets directory."),
     url: z.string().optional().describe("What a master downloads. Absent if it is in the assets."),
+    version: z.string().optional().describe("Only for a chart by name."),
     sha256: z.string().optional().describe("SHA-256 of the download."),
     secretFile: z.string().optional().describe("As in the definition."),
     once: z.boolean().describe("Whether hakube only installs it."),

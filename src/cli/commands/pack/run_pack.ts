@@ -1,11 +1,9 @@
 import { basename, dirname } from "node:path";
 import { z } from "zod";
-import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { quote } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
 import { writePack } from "../../../pack/write_pack.ts";
-import { originalMirrors } from "../../../plan/sources/original_mirrors.ts";
 import type { Files } from "../../../ports.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -16,6 +14,7 @@ import { plainWork } from "../../session/connect_masters.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
 import { readLogins } from "./pack_logins.ts";
 import { packScope, type ScopeFlags } from "./pack_scope.ts";
+import { withRoute } from "../../session/download_route.ts";
 
 export const packDocument = jsonDocument("Pack", {
   commands: ["pack"],
@@ -85,23 +84,6 @@ export async function runPack(
   if (options.quiet) return;
   for (const text of warnings) warn(terminal, text);
   terminal.err(summary(report, /\.jsonc?$/.test(definitionPath)));
-}
-
-/** The definition describes the network of the nodes. This computer can be in another one. */
-function withRoute(
-  definition: ClusterDefinition,
-  options: PackFlags,
-  { environment }: CommandContext,
-): ClusterDefinition {
-  const hasUserProxy = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"]
-    .some((name) => environment(name) || environment(name.toLowerCase()));
-  const { mirrors, pack } = definition;
-  return {
-    ...definition,
-    pack: undefined,
-    mirrors: options.public ? originalMirrors(definition) : pack?.packedFrom ?? mirrors,
-    proxy: options.public || hasUserProxy ? undefined : definition.proxy,
-  };
 }
 
 /** Checks the path before the downloads start. */

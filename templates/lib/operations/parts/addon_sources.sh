@@ -10,7 +10,9 @@ fetch_source() {
   mkdir -p "$downloads"
   if [ "$addon_kind" = chart ] && [ ! -x "$downloads/helm" ]; then fetch_helm; fi
   if [ -n "$addon_url" ]; then download_source; else decode_source; fi
-  if [ "$addon_kind" = chart ]; then source_files=("$addon_files/values.yaml"); else source_files=("$source_path"); fi
+  if [ -f "$addon_files/kustomization.txt" ]; then build_kustomization; fi
+  source_files=("$source_path")
+  if [ "$addon_kind" = chart ]; then source_files=("${addon_values[@]/#/$addon_files/}"); fi
   if [ -f "$secret_file" ]; then source_files+=("$secret_file"); fi
 }
 
@@ -18,16 +20,6 @@ fetch_helm() {
   # shellcheck source=/dev/null
   . "$here/cluster/helm.sh"
   download_helm "$downloads"
-}
-
-download_source() {
-  local found
-  source_path=$downloads/$addon.$addon_file
-  if [ ! -f "$source_path" ]; then
-    download "$addon_url" "$source_path" "${addon_curl[@]}" || fail_addon "cannot be downloaded from $addon_url"
-  fi
-  read -r found _ < <(sha256sum "$source_path")
-  [ "$found" = "$addon_sha256" ] || fail_addon "has the wrong checksum: $addon_url has $found, but the definition has $addon_sha256"
 }
 
 # In the assets, files that are not text are below base64/.
@@ -40,11 +32,19 @@ decode_source() {
   done
 }
 
+# A remote base has no checksum, so kustomize gets no network.
+build_kustomization() {
+  local directory
+  directory=$source_path/$(<"$addon_files/kustomization.txt") source_path=$bundle/kustomized.yaml
+  unshare --net kubectl kustomize "$directory" >"$source_path" || fail_addon 'has a kustomization that kubectl cannot build'
+  [ -s "$source_path" ] || fail_addon 'has a kustomization without objects'
+}
+
 # list_objects FILE...: prints each object of these manifests, then a tab and its content as JSON. The empty patch
 # makes kubectl read the files without asking the cluster, which may not know their kinds yet.
 list_objects() {
   local format='{.apiVersion} {.kind} {.metadata.namespace} {.metadata.name}{"\t"}{@}{"\n"}'
-  if ! grep --quiet --invert-match --extended-regexp '^(\s*(#.*)?|---\s*)$' "$@"; then return 0; fi
+  if ! grep --quiet --recursive --invert-match --extended-regexp '^(\s*(#.*)?|---\s*)$' "$@"; then return 0; fi
   kube patch --local --type=merge --patch='{}' --output="jsonpath=$format" "${@/#/--filename=}" |
     sed --regexp-extended "s/^([^ ]+ [^ ]+)  /\1 $addon_namespace /"
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { valueAt } from "../../definition/json_path.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { insertAddons } from "./insert_addons.ts";
-import { presetEntries, presetNames } from "./presets.ts";
+import { presetEntries, presetNames } from "../presets/presets.ts";
 
 const entries = presetEntries(presetNames, ["10.0.0.8-10.0.0.9"]);
 const own = { name: "own", manifest: "./own.yaml" };

@@ -6,6 +6,7 @@ import { parseJsonSyntax } from "../../formats/read_json.ts";
 import { parseYamlSyntax } from "../../formats/yaml_syntax.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { afterLine, applyEdit, columnOf, type Edit, indent } from "./text_edit.ts";
 
 /**
  * Adds entries to `addons`. The rest of the text stays as it is.
@@ -20,13 +21,8 @@ export function insertAddons(
   position: number,
 ): string | undefined {
   const edit = (format === "json" ? jsonEdit : yamlEdit)(text, entries, position);
-  if (edit === undefined) return undefined;
-  const [offset, length, content] = edit;
-  const lines = text.includes("\r\n") ? content.replaceAll(/\r?\n/g, "\r\n") : content;
-  return text.slice(0, offset) + lines + text.slice(offset + length);
+  return edit && applyEdit(text, edit);
 }
-
-type Edit = readonly [offset: number, length: number, content: string];
 
 function jsonEdit(text: string, entries: readonly AddonInput[], position: number): Edit {
   // The parser would take a byte order mark for an error.
@@ -83,18 +79,4 @@ function yamlEdit(
 
 function endsOf({ items }: YAMLSeq): number[] {
   return items.map((item) => isNode(item) ? item.range?.[1] ?? 0 : 0);
-}
-
-function columnOf(text: string, offset: number): number {
-  return text.slice(text.lastIndexOf("\n", offset) + 1, offset).replace("\ufeff", "").length;
-}
-
-/** Adds lines after the one in which a key or a value ends. */
-function afterLine(text: string, end: number, lines: string): Edit {
-  const lineEnd = text.indexOf("\n", text.slice(0, end).trimEnd().length);
-  return lineEnd < 0 ? [text.length, 0, `\n${lines}`] : [lineEnd + 1, 0, lines];
-}
-
-function indent(lines: string, columns: number): string {
-  return lines.replaceAll(/^(?=.)/gm, " ".repeat(columns));
 }

@@ -1,0 +1,2 @@
+title: Corner shop
+replicas: 1

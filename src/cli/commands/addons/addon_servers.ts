@@ -1,0 +1,124 @@
+import { readChartContents } from "../../../definition/addons/chart_contents.ts";
+import { readManifest } from "../../../definition/addons/read_manifest.ts";
+import {
+  type Addon,
+  archivePath,
+  type ClusterDefinition,
+  type Mirror,
+} from "../../../definition/cluster_definition.ts";
+import { downloadCurrent } from "../../../download/addon_file.ts";
+import { DownloadError } from "../../../download/download_error.ts";
+import { Servers } from "../../../download/servers.ts";
+import { PreconditionError } from "../../../errors.ts";
+import { type AddonDownload, addonDownload } from "../../../plan/addons/addon_downloads.ts";
+import { warn } from "../../output/terminal.ts";
+import { decodeText } from "../../session/decode_text.ts";
+import { withRoute } from "../../session/download_route.ts";
+import { readLogin } from "../../session/user_secrets.ts";
+import type { EditedDefinition } from "./edited_definition.ts";
+import { confirmOutsideLogins } from "../../session/outside_files.ts";
+
+/** The download of an add-on from its own server. `mirrors.manifests` has only a copy of one version. */
+export function originalDownload(
+  definition: ClusterDefinition,
+  addon: Addon,
+  { options, context }: EditedDefinition,
+): AddonDownload | undefined {
+  const routed = withRoute(definition, options, context);
+  return addonDownload({ ...routed, mirrors: { ...routed.mirrors, manifests: {} } }, addon);
+}
+
+/** Another person's definition could send any of the user's logins to its own server. @throws UsageError */
+export async function confirmLogins(
+  definition: ClusterDefinition,
+  addons: readonly Addon[],
+  edited: EditedDefinition,
+): Promise<void> {
+  const { path, options: { assetsDir, allowOutsideFiles }, context } = edited;
+  if (allowOutsideFiles) return;
+  const logins = addons.flatMap((addon) =>
+    originalDownload(definition, addon, edited)?.mirror?.credentialsFile ?? []
+  );
+  await confirmOutsideLogins({ definition, path, assetsDir }, [...new Set(logins)], context);
+}
+
+/** Asks one server from this computer. Only the login of this server has to exist. */
+export async function askServer<Result>(
+  definition: ClusterDefinition,
+  mirror: Mirror | undefined,
+  { path, options, context }: EditedDefinition,
+  ask: (servers: Servers) => Promise<Result>,
+): Promise<Result> {
+  const file = mirror?.credentialsFile;
+  const servers = new Servers({
+    ports: context.ports,
+    definition: withRoute(definition, options, context),
+    credentials: new Map(file === undefined ? [] : [[file, await readLogin(file, path, context)]]),
+    pauses: [1, 3],
+    say: () => {},
+    stop: new AbortController().signal,
+  });
+  try {
+    return await ask(servers);
+  } catch (error) {
+    if (error instanceof DownloadError) error.hints = hintsFor(error);
+    throw error;
+  }
+}
+
+/** The usual hints are about mirrors. */
+function hintsFor({ request: { status, reason, login }, hints }: DownloadError): readonly string[] {
+  if (status === undefined && /certificate/i.test(reason)) {
+    return ["if the server has its own CA, name it with --ca in addons add, or with the key ca"];
+  }
+  if (login === undefined && (status === 401 || status === 403)) {
+    return [
+      "check the address; for a login, use --credentials-file in addons add, or the key credentialsFile",
+    ];
+  }
+  return status === 404 ? ["check the address"] : hints;
+}
+
+/**
+ * Downloads the file of an add-on, and checks that it is a chart or a manifest.
+ * @returns its SHA-256; undefined if the add-on is local
+ */
+export async function currentChecksum(
+  definition: ClusterDefinition,
+  addon: Addon,
+  edited: EditedDefinition,
+): Promise<string | undefined> {
+  const download = originalDownload(definition, addon, edited);
+  if (download === undefined) return undefined;
+  const { content, sha256, listedSha256 = sha256 } = await askServer(
+    definition,
+    download.mirror,
+    edited,
+    (servers) => downloadCurrent(download, servers),
+  );
+  const problem = await findContentProblem(addon, content);
+  if (problem !== undefined) {
+    throw new PreconditionError(`${download.origin} is no ${addon.kind}: it ${problem}`, [
+      "use the address of the file itself, not that of a page that shows it",
+    ]);
+  }
+  if (listedSha256 !== sha256) {
+    warn(
+      edited.context.terminal,
+      `the repository lists ${listedSha256} for ${addon.name}, but its archive has ${sha256}; ask the publisher why`,
+    );
+  }
+  return sha256;
+}
+
+async function findContentProblem(
+  { kind }: Addon,
+  content: Uint8Array,
+): Promise<string | undefined> {
+  if (kind === "manifest") {
+    const { problem, mayWork } = readManifest(decodeText(content));
+    return mayWork ? undefined : problem;
+  }
+  const { metadata, problem } = await readChartContents(new Map([[archivePath, content]]));
+  return problem ?? (metadata.has("Chart.yaml") ? undefined : "has no Chart.yaml");
+}

@@ -1,0 +1,108 @@
+import { z } from "zod";
+import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import { toPointer } from "../../../definition/json_path.ts";
+import { didYouMean } from "../../../definition/suggest.ts";
+import { UsageError } from "../../../errors.ts";
+import { type NewValue, setValues } from "../../../importers/addons/set_values.ts";
+import { safeDocument, safeLines } from "../../../safe_text.ts";
+import { quote } from "../../../text.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import type { ClusterFlags } from "../../options.ts";
+import { clusterArguments, withDefinition } from "../../output/error_report.ts";
+import {
+  checkDefinitionText,
+  type DefinitionText,
+  readDefinitionText,
+} from "../../session/load_cluster.ts";
+import type { RouteFlags } from "../../session/download_route.ts";
+
+/** The field of a JSON document that {@link EditedDefinition.save} fills. */
+export const textField = { text: z.string().optional().describe("With `-`: the new definition.") };
+
+/** The options of all `addons` commands. */
+export type EditFlags = ClusterFlags & RouteFlags & {
+  readonly allowOutsideFiles?: true | undefined;
+};
+
+/** A definition whose text a command changes. Its methods throw UsageError and DefinitionError. */
+export class EditedDefinition {
+  private constructor(
+    readonly path: string,
+    readonly source: DefinitionText,
+    readonly options: EditFlags,
+    readonly context: CommandContext,
+  ) {}
+
+  static async read(
+    path: string,
+    options: EditFlags,
+    context: CommandContext,
+  ): Promise<EditedDefinition> {
+    const source = await readDefinitionText(path, context.ports.files, context.readInput);
+    return new EditedDefinition(path, source, options, context);
+  }
+
+  /** Checks its text, or a new one. By default, checksums may be missing. */
+  async check(text: string = this.source.text, allowsUnpinned = true): Promise<ClusterDefinition> {
+    const { allowTwoMasters = false, assetsDir: directory } = this.options;
+    const how = { allowTwoMasters, allowsUnpinned, assets: { directory, rendersAgain: false } };
+    return (await checkDefinitionText({ ...this.source, text }, this.context.ports, how))
+      .definition;
+  }
+
+  /** Its text with these values. */
+  withValues(values: readonly NewValue[]): string {
+    const { text, file } = this.source;
+    const result = setValues(text, file, values);
+    if (result !== undefined) return result;
+    throw new UsageError(
+      `hakube cannot edit ${file}, because an alias shares a value or its layout is unusual`,
+      values.map(({ path, value }) => `set ${toPointer(path)} to ${JSON.stringify(value)}`),
+    );
+  }
+
+  /**
+   * Writes a new text if it is valid, and tells people about it.
+   * @param lines for people; DEFINITION stands for the arguments of the next command
+   */
+  async save(text: string, lines: readonly string[]): Promise<{ readonly text?: string }> {
+    const { path, options: { json, quiet, assetsDir }, context: { terminal } } = this;
+    if (text !== this.source.text) await this.#write(text);
+    if (!json && path === "-") terminal.out(safeDocument(text));
+    else if (!json && !quiet) {
+      terminal.err(safeLines(withDefinition(lines, clusterArguments(path, assetsDir))));
+    }
+    return path === "-" ? { text } : {};
+  }
+
+  async #write(text: string): Promise<void> {
+    const { path, source, context: { ports: { files }, readInput } } = this;
+    if (text.includes("\ufffd")) {
+      throw new UsageError(
+        `${source.file} has characters that are not UTF-8, and would lose them`,
+        ["save it as UTF-8"],
+      );
+    }
+    await this.check(text);
+    if (path === "-") return;
+    // Downloads take time, in which people go on editing.
+    if ((await readDefinitionText(path, files, readInput)).text !== source.text) {
+      throw new UsageError(`${source.file} has changed in the meantime, and stays as it is`, [
+        "run the command again",
+      ]);
+    }
+    await files.rewrite(path, new TextEncoder().encode(text), 0o644);
+  }
+}
+
+/** The add-ons with these names, or all. @throws UsageError for an unknown name */
+export function selectAddons({ addons }: ClusterDefinition, names: readonly string[]): Addon[] {
+  const known = addons.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    throw new UsageError(`the definition has no add-on ${quote(unknown)}`, [
+      didYouMean(unknown, known),
+    ]);
+  }
+  return addons.filter(({ name }) => names.length === 0 || names.includes(name));
+}

@@ -1,0 +1,201 @@
+import { relative, resolve } from "node:path";
+import { noChecksum } from "../../../definition/addons/unpinned.ts";
+import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import type { AddonInput, RemoteInput } from "../../../definition/keys/addon_keys.ts";
+import { isStable } from "../../../download/chart_versions.ts";
+import { listVersions, NoIndexError, noVersionError } from "../../../download/charts.ts";
+import { DownloadError } from "../../../download/download_error.ts";
+import { DefinitionError, UsageError } from "../../../errors.ts";
+import { parseChartAddress } from "../../../importers/addons/chart_address.ts";
+import { quote } from "../../../text.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { definitionDirectory } from "../../options.ts";
+import { askServer, confirmLogins, currentChecksum, originalDownload } from "./addon_servers.ts";
+import type { EditedDefinition } from "./edited_definition.ts";
+
+type TextFlag =
+  | "chart"
+  | "version"
+  | "manifest"
+  | "namespace"
+  | "ca"
+  | "credentialsFile"
+  | "metallbAddresses";
+
+/** The options of `addons add`. */
+export type EntryFlags = Readonly<Partial<Record<TextFlag, string | undefined>>> & {
+  readonly values?: readonly string[] | undefined;
+};
+
+/** Stands for the newest version until the server has named it. */
+const unknownVersion = "0.0.0-unknown";
+
+/**
+ * The entries that `--chart` or `--manifest` can mean, without their checksum.
+ * @returns undefined if the words are presets
+ * @throws UsageError for options that do not fit together
+ */
+export function writtenEntries(
+  words: readonly string[],
+  flags: EntryFlags,
+  path: string,
+  { environment }: CommandContext,
+): AddonInput[] | undefined {
+  const { chart, manifest, namespace, values, ca, credentialsFile } = flags;
+  const [[name = ""], address] = [words, chart ?? manifest];
+  const remotes = !address?.includes("://")
+    ? []
+    : chart
+    ? parseChartAddress(chart, name)
+    : [{ url: address }];
+  assertFlagsFit(words, flags, remotes[0]);
+  if (address === undefined) return undefined;
+  const local = (file: string): string => asReference(file, path);
+  const files = values?.map(local);
+  const sources = remotes.map((remote): RemoteInput => ({
+    ...remote,
+    ...!remote.url && { version: flags.version ?? remote.version ?? unknownVersion },
+    sha256: noChecksum,
+    ...ca && { ca: local(ca) },
+    ...credentialsFile &&
+      { credentialsFile: asReference(credentialsFile, path, environment("HOME")) },
+  }));
+  return (sources.length > 0 ? sources : [local(address)]).map((source) => ({
+    name,
+    ...namespace !== undefined && { namespace },
+    [chart === undefined ? "manifest" : "chart"]: source,
+    ...files && { values: files.length === 1 ? files[0] : files },
+  }));
+}
+
+function assertFlagsFit(
+  words: readonly string[],
+  flags: EntryFlags,
+  remote: Omit<RemoteInput, "sha256"> | undefined,
+): void {
+  const hasSource = (flags.chart ?? flags.manifest) !== undefined;
+  const hasNoVersion = remote?.repository !== undefined &&
+    (remote.version ?? flags.version) === flags.version;
+  const rules: [given: unknown, fits: unknown, problem: string][] = [
+    [flags.manifest, flags.chart === undefined, "--manifest cannot be combined with --chart"],
+    [words[1], !hasSource, "--chart and --manifest add one add-on, with one name"],
+    [flags.metallbAddresses, !hasSource, "--metallb-addresses is only for the preset metallb"],
+    [flags.namespace, hasSource, "--namespace needs --chart or --manifest"],
+    [flags.values, flags.chart, "--values needs --chart"],
+    [
+      flags.version,
+      hasNoVersion,
+      "--version needs --chart with a repository's URL, or with oci:// and no tag",
+    ],
+    [
+      flags.ca ?? flags.credentialsFile,
+      remote,
+      "--ca and --credentials-file need a URL in --chart or --manifest",
+    ],
+  ];
+  const [, , problem] = rules.find(([given, fits]) => given !== undefined && !fits) ?? [];
+  if (problem !== undefined) {
+    throw new UsageError(problem, ["for examples, run: hakube help addons add"]);
+  }
+}
+
+/** An option is relative to the working directory, but a key to the definition. @param home allows `~/` */
+function asReference(file: string, definition: string, home?: string): string {
+  if (file.startsWith("~/")) return file;
+  const path = relative(definitionDirectory(definition), file);
+  if (!path.startsWith("../")) return `./${path}`;
+  return home && resolve(file).startsWith(`${home}/`) ? `~/${relative(home, file)}` : path;
+}
+
+/**
+ * Completes the first entry whose server has a repository there.
+ * @param textWith the definition with this entry as its last add-on
+ */
+export async function lookUpEntry(
+  entries: readonly AddonInput[],
+  edited: EditedDefinition,
+  textWith: (entry: AddonInput) => string,
+): Promise<AddonInput> {
+  const errors: unknown[] = [];
+  for (const entry of entries) {
+    try {
+      return await complete(entry, edited, textWith);
+    } catch (error) {
+      const isAbsent = error instanceof NoIndexError ||
+        error instanceof DownloadError && error.isMissing;
+      if (!isAbsent) throw error;
+      errors.push(error);
+    }
+  }
+  throw errors.at(-1);
+}
+
+async function complete(
+  entry: AddonInput,
+  edited: EditedDefinition,
+  textWith: (entry: AddonInput) => string,
+): Promise<AddonInput> {
+  const [definition, addon] = await checkEntry(textWith(entry), entry.name, edited);
+  // The user has just named its own login, but not that of a mirror.
+  if (addon.access === undefined) await confirmLogins(definition, [addon], edited);
+  const version = await findVersion(definition, addon, edited);
+  const known = version === undefined ? {} : { version };
+  const sha256 = await currentChecksum(definition, {
+    ...addon,
+    source: { ...addon.source, ...known },
+  }, edited);
+  const written = entry[addon.kind];
+  return typeof written === "object"
+    ? { ...entry, [addon.kind]: { ...written, ...known, sha256 } }
+    : entry;
+}
+
+/** The definition was valid before, so its problems are those of the options. Their lines are in no file. */
+async function checkEntry(
+  text: string,
+  name: string,
+  edited: EditedDefinition,
+): Promise<[ClusterDefinition, Addon]> {
+  try {
+    const definition = await edited.check(text);
+    const addon = definition.addons.at(-1);
+    if (addon?.name !== name) throw new Error(`${name} is not the last add-on`);
+    return [definition, addon];
+  } catch (error) {
+    const problem = error instanceof DefinitionError &&
+      error.problems.find(({ severity }) => severity === "error");
+    if (!problem) throw error;
+    const hint = problem.rule === "duplicate-addon"
+      ? `to update it, change its version or URL, and run: hakube addons pin DEFINITION ${name}`
+      : problem.rule === "addon-file" && /\/chart$/.test(problem.path)
+      ? 'for a chart in a repository, write the URL that "helm repo add" gets, a slash, and its name'
+      : problem.hint;
+    throw new UsageError(`cannot add ${quote(name)}: ${problem.message}`, hint ? [hint] : []);
+  }
+}
+
+/** Finds the newest version, or how the server spells the given one: Helm takes 1.2.3 for v1.2.3. */
+async function findVersion(
+  definition: ClusterDefinition,
+  addon: Addon,
+  edited: EditedDefinition,
+): Promise<string | undefined> {
+  const place = originalDownload(definition, addon, edited)?.lookup;
+  // Some registries let nobody list their tags.
+  if (place === undefined || place.server === "registry" && place.version !== unknownVersion) {
+    return undefined;
+  }
+  const versions = await askServer(
+    definition,
+    place.mirror,
+    edited,
+    (servers) => listVersions(place, servers),
+  );
+  const version = place.version === unknownVersion ? "" : place.version;
+  const spellings = [version, `v${version}`, version.replace(/^v/, "")];
+  const found = version === ""
+    ? versions.find(isStable)
+    : spellings.find((one) => versions.includes(one));
+  if (found === undefined) throw noVersionError({ ...place, version }, versions);
+  return found;
+}

@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { noChecksum } from "../../../definition/addons/unpinned.ts";
+import type { NewValue } from "../../../importers/addons/set_values.ts";
+import { jsonDocument } from "../../../json_document.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import type { ClusterFlags } from "../../options.ts";
+import { printDocument } from "../../output/terminal.ts";
+import { confirmLogins, currentChecksum } from "./addon_servers.ts";
+import { EditedDefinition, selectAddons, textField } from "./edited_definition.ts";
+
+const pinShape = z.object({
+  name: z.string().describe("Name of the add-on."),
+  sha256: z.string().describe("Its new checksum."),
+  previous: z.string().optional().describe("The checksum that it had. Absent if it had none."),
+});
+
+type Pin = z.infer<typeof pinShape>;
+
+export const addonsPinnedDocument = jsonDocument("AddonsPinned", {
+  commands: ["addons pin"],
+  meaning: "The checksums in the definition are those of the files on the servers.",
+}, { pinned: z.array(pinShape).describe("The add-ons whose checksum was written."), ...textField });
+
+/** Runs `hakube addons pin`. The file changes only if every download succeeds. */
+export async function runAddonsPin(
+  path: string,
+  names: readonly string[],
+  options: ClusterFlags,
+  context: CommandContext,
+): Promise<void> {
+  const edited = await EditedDefinition.read(path, options, context);
+  const definition = await edited.check();
+  const addons = selectAddons(definition, names);
+  await confirmLogins(definition, addons, edited);
+  const pinned: Pin[] = [];
+  const values: NewValue[] = [];
+  for (const addon of addons) {
+    const { name, kind, source } = addon;
+    const sha256 = await currentChecksum(definition, addon, edited);
+    if (sha256 === undefined || !("sha256" in source) || sha256 === source.sha256) continue;
+    pinned.push({ name, sha256, ...source.sha256 !== noChecksum && { previous: source.sha256 } });
+    values.push({
+      path: ["addons", definition.addons.indexOf(addon), kind, "sha256"],
+      value: sha256,
+    });
+  }
+  const saved = await edited.save(edited.withValues(values), describePins(pinned, path));
+  if (!options.json) return;
+  printDocument<typeof addonsPinnedDocument>(context.terminal, {
+    kind: "AddonsPinned",
+    pinned,
+    ...saved,
+  });
+}
+
+function describePins(pins: readonly Pin[], path: string): string[] {
+  if (pins.length === 0) return [`${path} has the right checksums, and stays as it is`];
+  return [
+    ...pins.map(({ name, sha256, previous }) =>
+      `${name}: ${previous ? "changed" : "set"} sha256 to ${sha256}`
+    ),
+    ...pins.some(({ previous }) => previous)
+      ? [
+        "If a checksum has changed without a new version or URL, someone has replaced the file. Find out why first.",
+      ]
+      : [],
+    "Next: hakube apply --render DEFINITION",
+  ];
+}

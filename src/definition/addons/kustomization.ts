@@ -1,0 +1,99 @@
+import { readYaml } from "../../formats/read_yaml.ts";
+import { isObject } from "../../json.ts";
+import { quote } from "../../text.ts";
+import { valueAt } from "../json_path.ts";
+
+/** Finds the files that kustomize reads: `Kustomization` in sigs.k8s.io/kustomize/api/types. */
+
+export const kustomizationNames: readonly string[] = [
+  "kustomization.yaml",
+  "kustomization.yml",
+  "Kustomization",
+];
+
+/** What a file refers to, or the end of a sentence about it. */
+export interface KustomizeReferences {
+  /** Relative to the directory of the kustomization. */
+  readonly paths: readonly string[];
+  /** Those of the paths that configure a generator or a transformer, and can name further files. */
+  readonly plugins: readonly string[];
+  readonly problem?: string;
+  readonly hint?: string;
+}
+
+const pathKeys = [
+  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge"],
+  ...["patches.path", "patchesJson6902.path", "replacements.path", "openapi.path"],
+  ...["configMapGenerator.envs", "configMapGenerator.env"],
+  // The built-in generators and transformers have these.
+  ...["path", "paths", "envs", "targetFilePath"],
+];
+
+/** Reads a kustomization, or the configuration of a generator or a transformer. */
+export function readReferences(text: string): KustomizeReferences {
+  const { documents, problem } = readYaml(text, { rules: "kubernetes" });
+  if (documents === undefined) return { paths: [], plugins: [], problem };
+  const named = textsAt(documents, ["generators", "transformers", "validators"]);
+  const all = [
+    ...documents,
+    ...named.filter(isInline).flatMap((one) => readYaml(one).documents ?? []),
+  ];
+  const plugins = named.filter((one) => !isInline(one));
+  const paths = [
+    ...textsAt(all, pathKeys).filter((one) => !isInline(one)),
+    ...textsAt(all, ["configMapGenerator.files", "files"]).map((one) =>
+      one.replace(/^[^=/]*=/, "")
+    ),
+    ...plugins,
+  ];
+  return { paths, plugins, ...findProblem(all, paths) };
+}
+
+function findProblem(
+  documents: readonly unknown[],
+  paths: readonly string[],
+): Pick<KustomizeReferences, "problem" | "hint"> {
+  // These are the forms that kustomize gives to Git or downloads.
+  const remote = paths.find((path) =>
+    /^([\w+]+:\/\/|git::|github\.com[/:]|[a-z][\w-]*@.*[/:])/i.test(path)
+  );
+  if (remote !== undefined) {
+    return {
+      problem: `names ${quote(remote)}, which is remote and has no checksum`,
+      hint: "copy it into a local directory, or make it an add-on with url and sha256",
+    };
+  }
+  const absolute = paths.find((path) => path.startsWith("/"));
+  if (absolute !== undefined) {
+    return { problem: `names the absolute path ${quote(absolute)}`, hint: "write a relative path" };
+  }
+  if (
+    documents.some((one) =>
+      valueAt(one, ["helmCharts", 0]) ?? valueAt(one, ["helmChartInflationGenerator", 0])
+    )
+  ) {
+    return { problem: "has Helm charts", hint: "make an add-on of each chart" };
+  }
+  const secrets = documents.flatMap((one) =>
+    valueAt(one, ["kind"]) === "SecretGenerator" ? [one] : valueAt(one, ["secretGenerator"]) ?? []
+  );
+  // Such files are usually kept out of Git, but their copies would not be.
+  const [secret] = textsAt(secrets, ["files", "envs", "env"]);
+  return secret === undefined ? {} : {
+    problem: `makes a Secret of ${quote(secret)}, which would be copied into the reviewed assets`,
+    hint: "write the Secret into the add-on's secretFile",
+  };
+}
+
+/** A patch or a configuration can stand where a path does. */
+function isInline(text: string): boolean {
+  return /\n|^\s*\{/.test(text);
+}
+
+/** @param keys with dots between their parts; lists on the way are entered */
+function textsAt(documents: readonly unknown[], keys: readonly string[]): string[] {
+  const below = (values: readonly unknown[], key: string): unknown[] =>
+    values.filter(isObject).flatMap((value) => value[key]);
+  return keys.flatMap((key) => key.split(".").reduce(below, documents))
+    .filter((value): value is string => typeof value === "string" && value !== "");
+}

@@ -1,0 +1,51 @@
+import { readYaml } from "../../formats/read_yaml.ts";
+import { isObject } from "../../json.ts";
+import type { JsonObject } from "../cluster_definition.ts";
+import { valueAt } from "../json_path.ts";
+
+/** Helm gets each file of values as it is. hakube reads them only to find mistakes. */
+
+/** The values in a file, or the end of a sentence about it. */
+export interface ValuesContent {
+  readonly values?: JsonObject;
+  readonly problem?: string;
+  readonly hint?: string | undefined;
+  /** Helm may accept the file in spite of the problem. */
+  readonly mayWork?: boolean;
+}
+
+/** Reads a file as `helm --values` does. */
+export function readValues(text: string): ValuesContent {
+  const { documents, problem, kind } = readYaml(text, { rules: "kubernetes" });
+  if (documents === undefined) return { problem, mayWork: kind !== "invalid" };
+  const [values = {}, second] = documents;
+  if (!isObject(values)) {
+    return { problem: "has no keys", hint: 'write lines such as "replicas: 2"' };
+  }
+  if (valueAt(values, ["sops", "mac"]) !== undefined) {
+    return {
+      problem: "is encrypted with SOPS",
+      hint: "decrypt it, and name the result in secretFile",
+    };
+  }
+  if (second === undefined) return { values: values as JsonObject };
+  return {
+    problem: "has several documents, but Helm 3 reads only the first one",
+    hint: "make one file of each, and list them",
+    mayWork: true,
+  };
+}
+
+/** Merges objects key by key, and replaces everything else, as `MergeMaps` in github.com/helm/helm does. */
+export function mergeValues(earlier: JsonObject, later: JsonObject): JsonObject {
+  const merged = Object.entries(later).map(([key, value]) => {
+    const old = earlier[key];
+    return [
+      key,
+      isObject(old) && isObject(value)
+        ? mergeValues(old as JsonObject, value as JsonObject)
+        : value,
+    ];
+  });
+  return { ...earlier, ...Object.fromEntries(merged) };
+}
