@@ -146,13 +146,11 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
   await expectSuccess(
     admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
   );
-  // The server removes its directory, but the last `status` of the scenario still reads the definition's files.
-  await outputOf(["cp", "--archive", "s3", "s3-access"], { cwd: admin.directory });
   const apply = async (url: string) => {
     const snapshots = {
       every: "1h",
       recipient,
-      s3: { url, ca: "./s3-access/ca.crt", credentialsFile: "./s3-access/login" },
+      s3: { url, ca: "./s3/ca.crt", credentialsFile: "./s3/login" },
     };
     await admin.redefine({ snapshots });
     await expectSuccess(admin.hakube("render"));
@@ -191,6 +189,9 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
   await cluster.assertRestored();
   assert.match(await onEtcd("etcdctl get /registry/secrets/default/old"), /secretbox:v1:key2:/);
   await expectSuccess(admin.kubectl("get", "secret", "old"));
+  // The S3 server ends with this scenario, and `status` would report each backup that fails after that.
+  await admin.redefine({ snapshots: undefined });
+  await expectSuccess(admin.hakube("apply", "--render", "--yes"));
 }
 
 async function recoverQuorum(admin: Administrator, addMetric: AddMetric): Promise<void> {
