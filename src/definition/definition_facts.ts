@@ -2,7 +2,7 @@ import type { ChartFiles, ClusterDefinition, ManifestFiles } from "./cluster_def
 import type { Finding } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 import type { KnownReleases } from "./known_releases.ts";
-import { type ChartContents } from "./addons/chart_contents.ts";
+import type { ChartContents } from "./addons/chart_contents.ts";
 
 /** Everything outside the definition that it is checked against. */
 export interface DefinitionFacts {

@@ -1,13 +1,15 @@
-// @ts-types="@types/semver"
-import semver from "semver";
+// @ts-types="@types/semver/functions/compare-build.d.ts"
+import compareBuild from "semver/functions/compare-build.js";
+// @ts-types="@types/semver/functions/parse.d.ts"
+import parse from "semver/functions/parse.js";
 
 /** Like Helm, hakube accepts a `v` at the start, and zeros as in 2026.01.5. */
 const loosely = { loose: true } as const;
 
 /** Sorts versions of a chart, and leaves out what is no version. */
 export function newestFirst(versions: readonly string[]): string[] {
-  return versions.filter((one) => semver.parse(one, loosely)).sort((one, other) =>
-    semver.compareBuild(other, one, loosely)
+  return versions.filter((one) => parse(one, loosely)).sort((one, other) =>
+    compareBuild(other, one, loosely)
   );
 }
 

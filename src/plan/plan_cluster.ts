@@ -145,8 +145,8 @@ function nodeFiles(
   release: Release,
   node: NodeDefinition,
 ): PlannedFile[] {
-  const upgradeDocument = toYaml(upgradeDocuments(definition, release, node));
-  const joinDocument = toYaml(joinDocuments(definition, release, node));
+  const upgradeDocument = (): string => toYaml(upgradeDocuments(definition, release, node));
+  const joinDocument = (): string => toYaml(joinDocuments(definition, release, node));
   const apiProxy = definition.loadBalancer.type !== "local" ? [] : [
     file("load-balancer", nodePaths.apiProxy, apiProxyConfiguration(definition, node)),
     file("load-balancer", nodePaths.apiProxyUnit, apiProxyUnit(node.packageManager)),
@@ -166,12 +166,12 @@ function nodeFiles(
     file("etcd", nodePaths.etcdEnvironment, etcdEnvironment(definition, node)),
     file("etcd", nodePaths.etcdUnit, etcdUnit()),
     // Also without audit: a master that joins before `hakube apply` has the settings of the others, which may need it.
-    file("control-plane", nodePaths.auditPolicy, auditPolicy()),
+    file("control-plane", nodePaths.auditPolicy, auditPolicy),
     // Both documents, because any master may initialize the cluster, and may have to rejoin it later.
     file(
       "control-plane",
       nodePaths.kubeadmInit,
-      toYaml(initDocuments(definition, release, node)),
+      () => toYaml(initDocuments(definition, release, node)),
     ),
     file("control-plane", nodePaths.kubeadmJoin, joinDocument),
     ...apiServerFiles(definition),
@@ -197,6 +197,15 @@ function podNetworkFiles(definition: ClusterDefinition): PlannedFile[] {
   );
 }
 
-function file(step: string, path: string, content: string): PlannedFile {
-  return { step, path, mode: "0644", content };
+/** Formatting YAML takes most of the time of a plan, and most commands read few files. So it can wait until one does. */
+function file(step: string, path: string, text: string | (() => string)): PlannedFile {
+  let content = text;
+  return {
+    step,
+    path,
+    mode: "0644",
+    get content(): string {
+      return typeof content === "string" ? content : content = content();
+    },
+  };
 }

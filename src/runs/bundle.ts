@@ -30,8 +30,8 @@ import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import type { Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import { mirrorLoginText } from "./mirror_login.ts";
-import { type HakubeError } from "../errors.ts";
-import { type SecretFile } from "../plan/secret_files.ts";
+import type { HakubeError } from "../errors.ts";
+import type { SecretFile } from "../plan/secret_files.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
 export interface RunSettings {

@@ -3,7 +3,7 @@ import { nodePaths } from "../../src/plan/node_paths.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { storedAnswer } from "../fakes/nodes_in_effect.ts";
-import { healthyAnswer } from "../fakes/observed_masters.ts";
+import { healthyAnswer, healthyNetworkPods } from "../fakes/observed_masters.ts";
 
 /** A program that runs the commands of the first pattern that its arguments match. */
 function standIn(cases: Readonly<Record<string, string>>): string {
@@ -48,6 +48,7 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
     kubeadm: standIn({ "version*": prints(`v${kubernetesVersion}\n`) }),
     curl: standIn({
       "*/readyz": `for word; do case $word in *http_code*) echo "\${word%% *} 200" ;; esac; done`,
+      "*includeObject=None": prints(healthyNetworkPods(plan).pods),
       "*/configmaps/*": prints(
         JSON.stringify(JSON.parse(storedAnswer(plan).objects).items).slice(1, -1),
       ),

@@ -306,7 +306,7 @@ const workerStates: readonly DamagedState[] = [
       /w0: has the address 10.88.0.99 in the cluster, but 10.88.0.20 in .* hakube reset \S+ w0, then/,
     answers: [
       inNode("w0", "10.88.0.20", "10.88.0.99"),
-      ["network_pods", /(?<=\tw0\t.*)True/, "False"],
+      ["network_pods", /1\/1(?=[^\]]*"w0")/, "0/1"],
     ],
     cells: { ...harmless, restart: "refuses", apply: "refuses" },
     except: {

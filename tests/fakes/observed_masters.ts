@@ -90,10 +90,10 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
 
 /** The answer to `network_pods` in a healthy cluster with flannel. */
 export function healthyNetworkPods({ nodes }: ClusterPlan): { pods: string } {
-  const lines = nodes.map(({ node: { nodeName } }, index) =>
-    `kube-flannel-ds-${10000 + index}\t${nodeName}\t\tflannel\t0\t{"status":"True"}\n`
-  );
-  return { pods: `${lines.join("")}COMPLETE\n` };
+  const rows = nodes.map(({ node: { nodeName, privateIP } }, index) => ({
+    cells: [`kube-flannel-ds-${10000 + index}`, "1/1", "Running", "0", "5m", privateIP, nodeName],
+  }));
+  return { pods: JSON.stringify({ kind: "Table", rows }) };
 }
 
 /** Encodes an answer like a node, and decodes it like hakube. */

@@ -4,7 +4,7 @@ import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
 import type { Credentials } from "../../plan/site/mirror_access.ts";
 import type { Files } from "../../ports.ts";
-import { type UnusableSecret, type UserSecrets } from "../../runs/bundle.ts";
+import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
 import type { CliContext } from "../cli_context.ts";
 import { homeDirectory } from "./prepare_login.ts";
 import { readPasswordFile, readSecretFile, relativeToDefinition } from "./secret_file.ts";

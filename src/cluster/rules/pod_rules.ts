@@ -2,16 +2,16 @@ import { z } from "zod";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import { absent, type ClusterFactReader, knownOr, parsed, unreadable } from "../observation.ts";
+import { absent, type ClusterFactReader, knownOr, parsed } from "../observation.ts";
 import {
   controlPlaneComponents,
   type KubernetesNode,
-  parsePods,
   type SystemPod,
 } from "../facts/cluster_state.ts";
 import { failedWebhooks, kubernetesNodes, pods } from "../facts/facts.ts";
 import { output } from "../facts/state_protocol.ts";
 import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { parseJson } from "../../formats/read_json.ts";
 
 /** The pods that the pod network runs on each node. They are absent if the network is the user's own. */
 const networkPods: ClusterFactReader<readonly SystemPod[]> = {
@@ -21,15 +21,31 @@ const networkPods: ClusterFactReader<readonly SystemPod[]> = {
     const provider = findNetworkProvider(plan.definition);
     if (provider === undefined) return absent;
     const answer = await askFor(z.object({ pods: output }), "network_pods", provider.namespace);
-    if (!answer.pods.endsWith("COMPLETE\n")) return unreadable;
     const prefixes = provider.workloads.filter((name) => name.startsWith("daemonset/"))
       .map((name) => `${name.slice("daemonset/".length)}-`);
     // A DaemonSet adds five characters to its name, and a Deployment more.
     return parsed(
-      parsePods(answer.pods).filter(({ name }) => prefixes.includes(name.slice(0, -5))),
+      parsePodTable(answer.pods)?.filter(({ name }) => prefixes.includes(name.slice(0, -5))),
     );
   },
 };
+
+const podTable = z.object({ rows: z.array(z.object({ cells: z.array(z.coerce.string()) })) });
+
+/** The columns are those of `kubectl get pods --output=wide`. A node chooses the text of the status. */
+function parsePodTable(text: string): SystemPod[] | undefined {
+  return podTable.safeParse(parseJson(text)).data?.rows.map(({ cells }) => {
+    const [name = "", containers = "", status = "", restarts = "", , , nodeName = ""] = cells;
+    return {
+      ...{ name, nodeName, component: "", app: "" },
+      isReady: /^(\d+)\/\1$/.test(containers),
+      reason: /^[\w:/]{1,60}$/.test(status)
+        ? status.replace(/^Running$/, "ContainersNotReady")
+        : "",
+      restarts: parseInt(restarts) || 0,
+    };
+  });
+}
 
 /** What the rules below know if the pods in `kube-system` are readable. */
 interface Pods {

@@ -1,5 +1,8 @@
-// @ts-types="@types/semver"
-import semver from "semver";
+// Every command loads this file, and the whole package takes much longer to load.
+// @ts-types="@types/semver/functions/satisfies.d.ts"
+import satisfies from "semver/functions/satisfies.js";
+// @ts-types="@types/semver/ranges/valid.d.ts"
+import validRange from "semver/ranges/valid.js";
 import { parseJson } from "../../formats/read_json.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
@@ -67,8 +70,8 @@ export function excludingRange(
   const range = valueAt(documentOf(metadata, "Chart.yaml"), ["kubeVersion"]);
   if (typeof range !== "string" || range.length > 200) return undefined;
   // Helm's library also joins conditions with commas. What this one does not understand is left to the master.
-  const understood = semver.validRange(range.replaceAll(",", " "), { loose: true });
-  return understood === null || semver.satisfies(kubernetesVersion, understood) ? undefined : range;
+  const understood = validRange(range.replaceAll(",", " "), { loose: true });
+  return understood === null || satisfies(kubernetesVersion, understood) ? undefined : range;
 }
 
 /** The URLs from which Helm would load parts of the chart's schemas. */

@@ -47,7 +47,8 @@ cluster() {
   answer nodes nodes -- pods pods kube-system -- podRefusals pod_refusals
 }
 
-network_pods() { answer pods complete_pods "$1"; } # NAMESPACE
-
-# The last line shows that the list is complete, because it may be empty. No pod can have this name.
-complete_pods() { pods "$1" && echo COMPLETE; } # NAMESPACE
+# Asks for the table that kubectl would print, which is much smaller than the pods.
+network_pods() { # NAMESPACE
+  answer pods curl_admin --fail --max-time 8 --header 'Accept: application/json;as=Table;g=meta.k8s.io;v=v1' \
+    "$(own_api_server)/api/v1/namespaces/$1/pods?includeObject=None"
+}
