@@ -126,10 +126,12 @@ Deno.test("checkDefinition() explains a chart by name, and moves no key into ano
   const hints = (line: string) =>
     explain(`${masters}${line}\n`).filter((problem) => problem.startsWith("unknown key"));
   const byName = hints(
-    'addons: [{ name: a, chart: { repository: "https://c.example", name: a, version: 1.2.3 } }]',
+    'addons: [{ name: a, chart: { repo: "https://c.example", name: b, version: 1.2.3 } }]',
   );
-  assert.equal(byName.length, 3);
-  for (const hint of byName) assert.match(hint, /a chart needs "url" and "sha256": .*index\.yaml/);
+  assert.match(
+    `${byName}`,
+    /chart: \{ repository: "https:\/\/c.example", name: b, version: "1.2.3" \}/,
+  );
   const others = [
     "addons: [{ name: a, chart: ./a, version: 1.2.3 }]",
     "workers: [{ privateIP: 10.20.0.20, version: 1.36.8 }]",

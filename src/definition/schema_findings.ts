@@ -9,6 +9,7 @@ import { listAlternatives, quote, quoteAll } from "../text.ts";
 import { closestMatch } from "./suggest.ts";
 import { type TextFormat, textFormat } from "./text_formats.ts";
 import { unknownKeyFinding } from "./unknown_keys.ts";
+import { addonValueHint } from "./addons/source_hints.ts";
 
 type Issue = z.core.$ZodIssue;
 
@@ -80,7 +81,7 @@ function formatFinding(
   const text = String(input);
   const secret = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
   const message = `${subject} ${quote(secret ? `${secret}...` : text)} is not ${expected}`;
-  const hint = pinHint(path) ?? (format && formatHint(text, format));
+  const hint = addonValueHint(path) ?? (format && formatHint(text, format));
   return makeFinding(path, format?.rule ?? formatName, message, hint);
 }
 
@@ -102,18 +103,13 @@ export function typeFinding(path: JsonPath, expected: string, input: unknown): F
   if (input === undefined) {
     const hint = path.length === 1 && path[0] === "masterLoadBalancerAddress"
       ? addressHint
-      : pinHint(path) ?? `add ${quote(path.at(-1))} (${expected})`;
+      : addonValueHint(path) ?? `add ${quote(path.at(-1))} (${expected})`;
     return errorAt(path, "missing-key", `${label} is missing`, hint);
   }
-  const hint = pinHint(path) ?? quotesHint(path, expected, input) ?? listHint(expected, input) ??
+  const hint = addonValueHint(path) ?? quotesHint(path, expected, input) ??
+    listHint(expected, input) ??
     commaHint(path, expected, input) ?? keysHint(path, expected, input);
   return mustBe(path, "wrong-type", expected, input, hint);
-}
-
-function pinHint(path: JsonPath): string | undefined {
-  return path[0] === "addons" && path[3] === "sha256"
-    ? "to fill it in, run: hakube addons pin DEFINITION"
-    : undefined;
 }
 
 /** Reports a value as the user typed it: `1.30`, and not `1.3`. */

@@ -30,6 +30,11 @@ export async function downloadPinned(
   servers: Servers,
 ): Promise<Uint8Array> {
   const file = await downloadCurrent(wanted, servers);
-  if (file.sha256 !== wanted.sha256) throw checksumError(wanted.url, file.sha256, wanted.sha256);
-  return file.content;
+  if (file.sha256 === wanted.sha256) return file.content;
+  const error = checksumError(wanted.url, file.sha256, wanted.sha256);
+  error.hints = [
+    "if you have changed a version or a URL, update its mirror, and run: hakube addons pin DEFINITION",
+    ...error.hints,
+  ];
+  throw error;
 }

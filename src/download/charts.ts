@@ -96,7 +96,7 @@ export function noVersionError(
   const known = usableVersions(versions);
   const meant = known.find((one) => one.replace(/^v/, "") === version.replace(/^v/, ""));
   const others = known.length === 0
-    ? "check the address and the name"
+    ? "check the address; the key repository must not end with the chart's name"
     : `it has: ${listNames(known, 5)}`;
   return new PreconditionError(
     `${repository} has no ${version ? `version ${version}` : "stable version"} of ${name}`,
@@ -128,6 +128,7 @@ async function readEntries(place: ChartPlace, servers: Servers): Promise<ChartIn
       name,
       index.names.filter((one) => textFormats["chart-name"].pattern.test(one)).slice(0, 500),
     ),
+    `in addons add, name the chart after its repository: --chart ${repository}/CHART`,
   ]);
 }
 

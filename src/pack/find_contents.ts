@@ -12,7 +12,7 @@ import { repositoryParts } from "./packages/cluster_packages.ts";
 import { distributionParts, type PackedSuite } from "./packages/distribution_packages.ts";
 import { keyParts } from "./packages/signing_keys.ts";
 import { listedPart, type Part, pathOf } from "./parts.ts";
-import { findArchive } from "../download/charts.ts";
+import { downloadPinned } from "../download/addon_file.ts";
 
 /** The nodes that a pack is for. */
 export interface PackScope {
@@ -77,8 +77,12 @@ async function fileParts(
   const parts: Part[] = [];
   for (const { architecture, url, mirror, origin, packedAs = origin, lookup, sha256 } of files) {
     if (architecture !== undefined && !architectures.includes(architecture)) continue;
-    const source = lookup ? (await findArchive(lookup, servers)).source : { url, mirror };
-    parts.push(listedPart({ ...source, path: pathOf(packedAs) }, `sha256:${sha256}`));
+    const path = pathOf(packedAs);
+    parts.push(
+      lookup === undefined
+        ? listedPart({ url, mirror, path }, `sha256:${sha256}`)
+        : { path, content: await downloadPinned({ url, mirror, lookup, sha256 }, servers) },
+    );
   }
   return parts;
 }

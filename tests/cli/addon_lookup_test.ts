@@ -48,8 +48,11 @@ Deno.test("addons add takes a chart in each form in which projects publish it", 
 });
 
 Deno.test("addons add leaves the file alone if it finds nothing, or a range", async () => {
-  const { run, text } = await site();
+  const { run, text, http } = await site();
+  http.files.edit("/site/other.yaml", "sops: { mac: a }");
   const mistakes = [
+    ["--manifest /site/other.yaml", /is no Kubernetes object/],
+    [`--chart ${repository} --values /site/other.yaml`, /SOPS/],
     [`--chart ${repository} --version latest`, /is not an exact version/],
     [`--chart ${registry}/shop --version ^1.9.0`, /is not an exact version/],
     [`--chart ${registry}/shop --version 1.9.0`, /write "v1.9.0"/],
@@ -81,8 +84,9 @@ Deno.test("the hint for a chart in the form of other tools works when it is past
   }]);
   assert.equal((await pasted.run("validate")).code, 0);
 
-  const address = await site(`addons: [{ name: a, chart: "${registry}/shop" }]`);
+  const address = await site(`addons: [{ name: a, namespace: b, chart: "${registry}/shop" }]`);
   const [, add = ""] = /and run: hakube (.*)/.exec((await address.run("validate")).stderr) ?? [];
+  assert.match(add, /--namespace b$/);
   assert.equal((await (await site()).run(add)).code, 0);
 });
 
@@ -176,7 +180,7 @@ Deno.test("a pack has charts by name, and files whose URLs differ only in their 
   }
   packing.requests.length = 0;
   await packing.run([...smallPack, "--public", "--force"]);
-  assert.deepEqual(packing.requests.slice(0, 2).map(({ url }) => url), [
+  assert.deepEqual([0, 2].map((index) => packing.requests[index]?.url), [
     `${repository}/index.yaml`,
     "https://registry.example/v2/team/shop/manifests/2.0.0",
   ]);
@@ -204,4 +208,19 @@ Deno.test("a definition cannot send a login from outside its directory without a
   }
   assert.deepEqual(http.requests, []);
   assert.equal((await run("addons pin --allow-outside-files")).code, 0);
+});
+
+Deno.test("addons pin names a file that was replaced, but not a new version", async () => {
+  const { run, http, text } = await site();
+  for (const name of ["kept", "updated"]) {
+    await run(`addons add ${name} --chart ${repository}/shop --version v1.9.0`);
+  }
+  await run("render");
+  http.files.edit("/site/cluster.yaml", (await text()).replace(/(updated[^]*)v1\.9/, "$1v1.10"));
+  const { files } = http.sources;
+  files.set("/charts/files/v1.9.0.tgz", files.get("/charts/files/v1.10.0.tgz") ?? "");
+  assert.deepEqual(
+    (await run("addons pin --quiet")).stderr.match(/\w+(?= has another checksum)/g),
+    ["kept"],
+  );
 });

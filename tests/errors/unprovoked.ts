@@ -35,6 +35,9 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "an edit during a download: tests/cli/addon_lookup_test.ts",
   ],
+  "src/cli/commands/addons/addon_servers.ts": [1, "the message has several parts; see addons.txt"],
+  "src/cli/commands/addons/new_entry.ts": [1, "the message has several parts; see addons.txt"],
+  "src/download/charts.ts": [1, "the message has several parts; see addons.txt"],
   "src/cluster/addons/render_session.ts": [
     1,
     "real Helm: tests/integration/addon_downloads_test.ts",

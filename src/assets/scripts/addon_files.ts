@@ -16,6 +16,7 @@ type File = readonly [path: string, text: string];
 
 /** Files in the directory of an add-on. */
 export const addonFileNames = {
+  settings: "settings.sh",
   manifest: "manifest.yaml",
   ca: "ca.crt",
   /** Has one line: the directory below `manifest/` that kustomize builds. */
@@ -91,7 +92,18 @@ function settingsFile(definition: ClusterDefinition, addon: Addon): File {
     addon_curl: curlOptions(definition, `manifests-${addon.name}`),
     addon_digest: addonDigest(definition, addon),
   };
-  return ["settings.sh", valuesText(`The add-on ${addon.name}`, values)];
+  return [addonFileNames.settings, valuesText(`The add-on ${addon.name}`, values)];
+}
+
+/** Whether rendered settings have the URL, the version and the checksum that this add-on has. */
+export function hasSameDownload(
+  settings: string,
+  definition: ClusterDefinition,
+  addon: Addon,
+): boolean {
+  const download = (text: string): string =>
+    String(text.match(/\baddon_(url|chart|version|sha256)=\S*/g));
+  return download(settings) === download(settingsFile(definition, addon)[1]);
 }
 
 function valuesText(title: string, values: ValueGroup["values"]): string {

@@ -119,7 +119,7 @@ async function confirm(
 ): Promise<void> {
   if (!prompter.interactive) {
     throw new UsageError(
-      `the definition sends files to the ${receivers} that are not in its directory`,
+      `the definition sends files to the ${receivers} that are hidden, or not in its directory`,
       [
         ...outside,
         `if the ${receivers} may have these files, add --allow-outside-files`,
@@ -128,6 +128,6 @@ async function confirm(
   }
   const list = safeLines(outside.map((line) => `  ${line}`));
   const question =
-    safe`The definition sends files to the ${receivers} that are not in its directory:\n${list}May the ${receivers} have these files?`;
+    safe`The definition sends files to the ${receivers} that are hidden, or not in its directory:\n${list}May the ${receivers} have these files?`;
   if (!await prompter.confirm(question)) throw new InterruptedError("nothing was changed");
 }

@@ -54,7 +54,13 @@ function completeRemote(input: RemoteInput): AddonSource {
   const { url, repository = "", name = "", version = "" } = input;
   const sha256 = input.sha256.toLowerCase();
   return url === undefined
-    ? { from: "repository", repository: repository.replace(/\/$/, ""), name, version, sha256 }
+    ? {
+      from: "repository",
+      repository: repository.replace(/\/(index\.yaml)?$/, ""),
+      name,
+      version,
+      sha256,
+    }
     : { from: "url", url, sha256 };
 }
 

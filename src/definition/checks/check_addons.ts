@@ -7,7 +7,7 @@ import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../../text.ts";
-import { addressHint } from "../addons/source_hints.ts";
+import { missingSourceHint } from "../addons/source_hints.ts";
 import { pathHint } from "./path_hint.ts";
 import { missingField } from "../addons/read_manifest.ts";
 
@@ -66,9 +66,10 @@ function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
 
 function checkChart(
   path: JsonPath,
-  { chart, name }: AddonDraft,
+  addon: AddonDraft,
   facts: DefinitionFacts,
 ): Finding[] {
+  const { chart } = addon;
   if (typeof chart !== "string") return [];
   const { files, problem, hint } = facts.localChart(chart);
   const error = (text: string, hint: string | undefined): Finding[] => [
@@ -76,7 +77,7 @@ function checkChart(
   ];
   if (problem !== undefined) return error(problem, hint ?? "name an archive instead: helm package");
   if (files === undefined) {
-    return error("does not exist", addressHint("chart", chart, name) ?? pathHint(chart));
+    return error("does not exist", missingSourceHint("chart", chart, addon));
   }
   const archive = files.get(archivePath);
   if (archive === undefined) {
@@ -93,11 +94,12 @@ function checkChart(
 
 function checkManifest(
   path: JsonPath,
-  { manifest, name }: AddonDraft,
+  addon: AddonDraft,
   facts: DefinitionFacts,
 ): Finding[] {
+  const { manifest } = addon;
   if (manifest === undefined) return [];
-  if (typeof manifest === "string") return checkLocalManifest(path, manifest, name, facts);
+  if (typeof manifest === "string") return checkLocalManifest(path, manifest, addon, facts);
   if (!("length" in manifest)) return [];
   if (manifest.length === 0) {
     return [errorAt(path, "addon-object", "manifest has no objects", "remove the add-on")];
@@ -113,7 +115,7 @@ function checkManifest(
 function checkLocalManifest(
   path: JsonPath,
   file: string,
-  name: string | undefined,
+  addon: AddonDraft,
   facts: DefinitionFacts,
 ): Finding[] {
   const text = facts.fileText(file);
@@ -128,7 +130,7 @@ function checkLocalManifest(
     return error(`is larger than ${formatLimit(maxFileSize)}`, "write url and sha256 instead");
   }
   if (text === undefined) {
-    return error("is not a file", addressHint("manifest", file, name) ?? pathHint(file));
+    return error("is not a file or a directory", missingSourceHint("manifest", file, addon));
   }
   if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
   if (text.includes("\0")) return error("is not text", 'for an archive, use the key "chart"');
@@ -151,7 +153,12 @@ function checkValuesFiles(
     if (facts.isTooLarge(file)) {
       return error(`is larger than ${formatLimit(maxFileSize)}`, "check that it is the right file");
     }
-    if (text === undefined) return error("is not a file", pathHint(file));
+    if (text === undefined) {
+      return error(
+        "is not a file",
+        file.includes("://") ? "download it, and write its path" : pathHint(file),
+      );
+    }
     return text.includes("\0") || text.includes("\ufffd")
       ? error("is not UTF-8", "save it as UTF-8")
       : [];

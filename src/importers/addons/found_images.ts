@@ -82,8 +82,8 @@ function apisOf(crd: unknown): string[] {
 }
 
 /**
- * The new value of `images`. A found image takes the place of another version of itself. The other entries stay,
- * because people add what no rendering shows.
+ * The new value of `images`. A found image takes the place of another version of itself, if only one can be meant.
+ * The other entries stay, because people add what no rendering shows.
  */
 export function updatedImages(
   listed: readonly string[],
@@ -95,9 +95,10 @@ export function updatedImages(
   };
   const found = [...images, ...mentioned.filter(isImage)];
   const known = new Set(listed.map(fullImageName));
+  const stale = Map.groupBy(listed.filter((one) => !found.includes(fullImageName(one))), nameOf);
   const updated = listed.map((old) => {
-    const newer = !found.includes(fullImageName(old)) &&
-      found.find((one) => !known.has(one) && nameOf(one) === nameOf(old));
+    const isOnlyOne = String(stale.get(nameOf(old))) === old;
+    const newer = isOnlyOne && found.find((one) => !known.has(one) && nameOf(one) === nameOf(old));
     if (newer) known.add(newer);
     return newer || old;
   });

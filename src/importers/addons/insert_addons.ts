@@ -6,7 +6,7 @@ import { parseJsonSyntax } from "../../formats/read_json.ts";
 import { parseYamlSyntax } from "../../formats/yaml_syntax.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { valueAt } from "../../definition/json_path.ts";
-import { afterLine, applyEdit, columnOf, type Edit, indent } from "./text_edit.ts";
+import { afterEntry, afterLine, applyEdit, columnOf, type Edit, indent } from "./text_edit.ts";
 
 /**
  * Adds entries to `addons`. The rest of the text stays as it is.
@@ -21,7 +21,14 @@ export function insertAddons(
   position: number,
 ): string | undefined {
   const edit = (format === "json" ? jsonEdit : yamlEdit)(text, entries, position);
-  return edit && applyEdit(text, edit);
+  if (edit === undefined) return undefined;
+  const [offset, length, content] = edit;
+  const usesTabs = format === "json" && text.includes("\n\t");
+  return applyEdit(text, [
+    offset,
+    length,
+    usesTabs ? content.replaceAll(/(?<=\n(?: {2})*) {2}/g, "\t") : content,
+  ]);
 }
 
 function jsonEdit(text: string, entries: readonly AddonInput[], position: number): Edit {
@@ -32,11 +39,12 @@ function jsonEdit(text: string, entries: readonly AddonInput[], position: number
   const endOf = ({ offset = 0, length = 0 } = {}): number => offset + length;
   if (list === undefined) return [endOf(properties.at(-1)), 0, `,\n  "addons": ${whole}`];
   if (list.type !== "array") return [list.offset, list.length, whole];
-  return inBrackets(list.offset, list.children?.map(endOf) ?? [], entries, position);
+  return inBrackets(text, list.offset, list.children?.map(endOf) ?? [], entries, position);
 }
 
 /** @param ends of the entries that the list has */
 function inBrackets(
+  text: string,
   start: number,
   ends: readonly number[],
   entries: readonly AddonInput[],
@@ -44,7 +52,9 @@ function inBrackets(
 ): Edit {
   const items = entries.map((entry) => `\n    ${formatNested(entry, "    ")}`).join(",");
   const previous = ends[position - 1];
-  if (previous !== undefined) return [previous, 0, `,${items}`];
+  if (previous !== undefined) {
+    return afterEntry(text, previous, items) ?? [previous, 0, `,${items}`];
+  }
   return [start + 1, 0, ends.length > 0 ? `${items},` : items];
 }
 
@@ -59,7 +69,7 @@ function yamlEdit(
   const [block, list] = [jsoncToYaml(formatNested(entries, "  ")), pair?.value];
   const [start, end] = list?.range ?? root.range;
   if (isSeq(list) && list.items.length > 0) {
-    if (list.flow) return inBrackets(start, endsOf(list), entries, position);
+    if (list.flow) return inBrackets(text, start, endsOf(list), entries, position);
     const previous = endsOf(list)[position - 1] ?? pair?.key.range[1] ?? 0;
     return afterLine(text, previous, indent(block, columnOf(text, start)));
   }

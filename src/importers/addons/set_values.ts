@@ -6,7 +6,7 @@ import { parseJsonc } from "../../definition/parse_jsonc.ts";
 import { parseYaml } from "../../definition/parse_yaml.ts";
 import { findNode, type TreeNode } from "../../definition/syntax_tree.ts";
 import { formatNested } from "../draft.ts";
-import { afterLine, applyEdit, columnOf, type Edit, indent } from "./text_edit.ts";
+import { afterEntry, afterLine, applyEdit, columnOf, type Edit, indent } from "./text_edit.ts";
 
 /** A value that replaces another one, or that is a new key or the next entry of a list. */
 export interface NewValue {
@@ -75,11 +75,8 @@ function append(
   const entry = name + formatNested(value, spaces ?? "");
   const inLine = entry.replaceAll(/\n */g, " ");
   if (end === undefined) return [parent.offset + 1, 0, inLine];
-  // A comment stays in the line that it is about.
-  const [rest, comma = "", comment = ""] =
-    /^(,?)([ \t]*(?:(?:#|\/\/).*)?)(?=\r?\n)/.exec(text.slice(end)) ?? [];
-  if (spaces === undefined || rest === undefined) return [end, 0, `, ${inLine}`];
-  return [end, rest.length, `,${comment}\n${spaces}${entry}${comma}`];
+  return spaces !== undefined && afterEntry(text, end, `\n${spaces}${entry}`) ||
+    [end, 0, `, ${inLine}`];
 }
 
 /** Where the text of a value ends. For the parser, a block also has the comments after it. */

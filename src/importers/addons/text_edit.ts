@@ -23,3 +23,14 @@ export function afterLine(text: string, end: number, lines: string): Edit {
 export function indent(lines: string, columns: number): string {
   return lines.replaceAll(/^(?=.)/gm, " ".repeat(columns));
 }
+
+/**
+ * Adds lines after an entry in brackets. A comment stays in the line that it is about.
+ * @param lines start with a line feed
+ * @returns undefined if something else follows in the line of the entry
+ */
+export function afterEntry(text: string, end: number, lines: string): Edit | undefined {
+  const [rest, comma, comment] = /^(,?)([ \t]*(?:(?:#|\/\/).*)?)(?=\r?\n)/.exec(text.slice(end)) ??
+    [];
+  return rest === undefined ? undefined : [end, rest.length, `,${comment}${lines}${comma}`];
+}

@@ -136,7 +136,10 @@ export class AddonRenderer implements AsyncDisposable {
         );
       } catch (error) {
         if (!(error instanceof ConnectionError)) throw error;
-        error.hints = [...error.hints, "to render on another Linux machine, add --host USER@HOST"];
+        error.hints = [
+          ...error.hints,
+          "to choose the machine and its user, write --host USER@HOST",
+        ];
         errors.push(error);
       }
     }

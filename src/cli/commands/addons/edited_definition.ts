@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import { toPointer } from "../../../definition/json_path.ts";
+import { type JsonPath, valueAt } from "../../../definition/json_path.ts";
 import { didYouMean } from "../../../definition/suggest.ts";
 import { UsageError } from "../../../errors.ts";
 import { type NewValue, setValues } from "../../../importers/addons/set_values.ts";
@@ -11,10 +11,12 @@ import type { ClusterFlags } from "../../options.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import {
   checkDefinitionText,
+  type DefinitionOptions,
   type DefinitionText,
   readDefinitionText,
 } from "../../session/load_cluster.ts";
 import type { RouteFlags } from "../../session/download_route.ts";
+import { parseDefinition } from "../../../definition/parse_definition.ts";
 
 /** The field of a JSON document that {@link EditedDefinition.save} fills. */
 export const textField = { text: z.string().optional().describe("With `-`: the new definition.") };
@@ -43,9 +45,17 @@ export class EditedDefinition {
   }
 
   /** Checks its text, or a new one. By default, checksums may be missing. */
-  async check(text: string = this.source.text, allowsUnpinned = true): Promise<ClusterDefinition> {
+  async check(
+    text: string = this.source.text,
+    stricter: Partial<DefinitionOptions> = {},
+  ): Promise<ClusterDefinition> {
     const { allowTwoMasters = false, assetsDir: directory } = this.options;
-    const how = { allowTwoMasters, allowsUnpinned, assets: { directory, rendersAgain: false } };
+    const how = {
+      allowTwoMasters,
+      allowsUnpinned: true,
+      assets: { directory, rendersAgain: false },
+      ...stricter,
+    };
     return (await checkDefinitionText({ ...this.source, text }, this.context.ports, how))
       .definition;
   }
@@ -55,9 +65,15 @@ export class EditedDefinition {
     const { text, file } = this.source;
     const result = setValues(text, file, values);
     if (result !== undefined) return result;
+    const nameAt = (path: JsonPath): unknown =>
+      valueAt(parseDefinition(text, file).value, [...path.slice(0, 2), "name"]);
     throw new UsageError(
       `hakube cannot edit ${file}, because an alias shares a value or its layout is unusual`,
-      values.map(({ path, value }) => `set ${toPointer(path)} to ${JSON.stringify(value)}`),
+      values.map(({ path, value }) =>
+        `in the add-on ${quote(nameAt(path))}, set ${path.slice(2).join(".")} to ${
+          JSON.stringify(value)
+        }`
+      ),
     );
   }
 

@@ -135,7 +135,7 @@ async function complete(
   edited: EditedDefinition,
   textWith: (entry: AddonInput) => string,
 ): Promise<AddonInput> {
-  const [definition, addon] = await checkEntry(textWith(entry), entry.name, edited);
+  const [definition, addon] = await checkEntry(textWith(entry), entry, edited);
   // The user has just named its own login, but not that of a mirror.
   if (addon.access === undefined) await confirmLogins(definition, [addon], edited);
   const version = await findVersion(definition, addon, edited);
@@ -153,21 +153,32 @@ async function complete(
 /** The definition was valid before, so its problems are those of the options. Their lines are in no file. */
 async function checkEntry(
   text: string,
-  name: string,
+  { name, chart }: AddonInput,
   edited: EditedDefinition,
 ): Promise<[ClusterDefinition, Addon]> {
   try {
     const definition = await edited.check(text);
     const addon = definition.addons.at(-1);
     if (addon?.name !== name) throw new Error(`${name} is not the last add-on`);
+    // This reads its files as `validate` does. What is wrong with other add-ons does not stop this one.
+    await edited.check(text, { changesSettings: true }).catch((error: unknown) => {
+      if (!(error instanceof DefinitionError)) throw error;
+      const start = `/addons/${definition.addons.length - 1}/`;
+      const own = error.problems.filter(({ path, severity }) =>
+        severity === "error" && path.startsWith(start)
+      );
+      if (own.length > 0) throw new DefinitionError(edited.source.file, own);
+    });
     return [definition, addon];
   } catch (error) {
     const problem = error instanceof DefinitionError &&
       error.problems.find(({ severity }) => severity === "error");
     if (!problem) throw error;
+    const isShortName = typeof chart === "string" &&
+      await edited.context.ports.files.stat(resolve(edited.source.directory, chart)) === undefined;
     const hint = problem.rule === "duplicate-addon"
       ? `to update it, change its version or URL, and run: hakube addons pin DEFINITION ${name}`
-      : problem.rule === "addon-file" && /\/chart$/.test(problem.path)
+      : isShortName && /\/chart$/.test(problem.path)
       ? 'for a chart in a repository, write the URL that "helm repo add" gets, a slash, and its name'
       : problem.hint;
     throw new UsageError(`cannot add ${quote(name)}: ${problem.message}`, hint ? [hint] : []);

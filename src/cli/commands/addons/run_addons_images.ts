@@ -48,7 +48,10 @@ export async function runAddonsImages(
 ): Promise<void> {
   const { assetsDir, json, allowOutsideFiles = false } = options;
   const edited = await EditedDefinition.read(path, options, context);
-  const definition = await edited.check(edited.source.text, false);
+  const definition = await edited.check(edited.source.text, {
+    allowsUnpinned: false,
+    changesSettings: true,
+  });
   const addons = selectAddons(definition, names);
   await confirmOutsideFiles({ definition, path, assetsDir }, allowOutsideFiles, context);
   const secrets = await readUsableSecrets(definition, path, context);
@@ -94,6 +97,8 @@ async function searchAll(
       results.push(resultOf(addon, found, secrets));
     } catch (error) {
       if (!(error instanceof HakubeError) || error instanceof InterruptedError) throw error;
+      // A failed login is the same error for all add-ons.
+      if (!errors.has(error)) error.message = `add-on "${addon.name}": ${error.message}`;
       errors.add(error);
       results.push({ name: addon.name, notes: [error.message] });
     }
@@ -111,6 +116,7 @@ function resultOf(
     ![...found.images, ...found.mentioned].includes(fullImageName(one))
   );
   const further = found.mentioned.filter((one) => !images.map(fullImageName).includes(one));
+  const replaced = listed.filter((one) => !images.includes(one));
   const mask = createSecretMask(new Map(), secrets);
   const notes = linesIf(
     [
@@ -118,6 +124,10 @@ function resultOf(
       `not added, because hakube cannot tell whether a pod needs it: ${
         mask.hide(listNames(further, 30))
       }`,
+    ],
+    [
+      replaced.length > 0,
+      `replaced by another version; add it again if you need both: ${replaced.join(", ")}`,
     ],
     [kept.length > 0, `kept, although its objects do not name it: ${kept.join(", ")}`],
     [

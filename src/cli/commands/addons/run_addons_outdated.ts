@@ -99,7 +99,7 @@ function notes(
     ],
     [
       charts.some(({ newer }) => newer?.length),
-      `To update a chart, change its version, and run: hakube addons pin ${definition}`,
+      `To update a chart, change its version, and run: hakube addons pin ${definition} ADD-ON`,
     ],
   );
 }

@@ -4,9 +4,12 @@ import type { NewValue } from "../../../importers/addons/set_values.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
-import { printDocument } from "../../output/terminal.ts";
+import { printDocument, warn } from "../../output/terminal.ts";
 import { confirmLogins, currentChecksum } from "./addon_servers.ts";
 import { EditedDefinition, selectAddons, textField } from "./edited_definition.ts";
+import { RenderedInputs } from "../../../assets/rendered_inputs.ts";
+import { addonFileNames, hasSameDownload } from "../../../assets/scripts/addon_files.ts";
+import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
 
 const pinShape = z.object({
   name: z.string().describe("Name of the add-on."),
@@ -38,6 +41,7 @@ export async function runAddonsPin(
     const { name, kind, source } = addon;
     const sha256 = await currentChecksum(definition, addon, edited);
     if (sha256 === undefined || !("sha256" in source) || sha256 === source.sha256) continue;
+    await warnIfReplaced(definition, addon, edited);
     pinned.push({ name, sha256, ...source.sha256 !== noChecksum && { previous: source.sha256 } });
     values.push({
       path: ["addons", definition.addons.indexOf(addon), kind, "sha256"],
@@ -53,17 +57,28 @@ export async function runAddonsPin(
   });
 }
 
+/** A new checksum is expected after a new version. Otherwise it must not pass unnoticed among the others. */
+async function warnIfReplaced(
+  definition: ClusterDefinition,
+  addon: Addon,
+  { options, context }: EditedDefinition,
+): Promise<void> {
+  const rendered = await RenderedInputs.open(context.ports.files, options.assetsDir);
+  const settings = await rendered.textOf(addon.name, addonFileNames.settings) ?? "";
+  if (!hasSameDownload(settings, definition, addon)) return;
+  warn(
+    context.terminal,
+    `${addon.name} has another checksum, but the same version and URL as in the last render; ` +
+      "unless you have changed these before that render, someone has replaced the file: find out why before you apply",
+  );
+}
+
 function describePins(pins: readonly Pin[], path: string): string[] {
   if (pins.length === 0) return [`${path} has the right checksums, and stays as it is`];
   return [
     ...pins.map(({ name, sha256, previous }) =>
       `${name}: ${previous ? "changed" : "set"} sha256 to ${sha256}`
     ),
-    ...pins.some(({ previous }) => previous)
-      ? [
-        "If a checksum has changed without a new version or URL, someone has replaced the file. Find out why first.",
-      ]
-      : [],
     "Next: hakube apply --render DEFINITION",
   ];
 }
