@@ -316,6 +316,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/audit_test.ts": [],
   "tests/integration/hook_syntax_test.ts": [],
   "tests/integration/quorum_guard_test.ts": [],
+  "tests/integration/run_guards_test.ts": [...node],
   "tests/integration/release_files_test.ts": [],
   "tests/integration/renew_script_test.ts": [...node, "openssl", "kubeadm"],
   "tests/integration/rotate_ca_test.ts": [...apiServer],
