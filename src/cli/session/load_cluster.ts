@@ -8,18 +8,10 @@ import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import { checkDefinition, type CheckedDefinition } from "../../definition/check_definition.ts";
 import { definitionDefaults } from "../../definition/definition_defaults.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
-import {
-  addonSecretReferences,
-  chartReferences,
-  fileReferences,
-  manifestReferences,
-  secretFileReferences,
-} from "../../definition/file_references.ts";
-import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
+import { secretFileReferences } from "../../definition/file_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { maxFileSize } from "../../definition/limits.ts";
-import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
-import { type ParsedDefinition, parseDefinition } from "../../definition/parse_definition.ts";
+import { parseDefinition } from "../../definition/parse_definition.ts";
 import { tooLarge } from "../../definition/syntax_tree.ts";
 import { AssetsError, DefinitionError, HakubeError, UsageError } from "../../errors.ts";
 import { checkMergedSettings } from "../../plan/check_merged_settings.ts";
@@ -27,7 +19,7 @@ import { knownNetworks } from "../../plan/network/network_providers.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
-import type { Files, Ports } from "../../ports.ts";
+import type { Ports } from "../../ports.ts";
 import { checkIds } from "../../preflight/preflight_checks.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import type { CliContext, CommandContext, ReadInput } from "../cli_context.ts";
@@ -35,12 +27,15 @@ import { type ClusterFlags, definitionDirectory } from "../options.ts";
 import { definitionName, reportProblems } from "../output/error_report.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";
 import { decodeText } from "./decode_text.ts";
-import { readLocalCharts } from "./local_charts.ts";
-import { type Fallback, fallbacks, readFallbackFiles } from "./fallback_files.ts";
+import { type Fallback, fallbacks } from "./fallback_files.ts";
 import { warn } from "../output/terminal.ts";
-import { readChartContents } from "../../definition/addons/chart_contents.ts";
-import { readManifestDirectories } from "./manifest_directories.ts";
 import { withPlaceholderChecksums } from "../../definition/addons/unpinned.ts";
+import {
+  findMissingFiles,
+  type ReadableFiles,
+  readMoreOfAddons,
+  readNamedFiles,
+} from "./named_files.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -133,8 +128,6 @@ export async function loadRendered(
     assets: await checkAssets(plan, options.assetsDir, ports, { allowEdited }),
   };
 }
-
-export type ReadableFiles = Pick<Files, "read" | "stat" | "list">;
 
 interface ReadingPorts {
   readonly files: ReadableFiles;
@@ -235,50 +228,6 @@ export async function checkDefinitionText(
     : checked;
 }
 
-/** By their path, as the definition has it. */
-interface NamedFiles {
-  readonly texts: Map<string, string | undefined>;
-  readonly charts: Map<string, LocalChart>;
-  readonly directories: Map<string, ManifestDirectory>;
-}
-
-/** Reads the files that a definition names, except those with secrets. */
-async function readNamedFiles(
-  parsed: ParsedDefinition,
-  directory: string,
-  files: ReadableFiles,
-  fallback: Fallback | undefined,
-): Promise<NamedFiles> {
-  const copies = fallback && await readFallbackFiles(parsed, fallback, files);
-  const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
-  const references = [...hooks, ...fileReferences(parsed)].filter((one) => !copies?.texts.has(one));
-  return {
-    texts: new Map([...await readTexts(references, directory, files), ...copies?.texts ?? []]),
-    charts: copies?.charts ?? await readLocalCharts(chartReferences(parsed), directory, files),
-    directories: copies?.directories ??
-      await readManifestDirectories(manifestReferences(parsed), directory, files),
-  };
-}
-
-/** Adds the metadata of charts, and the secret files that this machine has. */
-async function readMoreOfAddons(
-  parsed: ParsedDefinition,
-  { texts, charts }: NamedFiles,
-  directory: string,
-  files: ReadableFiles,
-): Promise<void> {
-  for (const [reference, chart] of charts) {
-    if (chart.files) {
-      charts.set(reference, { ...chart, contents: await readChartContents(chart.files) });
-    }
-  }
-  for (const reference of addonSecretReferences(parsed)) {
-    // Another user may own it.
-    const found = await readTexts([reference], directory, files).catch(asRefusal);
-    if (found instanceof Map && found.has(reference)) texts.set(reference, found.get(reference));
-  }
-}
-
 async function readFile(files: ReadableFiles, path: string): Promise<Uint8Array> {
   let bytes: Uint8Array | undefined;
   try {
@@ -305,40 +254,6 @@ async function defaultDefinition(files: ReadableFiles, directory: string): Promi
     if (await files.stat(path) !== undefined) return path;
   }
   return join(directory, "cluster.yaml");
-}
-
-/** Returns the files that do not exist. Files in `~/` are not checked. */
-async function findMissingFiles(
-  references: readonly string[],
-  directory: string,
-  files: ReadableFiles,
-): Promise<Set<string>> {
-  const missing = new Set<string>();
-  for (const reference of references) {
-    if (reference.includes("\0") || reference.startsWith("~/")) continue;
-    if (await files.stat(resolve(directory, reference)) === undefined) missing.add(reference);
-  }
-  return missing;
-}
-
-/** Reads the files that a definition names. Missing ones are left out, and those that are too large have no text. */
-async function readTexts(
-  references: readonly string[],
-  directory: string,
-  files: ReadableFiles,
-): Promise<Map<string, string | undefined>> {
-  const texts = new Map<string, string | undefined>();
-  for (const reference of new Set(references)) {
-    if (reference.includes("\0")) continue;
-    const path = resolve(directory, reference);
-    const kind = (await files.stat(path))?.kind;
-    const bytes = kind === "file" || kind === "symlink"
-      ? await files.read(path, maxFileSize)
-      : undefined;
-    if (bytes === undefined) continue;
-    texts.set(reference, bytes.length > maxFileSize ? undefined : decodeText(bytes));
-  }
-  return texts;
 }
 
 /**

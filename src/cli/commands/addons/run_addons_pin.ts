@@ -10,6 +10,7 @@ import { EditedDefinition, selectAddons, textField } from "./edited_definition.t
 import { RenderedInputs } from "../../../assets/rendered_inputs.ts";
 import { addonFileNames, hasSameDownload } from "../../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import { planCluster } from "../../../plan/plan_cluster.ts";
 
 const pinShape = z.object({
   name: z.string().describe("Name of the add-on."),
@@ -65,7 +66,8 @@ async function warnIfReplaced(
 ): Promise<void> {
   const rendered = await RenderedInputs.open(context.ports.files, options.assetsDir);
   const settings = await rendered.textOf(addon.name, addonFileNames.settings) ?? "";
-  if (!hasSameDownload(settings, definition, addon)) return;
+  // With a pack, the plan has other URLs than the definition.
+  if (!hasSameDownload(settings, planCluster(definition).definition, addon)) return;
   warn(
     context.terminal,
     `${addon.name} has another checksum, but the same version and URL as in the last render; ` +

@@ -1,0 +1,102 @@
+import { resolve } from "node:path";
+import {
+  addonSecretReferences,
+  chartReferences,
+  fileReferences,
+  manifestReferences,
+} from "../../definition/file_references.ts";
+import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
+import { maxFileSize } from "../../definition/limits.ts";
+import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
+import type { ParsedDefinition } from "../../definition/parse_definition.ts";
+import { HakubeError } from "../../errors.ts";
+import type { Files } from "../../ports.ts";
+import { decodeText } from "./decode_text.ts";
+import { readLocalCharts } from "./local_charts.ts";
+import { type Fallback, readFallbackFiles } from "./fallback_files.ts";
+import { readChartContents } from "../../definition/addons/chart_contents.ts";
+import { readManifestDirectories } from "./manifest_directories.ts";
+
+/** Reads the files that a definition names, so that its checks need no file system. */
+
+export type ReadableFiles = Pick<Files, "read" | "stat" | "list">;
+
+/** By their path, as the definition has it. */
+export interface NamedFiles {
+  readonly texts: Map<string, string | undefined>;
+  readonly charts: Map<string, LocalChart>;
+  readonly directories: Map<string, ManifestDirectory>;
+}
+
+/** Reads the files that a definition names, except those with secrets. */
+export async function readNamedFiles(
+  parsed: ParsedDefinition,
+  directory: string,
+  files: ReadableFiles,
+  fallback: Fallback | undefined,
+): Promise<NamedFiles> {
+  const copies = fallback && await readFallbackFiles(parsed, fallback, files);
+  const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
+  const references = [...hooks, ...fileReferences(parsed)].filter((one) => !copies?.texts.has(one));
+  return {
+    texts: new Map([...await readTexts(references, directory, files), ...copies?.texts ?? []]),
+    charts: copies?.charts ?? await readLocalCharts(chartReferences(parsed), directory, files),
+    directories: copies?.directories ??
+      await readManifestDirectories(manifestReferences(parsed), directory, files),
+  };
+}
+
+/** Adds the metadata of charts, and the secret files that this machine has. */
+export async function readMoreOfAddons(
+  parsed: ParsedDefinition,
+  { texts, charts }: NamedFiles,
+  directory: string,
+  files: ReadableFiles,
+): Promise<void> {
+  for (const [reference, chart] of charts) {
+    if (chart.files) {
+      charts.set(reference, { ...chart, contents: await readChartContents(chart.files) });
+    }
+  }
+  for (const reference of addonSecretReferences(parsed)) {
+    // Another user may own it.
+    const found = await readTexts([reference], directory, files).catch((error: unknown) => {
+      if (!(error instanceof HakubeError)) throw error;
+    });
+    if (found instanceof Map && found.has(reference)) texts.set(reference, found.get(reference));
+  }
+}
+
+/** Returns the files that do not exist. Files in `~/` are not checked. */
+export async function findMissingFiles(
+  references: readonly string[],
+  directory: string,
+  files: ReadableFiles,
+): Promise<Set<string>> {
+  const missing = new Set<string>();
+  for (const reference of references) {
+    if (reference.includes("\0") || reference.startsWith("~/")) continue;
+    if (await files.stat(resolve(directory, reference)) === undefined) missing.add(reference);
+  }
+  return missing;
+}
+
+/** Reads the files that a definition names. Missing ones are left out, and those that are too large have no text. */
+async function readTexts(
+  references: readonly string[],
+  directory: string,
+  files: ReadableFiles,
+): Promise<Map<string, string | undefined>> {
+  const texts = new Map<string, string | undefined>();
+  for (const reference of new Set(references)) {
+    if (reference.includes("\0")) continue;
+    const path = resolve(directory, reference);
+    const kind = (await files.stat(path))?.kind;
+    const bytes = kind === "file" || kind === "symlink"
+      ? await files.read(path, maxFileSize)
+      : undefined;
+    if (bytes === undefined) continue;
+    texts.set(reference, bytes.length > maxFileSize ? undefined : decodeText(bytes));
+  }
+  return texts;
+}
