@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=../docs/definition.schema.json
 # One add-on of each kind. The addresses and checksums are examples: after you replace an address, run
 # `hakube addons pin`. docs/addon-sources.md explains each form.
 masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]

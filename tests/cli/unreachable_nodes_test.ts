@@ -57,10 +57,19 @@ Deno.test("every command exits with 5 if the nodes are unreachable", async (t) =
   };
   const files = await installedSite({ overrides });
   files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
+  // Only a chart or a kustomization makes `addons images` log in.
+  const withAddon = "/site/with-addon.json";
+  const { masters } = overrides;
+  files.edit(
+    withAddon,
+    JSON.stringify({ masters, sshLoginKey: loginKey, addons: [{ name: "a", manifest: "." }] }),
+  );
+  files.edit("/site/kustomization.yaml", "resources: []");
   const ssh = new Ssh2({ agentSocket: undefined });
   for (const command of commandsWithLogin(program)) {
     await t.step(command, async () => {
-      const args = [...command.split(" "), definitionPath, ...others[command] ?? []];
+      const path = command === "addons images" ? withAddon : definitionPath;
+      const args = [...command.split(" "), path, ...others[command] ?? []];
       const { code, stderr } = await runInProcess(args, { files, ssh });
       // Preflight reports an unreachable node as a failed check.
       assert.equal(code, command === "preflight" ? 7 : 5, stderr);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { earlierNetworkFiles } from "../../src/plan/network/network_downloads.ts";
 import { plannedSources } from "../../src/plan/sources/planned_sources.ts";
 import { completeScripts, planSample, sampleNames } from "./rendered_samples.ts";
+import { addonFiles } from "../../src/assets/scripts/addon_files.ts";
 
 const imageName = /\b(?:registry\.k8s\.io|ghcr\.io|quay\.io|docker\.io)\/[a-z0-9./-]+:[\w.-]+/g;
 
@@ -19,7 +20,8 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
       const others = [...listed].filter((image) => !named.has(image));
       assert.ok(others.every((image) => !image.startsWith("registry.k8s.io/")), others.join());
 
-      const sums = new Set(scripts.match(/(?<!^library_sha256=)\b[0-9a-f]{64}\b/gm));
+      const all = [scripts, ...addonFiles(plan.definition).values()].join("\n");
+      const sums = new Set(all.match(/(?<!^(?:library_sha256|addon_digest)=)\b[0-9a-f]{64}\b/gm));
       assert.deepEqual(
         sums,
         new Set(

@@ -31,6 +31,7 @@ const facts: DefinitionFacts = {
   hasSecretFile: () => true,
   localPath: (reference) => reference,
   localChart: () => ({}),
+  manifestDirectory: () => undefined,
   hookText: (reference) => hookTexts.get(reference),
 };
 

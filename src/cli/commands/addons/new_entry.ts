@@ -27,8 +27,8 @@ export type EntryFlags = Readonly<Partial<Record<TextFlag, string | undefined>>>
   readonly values?: readonly string[] | undefined;
 };
 
-/** Stands for the newest version until the server has named it. */
-const unknownVersion = "0.0.0-unknown";
+/** The lowest version that there can be. It fills the key until the server has named its newest one. */
+const minVersion = "0.0.0-0";
 
 /**
  * The entries that `--chart` or `--manifest` can mean, without their checksum.
@@ -54,7 +54,7 @@ export function writtenEntries(
   const files = values?.map(local);
   const sources = remotes.map((remote): RemoteInput => ({
     ...remote,
-    ...!remote.url && { version: flags.version ?? remote.version ?? unknownVersion },
+    ...!remote.url && { version: flags.version ?? remote.version ?? minVersion },
     sha256: noChecksum,
     ...ca && { ca: local(ca) },
     ...credentialsFile &&
@@ -193,7 +193,7 @@ async function findVersion(
 ): Promise<string | undefined> {
   const place = originalDownload(definition, addon, edited)?.lookup;
   // Some registries let nobody list their tags.
-  if (place === undefined || place.server === "registry" && place.version !== unknownVersion) {
+  if (place === undefined || place.server === "registry" && place.version !== minVersion) {
     return undefined;
   }
   const versions = await askServer(
@@ -202,7 +202,7 @@ async function findVersion(
     edited,
     (servers) => listVersions(place, servers),
   );
-  const version = place.version === unknownVersion ? "" : place.version;
+  const version = place.version === minVersion ? "" : place.version;
   const spellings = [version, `v${version}`, version.replace(/^v/, "")];
   const found = version === ""
     ? versions.find(isStable)
