@@ -4,6 +4,25 @@ import { textFormat, type TextFormatName, textFormats } from "./text_formats.ts"
 /** Strings that a format accepts, and similar ones that it rejects. */
 const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: string[] }>> = {
   "schema-reference": { accepts: ["https://a/b.json", "../x.json"], rejects: ["a b", ""] },
+  "file-url": {
+    accepts: ["https://a.example/b%2Fc/raw?ref=v1&path=/d", "http://[fd00::1]:80/a@1/b.yaml"],
+    rejects: [
+      "https://a:b@a.example/",
+      "https://a.example/%zz",
+      "https://a.example/{a,b}",
+      "https://a.example/?$a",
+      "https://a.example/#b",
+    ],
+  },
+  "chart-repository": {
+    accepts: ["https://a.example/charts/", "oci://a.example:5000/team/charts"],
+    rejects: ["stable", "oci://a.example/shop:1.0.0", "oci://team/charts", "https://a.example?b"],
+  },
+  "chart-name": { accepts: ["cert-manager", "My_chart.2"], rejects: ["a/b", "-a", 'a"b'] },
+  "chart-version": {
+    accepts: ["v1.2.3", "1.0.0-rc.1+up2"],
+    rejects: ["latest", "1.2", "^1.2.3", "1.2.x"],
+  },
   "cluster-name": {
     accepts: ["a", "awskube", "a.b-c"],
     rejects: ["", "A", "-a", "a_b", "a".repeat(64)],

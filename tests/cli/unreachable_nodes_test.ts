@@ -62,7 +62,12 @@ Deno.test("every command exits with 5 if the nodes are unreachable", async (t) =
   const { masters } = overrides;
   files.edit(
     withAddon,
-    JSON.stringify({ masters, sshLoginKey: loginKey, addons: [{ name: "a", manifest: "." }] }),
+    JSON.stringify({
+      clusterName: "lab",
+      masters,
+      sshLoginKey: loginKey,
+      addons: [{ name: "a", manifest: "." }],
+    }),
   );
   files.edit("/site/kustomization.yaml", "resources: []");
   const ssh = new Ssh2({ agentSocket: undefined });
