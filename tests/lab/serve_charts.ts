@@ -24,7 +24,7 @@ function token(scopes: readonly string[], isMember: boolean): string {
   return `${text}.${createSign("RSA-SHA256").update(text).sign(key).toString("base64url")}`;
 }
 
-async function respond({ url, headers }: Request): Promise<Response> {
+async function respond({ url, method, headers }: Request): Promise<Response> {
   const { pathname, searchParams } = new URL(url);
   const given = headers.get("authorization");
   const isMember = given === `Basic ${btoa(login)}`;
@@ -33,7 +33,8 @@ async function respond({ url, headers }: Request): Promise<Response> {
   }
   if (!isMember) return new Response(null, { status: 401 });
   const content = await Deno.readFile(`files${decodeURIComponent(pathname)}`).catch(() => null);
-  return new Response(content, { status: content ? 200 : 404 });
+  // Over HTTP/2, Deno would send the content after HEAD too, which curl refuses.
+  return new Response(method === "HEAD" ? null : content, { status: content ? 200 : 404 });
 }
 
 const free = Deno.listen({ hostname, port: 0 });
