@@ -47,7 +47,7 @@ without_other_charts() {
 # The archive is a layer in the manifest of its version: https://helm.sh/docs/topics/registries/
 download_from_registry() {
   local digest query=''
-  if [[ $addon_url == *\?* ]]; then query=?${addon_url#*\?}; fi
+  if [[ $addon_url == *\?* ]]; then query="?${addon_url#*\?}"; fi
   ask_registry "$addon_url" "$exchange/answer" --header 'Accept: application/vnd.oci.image.manifest.v1+json' || return
   digest=$(read_answer '{{range .layers}}
     {{- if eq .mediaType "application/vnd.cncf.helm.chart.content.v1.tar+gzip" "application/tar+gzip"}}{{println .digest}}{{end}}
