@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import {
@@ -12,6 +11,7 @@ import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, inNetwork, labProgram, run } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
+import { print } from "../lab_runs/print.ts";
 import { PresetMirror, presetsDirectory } from "./preset_mirror.ts";
 
 /**
@@ -41,13 +41,9 @@ const admission = {
   }],
 };
 
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
 /** Runs a line in a shell, and requires it to succeed. @returns its standard output */
 async function type({ directory }: Administrator, line: string): Promise<string> {
-  say(`$ ${line}`);
+  await print(`$ ${line}`);
   const command = line.replace(/^hakube install$/, "$& --yes --accept-new-host-keys")
     .replace(/^hakube/, () => hakubeCommand().map(quoteForShell).join(" "));
   const stdout = await expectSuccess(inNetwork([
@@ -58,7 +54,7 @@ async function type({ directory }: Administrator, line: string): Promise<string>
     "no_proxy=*",
     ...["bash", "-o", "pipefail", "-c", command],
   ], { cwd: directory, seconds: 1200 }));
-  if (stdout !== "") say(stdout.trimEnd());
+  if (stdout !== "") await print(stdout.trimEnd());
   return stdout;
 }
 
@@ -151,14 +147,14 @@ async function main(page: string | undefined, keep: boolean): Promise<void> {
   try {
     await follow(page, admin, mirror);
     if (page === "https") await checkHttp(admin);
-    say(`docs/${page}.md works`);
+    await print(`docs/${page}.md works`);
   } catch (error) {
     // The error must be visible while the cluster still exists.
-    say(Deno.inspect(error));
+    await print(Deno.inspect(error));
     Deno.exitCode = 1;
   }
   if (!keep) return;
-  say(`the files are in ${admin.directory}; press Ctrl-D to delete the cluster`);
+  await print(`the files are in ${admin.directory}; press Ctrl-D to delete the cluster`);
   await Deno.stdin.readable.pipeTo(new WritableStream());
 }
 
