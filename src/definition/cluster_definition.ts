@@ -48,6 +48,8 @@ export interface ClusterDefinition {
   readonly trustedCAs: readonly TrustedCA[];
   readonly encryptionAtRest: boolean;
   readonly audit: boolean;
+  /** Public age keys, sorted. Empty if the secrets are not kept in Git. */
+  readonly recipients: readonly string[];
   /** undefined: only users take snapshots. */
   readonly snapshots: Snapshots | undefined;
   /** undefined: only hakube adds nodes. */

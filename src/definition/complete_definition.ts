@@ -80,6 +80,7 @@ export function completeDefinition(
     trustedCAs: completeTrustedCAs(input, facts),
     encryptionAtRest: input.encryptionAtRest ?? defaults.encryptionAtRest,
     audit: input.audit ?? defaults.audit,
+    recipients: [...new Set(input.recipients ?? [])].toSorted(),
     snapshots: completeSnapshots(input, facts),
     autoscaling: input.autoscaling && {
       ...input.autoscaling,

@@ -128,6 +128,13 @@ const securityKeys = {
     default: true,
     example: false,
   }),
+  recipients: optional(z.array(text("age-recipient")).max(100), {
+    meaning:
+      "Public age keys of the people and CI jobs that manage the cluster. hakube keeps the " +
+      "secrets of the assets in one file for Git, encrypted for these keys. " +
+      "See [team.md](../team.md).",
+    example: [nested.snapshotsExample.recipient],
+  }),
   etcdCACertExpiry: optional(text("duration"), {
     meaning: "Lifetime of the etcd CA: at least one year. More than ten years cause a warning.",
     // Ten years, like the CAs of kubeadm.
