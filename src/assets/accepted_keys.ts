@@ -1,4 +1,5 @@
 import { assetPaths } from "../plan/plan.ts";
+import { readClusterRecord } from "./cluster_record.ts";
 import { sha256 } from "./digest.ts";
 import { parseEncryptionKeys } from "./encryption_keys.ts";
 import { NewSecrets } from "./new_secrets.ts";
@@ -15,6 +16,8 @@ export interface AcceptedKeys {
   readonly digests: readonly string[];
   /** Whether a rotation has made its new key the first one. Masters may still use the old one. */
   readonly hasSwitched: boolean;
+  /** Whether the first key replaces a lost one. Masters may not know it yet. */
+  readonly replacesLost?: boolean;
 }
 
 /** Reads which keys the masters must have, according to the assets. */
@@ -24,12 +27,14 @@ export async function readAcceptedKeys(
   },
 ): Promise<AcceptedKeys[]> {
   const secrets = new NewSecrets(ports.files, directory);
+  const record = await readClusterRecord(ports.files, directory);
   const cas = plan.cas.map(async ({ name, certificatePath, keyPath }): Promise<AcceptedKeys> => {
     const text = await secrets.readCurrent(certificatePath);
     const newKey = await secrets.read(keyPath);
     const first = splitCertificates(text).slice(0, 1);
     const hasSwitched = newKey !== undefined && await findCertificate(first, newKey) !== undefined;
-    return { kind: name, digests: pemEntries(text).map(sha256), hasSwitched };
+    const keys = { kind: name, digests: pemEntries(text).map(sha256), hasSwitched };
+    return record?.recovery && name !== "kubernetes" ? { ...keys, replacesLost: true } : keys;
   });
   const encryption = plan.definition.encryptionAtRest ? [encryptionKeys(secrets)] : [];
   const all = await Promise.all([...cas, serviceAccountKeys(secrets), ...encryption]);

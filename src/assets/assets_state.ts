@@ -165,16 +165,35 @@ export async function assertPrivateKeys(
   ]);
 }
 
+const recoverHint =
+  "if no copy is left, rebuild the assets from the running cluster: hakube assets recover DEFINITION";
+
 /** Says where a missing private key may come from. */
 export function missingKeyHints(directory: string): string[] {
   const option = assetsOption(directory);
   return [
     `private keys are never in Git; restore them from a backup: hakube assets import FILE${option}`,
     `or ask a colleague who has them to run: hakube assets export FILE${option}`,
+    recoverHint,
   ];
 }
 
+/** Only a command that can create a cluster may suggest a render: new keys are useless for an existing one. */
+export class NoAssetsError extends AssetsError {}
+
 /** There is no complete render in this directory. */
 export function noAssetsError(directory: string): AssetsError {
-  return new AssetsError(`no assets found in ${directory}`, ["run: hakube render DEFINITION"]);
+  return new NoAssetsError(`no assets found in ${directory}`, [
+    `if the cluster exists, restore its assets from a backup: hakube assets import FILE${
+      assetsOption(directory)
+    }`,
+    recoverHint,
+  ]);
+}
+
+/** The masters may not trust the CAs in the assets yet, so certificates from these could lock a master out. */
+export function unfinishedRecoveryError(directory: string): AssetsError {
+  return new AssetsError(`the recovery of the assets in ${directory} is not finished`, [
+    "to finish it: hakube assets recover DEFINITION",
+  ]);
 }

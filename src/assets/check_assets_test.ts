@@ -45,7 +45,10 @@ Deno.test("checkAssets() returns the rendered assets", async () => {
 Deno.test("checkAssets() rejects an incomplete render", async () => {
   const rendering = await renderAssets();
   await rendering.files.remove("/assets/manifest.json");
-  await assert.rejects(rendering.check(), refused(/no assets found in/, /hakube render/));
+  await assert.rejects(
+    rendering.check(),
+    refused(/no assets found in/, /assets import[^]*assets recover/),
+  );
 });
 
 Deno.test("checkAssets() rejects the assets of another cluster", async () => {

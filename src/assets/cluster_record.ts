@@ -19,6 +19,11 @@ const settingsSchema: z.ZodType<ClusterSettings> = z.record(z.string(), z.json()
 /** The format that this hakube writes. Format 1 has no `formatVersion`. */
 const recordFormat = 2;
 
+/** The steps of `hakube assets recover`, in their order. */
+export const recoverySteps = ["assets", "snapshot", "trust", "certificates", "old-cas"] as const;
+
+export type RecoveryStep = (typeof recoverySteps)[number];
+
 const clusterRecordSchema = z.looseObject({
   /** The hakube that created or adopted the cluster. Absent if that was 0.1.0. */
   createdWith: z.string().optional(),
@@ -55,6 +60,10 @@ const clusterRecordSchema = z.looseObject({
   repairs: z.array(z.string()).optional(),
   /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
   hasHadAddons: z.literal(true).optional(),
+  /** The step with which `hakube assets recover` continues. Until its end, masters may not trust the CAs in the assets. */
+  recovery: z.enum(recoverySteps).optional(),
+  /** SHA-256 of the Kubernetes CAs at each recovery. They identify snapshots that have the ID of the lost assets. */
+  recoveredCAs: z.array(z.string()).optional(),
 });
 
 /** `cluster.json`: records that a cluster was created from these assets, when (ISO 8601), and its etcd cluster ID. */

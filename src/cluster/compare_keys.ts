@@ -42,7 +42,11 @@ export function compareWithAssets(
   });
 }
 
-function fits({ kind, digests, hasSwitched }: AcceptedKeys, master: readonly string[]): boolean {
+function fits(
+  { kind, digests, hasSwitched, replacesLost }: AcceptedKeys,
+  master: readonly string[],
+): boolean {
+  if (replacesLost && master.every((digest) => digests.indexOf(digest) > 0)) return true;
   if (!hasSwitched) return digests[0] === master[0];
   // The assets would make the master trust a key that it has dropped. A restore does that on purpose, to read Secrets.
   if (kind !== "encryption" && master.length === 1 && digests.length > 1) return false;
@@ -103,6 +107,7 @@ export function keyMismatchError(mismatches: readonly AssetsMismatch[]): AssetsE
     `these assets are an old copy; what has been replaced on ${quoteAll(masters)}: ${keys}`,
     [
       "after hakube rotate, you need a new copy: hakube assets import FILE",
+      "if the new assets are lost, move these away, then run: hakube assets recover DEFINITION",
       "to see whether the masters agree with each other: hakube status DEFINITION",
     ],
   );

@@ -28,6 +28,8 @@ export interface Operation {
   readonly rescues?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
   readonly installsKeys?: boolean;
+  /** It decides itself what is safe while `hakube assets recover` is unfinished. */
+  readonly knowsRecovery?: boolean;
   /** Only then does it need the secret files of add-ons. */
   readonly appliesAddons?: boolean;
   /** The user needs no warning about certificates that expire. */

@@ -1,11 +1,22 @@
 import type { NodePlan, PlannedSecret } from "./plan.ts";
-import { isCertificateFile, isIssuedPerRun, isKubernetesCA, isSharedKey } from "./plan_secrets.ts";
+import {
+  isCertificateFile,
+  isIssuedPerRun,
+  isKubernetesCA,
+  isLeafFile,
+  isSharedKey,
+} from "./plan_secrets.ts";
 
 const noSecrets = (): boolean => false;
 
 /** The keys for Secrets and service accounts, and the Kubernetes CA, by which a node recognizes its cluster. */
 const sharedKeys = (secret: PlannedSecret): boolean =>
   isSharedKey(secret) || isKubernetesCA(secret);
+
+/** The certificates of the CAs whose keys are on no node: those of etcd and of the front proxy. */
+const lostCAs = (secret: PlannedSecret): boolean =>
+  isCertificateFile(secret) && !isKubernetesCA(secret) && !isLeafFile(secret) &&
+  secret.installAs?.step === "pki";
 
 /** The certificates that hakube issues for the node in each run. */
 const ownCertificates = ({ source }: PlannedSecret): boolean => isIssuedPerRun(source);
@@ -47,6 +58,9 @@ const operations = {
   renew: isCertificateFile,
   renew_kubelet: ownCertificates,
   remove_old_cas: noSecrets,
+  trust_cas: lostCAs,
+  use_cas: (secret) => lostCAs(secret) || isLeafFile(secret),
+  publish_cas: noSecrets,
   ssh_key: noSecrets,
   use_keys: sharedKeys,
   rewrite_secrets: noSecrets,

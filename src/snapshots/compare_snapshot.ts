@@ -21,6 +21,8 @@ export interface CurrentCluster {
   readonly encrypts: boolean;
   /** The text of `ca.crt`. */
   readonly ca: string;
+  /** The text of `front-proxy-ca.crt`, if a recovery has replaced it. A rotation also replaces `ca.crt`. */
+  readonly frontProxyCA?: string | undefined;
   /** The text of `sa.pub`. */
   readonly serviceAccountKeys: string;
 }
@@ -66,7 +68,6 @@ export function compareSnapshot(
     return encryption === "own" ? [] : [...new Set(names)].sort();
   };
   const keyIds = pemEntries(current.serviceAccountKeys).map(keyId);
-  const trusted = contents.configMaps.get("kube-root-ca.crt")?.get("ca.crt") ?? "";
   const rewrites = usable && current.encrypts;
   return {
     missingKeys: keyNames(false),
@@ -76,12 +77,24 @@ export function compareSnapshot(
     outdatedTokens:
       secrets.filter(({ tokenKeyId }) => tokenKeyId !== undefined && !keyIds.includes(tokenKeyId))
         .length,
-    otherCA: pemEntries(trusted).some((entry) => !pemEntries(current.ca).includes(entry)),
+    otherCA: trustsOtherCA(contents, current),
     joinTokens: tokenBindings.some((name) =>
       contents.objects.has(`/registry/clusterrolebindings/${name}`)
     ),
     settings: differentSettings(contents, current.plan),
   };
+}
+
+function trustsOtherCA({ configMaps }: SnapshotContents, current: CurrentCluster): boolean {
+  const hasOther = (name: string, key: string, own: string | undefined): boolean =>
+    own !== undefined &&
+    pemEntries(configMaps.get(name)?.get(key) ?? "").some((one) => !pemEntries(own).includes(one));
+  return hasOther("kube-root-ca.crt", "ca.crt", current.ca) ||
+    hasOther(
+      "extension-apiserver-authentication",
+      "requestheader-client-ca-file",
+      current.frontProxyCA,
+    );
 }
 
 /** How a token names the public key. */

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { encryptsSecrets } from "../assets/cluster_record.ts";
 import { EncryptionKeyAssets, oldEncryptionKeys } from "../assets/rotate_shared_keys.ts";
 import { assetPaths } from "../plan/plan.ts";
+import { frontProxyPaths } from "../plan/plan_certificates.ts";
 import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { LoadedCluster, WorkContext } from "../cluster/live_cluster.ts";
 import { compareSnapshot, type SnapshotDifferences } from "./compare_snapshot.ts";
@@ -33,6 +34,7 @@ export async function examineSnapshot(
     keyNames: current.map(({ name }) => name),
     encrypts: encryptsSecrets(assets.clusterRecord),
     ca: await assets.readLine(assetPaths.kubernetesCA),
+    frontProxyCA: assets.clusterRecord?.recoveredCAs && await assets.readLine(frontProxyPaths.ca),
     serviceAccountKeys: await assets.readLine(assetPaths.serviceAccountPublicKey),
   });
   return { contents, differences, keys };

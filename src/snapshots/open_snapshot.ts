@@ -1,9 +1,12 @@
+import { pemEntries } from "../assets/accepted_keys.ts";
+import { sha256 } from "../assets/digest.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { AssetsError } from "../errors.ts";
 import type { Files } from "../ports.ts";
 import type { LoadedCluster } from "../cluster/live_cluster.ts";
 import { decryptSnapshot, type ReadKey } from "./fetch_snapshot.ts";
 import { checkSnapshotFile, type SnapshotChecksums } from "./receive_snapshot.ts";
+import { readSnapshotContents } from "./snapshot_contents.ts";
 import { readSnapshotRecord, type SnapshotRecord } from "./snapshot_record.ts";
 
 export interface OpenOptions {
@@ -40,7 +43,9 @@ export async function openSnapshot(
   const { clusterName, etcdVersion } = definition;
   const cluster = { clusterName, etcdVersion, clusterId: assets.manifest.clusterId };
   const violation = record && snapshotViolation(record, checksums.sha256, cluster);
-  if (violation !== undefined && !(violation.forcible && options.allowsOtherCluster)) {
+  const isAllowed = violation?.forcible &&
+    (options.allowsOtherCluster || await isOfLostAssets(plain.path, assets, files));
+  if (violation !== undefined && !isAllowed) {
     throw new AssetsError(`${name} cannot be restored: ${violation.problem}`, [
       violation.forcible
         ? "to use it anyway, add --other-cluster; you need the key that encrypts its Secrets"
@@ -48,6 +53,19 @@ export async function openSnapshot(
     ]);
   }
   return { ...checksums, ...plain, record };
+}
+
+/** No node knows the ID of the assets, so recovered ones may have another. The CA in the snapshot shows its cluster. */
+async function isOfLostAssets(
+  path: string,
+  { clusterRecord }: LoadedCluster["assets"],
+  files: Files,
+): Promise<boolean> {
+  const known = clusterRecord?.recoveredCAs;
+  if (known === undefined) return false;
+  const contents = await readSnapshotContents(files, path, []);
+  const trusted = contents?.configMaps.get("kube-root-ca.crt")?.get("ca.crt") ?? "";
+  return pemEntries(trusted).some((entry) => known.includes(sha256(entry)));
 }
 
 /** The cluster that a snapshot is restored to. */

@@ -15,7 +15,7 @@ export interface SnapshotContents {
 }
 
 const comparedConfigMap =
-  /^\/registry\/configmaps\/kube-system\/(kubeadm-config|kubelet-config|kube-proxy|kube-root-ca\.crt)$/;
+  /^\/registry\/configmaps\/kube-system\/(kubeadm-config|kubelet-config|kube-proxy|extension-apiserver-authentication|kube-root-ca\.crt)$/;
 
 /** A revision has 17 bytes. That of a deletion has one more. */
 const deletionSize = 18;

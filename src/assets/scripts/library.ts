@@ -54,7 +54,8 @@ export const programParts = {
     .map((name) => `preflight/${name}.sh`),
   state: [
     "sessions/shared_keys.sh",
-    ..."etcd master cluster certificates versions settings in_effect adoption workloads".split(" ")
+    ..."etcd master cluster certificates versions settings in_effect adoption recovery workloads"
+      .split(" ")
       .map((name) => `sessions/state/${name}.sh`),
     "sessions/state.sh",
   ],

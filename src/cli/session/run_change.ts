@@ -1,3 +1,4 @@
+import { NoAssetsError, unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { changeableAssets } from "../../assets/change_assets.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
@@ -67,8 +68,10 @@ export async function runChange(
 ): Promise<number> {
   const { ports, terminal } = context;
   const definition = clusterArguments(path, options.assetsDir);
-  const { render, ...loaded } = await load(path, operation, options, context, offersRender);
+  const { render, ...loaded } = await load(path, operation, options, context, offersRender)
+    .catch((error: unknown) => Promise.reject(withRenderHint(error, operation)));
   const { plan } = loaded;
+  assertNoRecovery(loaded, operation);
   const scripts = await chooseScripts(loaded, operation, options, context);
   const nodes = await operation.prepare(loaded, ports);
   if (!options.json && !options.quiet) {
@@ -100,6 +103,22 @@ export async function runChange(
   await render?.write();
   await change.correctRecord?.();
   return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
+}
+
+/** Before the first installation, it is normal that there are no assets. */
+function withRenderHint(error: unknown, { runsBootScripts }: Operation): unknown {
+  if (error instanceof NoAssetsError && runsBootScripts) {
+    error.hints = ["for a new cluster, run: hakube render DEFINITION", ...error.hints];
+  }
+  return error;
+}
+
+/** A restore gives new certificates to all masters at once, so it does not depend on the CAs that they trust. */
+function assertNoRecovery({ assets }: LoadedCluster, operation: Operation): void {
+  const { installsKeys, rescues, knowsRecovery } = operation;
+  if (assets.clusterRecord?.recovery && installsKeys && !rescues && !knowsRecovery) {
+    throw unfinishedRecoveryError(assets.directory);
+  }
 }
 
 async function load(

@@ -182,6 +182,19 @@ export const stateAnswers = {
     frontProxyCAKey: output,
     serviceAccountKey: output,
   }),
+  /** What a master has got from the assets. A text is empty if it does not have the file. */
+  recovery: z.object({
+    kubernetesCA: shortOutput,
+    kubernetesCAKey: shortOutput,
+    etcdCA: shortOutput,
+    frontProxyCA: shortOutput,
+    serviceAccountKey: shortOutput,
+    serviceAccountPublicKeys: shortOutput,
+    /** The API server's EncryptionConfiguration. */
+    encryption: shortOutput,
+    /** The last boot script. */
+    script: output,
+  }),
   ready: master.pick({ apiServers: true }),
   /** See `lib/sessions/state/workloads.sh`. */
   workloads: z.object({ nodes: output, pods: output, budgets: output, volumes: output }),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { renewLeaves } from "../../assets/renew_leaves.ts";
 import {
   expiringSoon,
@@ -61,6 +62,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
   return {
     installsKeys: true,
     renewsCertificates: true,
+    knowsRecovery: true,
     prepare({ plan }) {
       confirmQuorumLoss(forceQuorumLoss, plan.definition.clusterName);
       return selectNodes(plan, names);
@@ -75,6 +77,10 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
         () => planRenewal(cluster, selectNodes(cluster.plan, names), choices),
       );
       const { document, nodes } = renewal;
+      // If the certificates have expired, all masters get the new CAs at once.
+      if (cluster.assets.clusterRecord?.recovery && renewal.order !== "together") {
+        throw unfinishedRecoveryError(cluster.assets.directory);
+      }
       return {
         document,
         heading: force

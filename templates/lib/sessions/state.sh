@@ -16,6 +16,7 @@
 #              settings                     the settings that kubeadm stores, and those that differ on this master
 #              adoption [CONFIG [PATCHES]]  how kubeadm and people have set up this node and its cluster
 #              keys                         the CAs that kubeadm created, and their keys
+#              recovery                     the keys that this master has got from the assets
 #              ready HOST:PORT              the answer of this API server to /readyz
 #              workloads                    what decides whether a drain succeeds
 #              quit
@@ -66,7 +67,7 @@ main() {
   # After two minutes without a request, the installer is gone.
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
-      etcd | master | status | in_effect | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | ready | workloads) "${words[@]}" ;;
+      etcd | master | status | in_effect | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | recovery | ready | workloads) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac
