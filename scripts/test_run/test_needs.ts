@@ -214,6 +214,15 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/forged_node_test.ts": ["openssl", "etcd", "kube-apiserver", "kubectl"],
   "tests/integration/hostile_server_test.ts": ["script", "ssh"],
   "tests/integration/network_kustomization_test.ts": ["kubectl"],
+  "tests/integration/people_test.ts": [...apiServer, "curl", "socat"],
+  "tests/integration/init_hosts_test.ts": [
+    ...node,
+    ...sshServer,
+    "ip",
+    "openssl",
+    "script",
+    "tcsh",
+  ],
   "tests/integration/init_test.ts": [
     ...node,
     ...sshServer,

@@ -1,14 +1,17 @@
 import { addressAfter, addressNumber, isAddress, isIpv4, isIpv6 } from "../definition/address.ts";
 import type { PackageManager } from "../definition/cluster_definition.ts";
+import { textFormats } from "../definition/text_formats.ts";
 import { UsageError } from "../errors.ts";
 
-/** A host in `~/.ssh/config`. */
+/** A host in `~/.ssh/config`, or one to which `init` has logged in. */
 export interface SshConfigHost {
   /** The name that you type after `ssh`. */
   readonly name: string;
   /** `HostName`, if it is an IP address. */
   readonly address: string | undefined;
   readonly user: string | undefined;
+  /** Whether the address comes from the machine instead. */
+  readonly isLookedUp?: true;
 }
 
 export interface DraftNode {
@@ -27,7 +30,7 @@ const maxRangeLength = 1000;
 
 /**
  * Parses a list of nodes, separated by spaces or commas. A node is an address (`10.2.0.10`), a range (`10.2.0.10-12`),
- * `NAME=10.2.0.10`, `NAME=10.2.0.10/203.0.113.10` with a public address, or a host in `~/.ssh/config`. For dual-stack, the
+ * `NAME=10.2.0.10`, `NAME=10.2.0.10/203.0.113.10` with a public address, `HOST` or `NAME=HOST`. For dual-stack, the
  * list has an IPv6 address for each IPv4 address. The checks of the definition report invalid addresses later.
  * @param names for the nodes without a name: one name for each, or only the first
  * @throws UsageError
@@ -46,6 +49,20 @@ export function parseNodes(
 /** Whether the list contains a name for each node. */
 export function haveNames(words: string, hosts: readonly SshConfigHost[]): boolean {
   return parseWords(words, hosts).every(({ nodeName }) => nodeName !== undefined);
+}
+
+/** Finds the host names in a list of nodes whose addresses only the machines can tell. */
+export function hostsWithoutAddress(words: string, hosts: readonly SshConfigHost[]): string[] {
+  const names = new Set(splitWords(words).map((word) => word.replace(/^[^=]*=/, "")));
+  return [...names].filter((name) =>
+    isHostName(name) && hosts.find((host) => host.name === name)?.address === undefined
+  );
+}
+
+/** A mistyped address or range, such as `10.2.0.1o`, is not worth a connection. */
+function isHostName(word: string): boolean {
+  return textFormats["ssh-host"].pattern.test(word) && !isAddress(word) &&
+    !/^[\d.-]+$|^(?:\d+\.){3}(?:[^.]*$|\d+-)/.test(word);
 }
 
 function parseWords(words: string, hosts: readonly SshConfigHost[]): readonly UnnamedNode[] {
@@ -89,6 +106,8 @@ function namedNode(
   addresses: string,
   hosts: readonly SshConfigHost[],
 ): UnnamedNode {
+  const host = hosts.find((each) => each.name === addresses && isHostName(addresses));
+  if (host !== undefined) return { ...hostNode(host), nodeName: toNodeName(name) };
   const [privateIP = "", publicIP] = addresses.replaceAll(/\/\d+(?=\/|$)/g, "").split("/");
   return {
     nodeName: toNodeName(name),
@@ -114,7 +133,9 @@ export function toNodeName(host: string): string {
 
 function unknownHostError(word: string): UsageError {
   return new UsageError(`"${word}" is neither an address nor a host in ~/.ssh/config`, [
-    `write an address, a range such as 10.2.0.10-12, or ${word}=ADDRESS`,
+    isHostName(word)
+      ? `write ${word}=ADDRESS, or remove --no-try-login so that hakube asks the machine`
+      : "write an address, a range such as 10.2.0.10-12, or a host name without a user",
   ]);
 }
 

@@ -7,6 +7,7 @@ import type { SshConfigHost } from "./node_names.ts";
 
 /**
  * Lists the hosts in `~/.ssh/config`.
+ * @param names list these hosts instead, with the settings that apply to them
  * @returns an empty list when the file is unreadable or unsupported; `install` reports the reason
  */
 export async function sshConfigHosts(
@@ -14,13 +15,14 @@ export async function sshConfigHosts(
     readonly ports: Pick<Ports, "files">;
     readonly environment: (name: string) => string | undefined;
   },
+  names?: readonly string[],
 ): Promise<SshConfigHost[]> {
   const home = environment("HOME");
   if (!home) return [];
   const localUser = localUserName(environment);
   try {
     const config = await SshConfig.load(ports.files, home);
-    return config.hostNames().map((name) => {
+    return (names ?? config.hostNames()).map((name) => {
       const query = { host: name, user: undefined, defaultUser: localUser, localUser };
       const settings = config.settingsFor(query);
       const address = settings.first("hostname")?.args[0] ?? name;
@@ -44,5 +46,7 @@ export function findHostsByRole(
   const pattern = role === "masters"
     ? /^(?:.*[-_.])?(?:master|control|cp)[-_]?\w*$/i
     : /^(?:.*[-_.])?(?:worker|node)[-_]?\w*$/i;
-  return hosts.filter(({ name, address }) => address !== undefined && pattern.test(name));
+  return hosts.filter(({ name, address, isLookedUp }) =>
+    address !== undefined && !isLookedUp && pattern.test(name)
+  );
 }

@@ -1,6 +1,10 @@
+import { readAddresses } from "../../src/cli/commands/init/node_access.ts";
+import { chooseAddress } from "../../src/importers/host_addresses.ts";
 import type { Prompter } from "../../src/ports.ts";
 import { ProgramFiles } from "../fakes/cli_context.ts";
-import { byCommand, type Provocation, secretFile } from "./provocation.ts";
+import { launcherConnection } from "../fakes/launcher_connection.ts";
+import { resolvedDefinition } from "../fakes/resolved_definition.ts";
+import { byCall, byCommand, type Provocation, secretFile } from "./provocation.ts";
 
 const sshConfig = "Host nameless\n  HostName nameless.example.com\n";
 const outputs = (values: Record<string, unknown>) =>
@@ -31,6 +35,10 @@ function home(): { files: ProgramFiles } {
   return { files };
 }
 
+const twoAddresses = [{ address: "203.0.113.10", interfaceName: "eth0" }, {
+  address: "10.2.0.10",
+  interfaceName: "eth1",
+}];
 const address = ["--address", "kube.example.com"];
 const three = ["--masters", "10.2.0.10-12", ...address];
 
@@ -53,8 +61,24 @@ const unwilling: Prompter = {
 /** Errors of `hakube init`. */
 export const initErrors: readonly Provocation[] = [
   init("missing options"),
-  init("an unknown host", "--masters", "master9", ...address),
-  init("a host without an address", "--masters", "nameless", ...address),
+  init("an unknown host", "--masters", "master9", "--no-try-login"),
+  init("a host without an address", "--masters", "nameless", "--no-try-login"),
+  init("an invalid network of the nodes", ...three, "--node-network", "eth1"),
+  byCall(
+    "a host with two addresses",
+    () => chooseAddress("one.example.net", twoAddresses, undefined, undefined),
+  ),
+  byCall(
+    "a host outside of the network",
+    () => chooseAddress("one.example.net", twoAddresses, "10.3.0.0/24", undefined),
+  ),
+  byCall("a host with an endless list of addresses", () => {
+    const { connection } = launcherConnection({ stdout: ["x".repeat(70_000)] });
+    return readAddresses(
+      { connect: () => Promise.resolve(connection) },
+      resolvedDefinition().masters.slice(0, 1),
+    );
+  }),
   init("an invalid address range", "--masters", "10.2.0.10-x.y", ...address),
   init("a reversed address range", "--masters", "10.2.0.12-10", ...address),
   init("a very large address range", "--masters", "10.2.0.0-10.9.0.0", ...address),

@@ -73,7 +73,7 @@ class NewSite implements AsyncDisposable {
 const dialogue: readonly (readonly [question: string, keys: string])[] = [
   ["Cluster name:", "demo\r"],
   [
-    "Addresses of the masters (e.g. 10.2.0.10-12 or hosts in ~/.ssh/config):",
+    "Addresses of the masters (e.g. 10.2.0.10-12 or host names):",
     "m0=10.88.0.1\r",
   ],
   ["Addresses of the workers (same format, or none):", "\r"],
@@ -103,7 +103,10 @@ sshTest(
     const { code, output: last } = await hakube.end();
     assert.equal(code, 0, output + last);
     assert.ok(!(output + last).includes(password));
-    assert.match(last, /created .*demo_ed25519 and copied it to 1 node\nwrote cluster\.yaml/);
+    assert.match(
+      last,
+      /created .*demo_ed25519 and copied it to 1 node\nadded .*\.gitignore\nwrote cluster\.yaml/,
+    );
     const text = await Deno.readTextFile(`${site.directory}/site/cluster.yaml`);
     assert.ok(output.includes(text), "the file is shown before it is written");
     assert.deepEqual(await site.files(), [
@@ -113,6 +116,7 @@ sshTest(
       "home/.ssh/demo_ed25519",
       "home/.ssh/demo_ed25519.pub",
       "site",
+      "site/.gitignore",
       "site/assets",
       "site/assets/.lock",
       "site/assets/known_hosts",

@@ -1,17 +1,22 @@
 import { HakubeError, UsageError } from "../../../errors.ts";
 import type { Prompter } from "../../../ports.ts";
 import type { Draft } from "../../../importers/draft.ts";
+import { hostsWithoutAddress } from "../../../importers/node_names.ts";
 import type { DraftChecker } from "./draft_checker.ts";
 import type { InitOption, Known, Question } from "./questions.ts";
 
 export interface AnswerOptions {
-  /** Answers from the command line, by option. */
-  readonly given: ReadonlyMap<InitOption, string>;
+  /** Answers from the command line, by option. Each further answer is added, so no question is asked twice. */
+  readonly answers: Map<InitOption, string>;
   /** Asks the other questions. undefined: use the defaults. */
   readonly prompter: Prompter | undefined;
   readonly clusterName: Known["clusterName"];
   readonly hosts: Known["hosts"];
   readonly checker: DraftChecker;
+  /** Finds the addresses of hosts. undefined: a host without a known address is an error. */
+  readonly lookUp?:
+    | ((names: readonly string[], draft: Draft) => Promise<Known["hosts"]>)
+    | undefined;
 }
 
 /**
@@ -22,24 +27,31 @@ export interface AnswerOptions {
 export async function answerQuestions(
   questions: readonly Question[],
   draft: Draft,
-  { given, prompter, clusterName, hosts, checker }: AnswerOptions,
+  { answers, prompter, clusterName, hosts: configured, checker, lookUp }: AnswerOptions,
 ): Promise<Draft> {
-  const answers = new Map(given);
+  const hosts = [...configured];
   const known: Known = { clusterName, hosts, answers, isInteractive: prompter !== undefined };
   const missing: InitOption[] = [];
   let current = draft;
   for (const question of questions) {
     const { option } = question;
-    const givenAnswer = given.get(option);
+    const givenAnswer = answers.get(option);
     if (givenAnswer === undefined && !question.isAsked(current, known)) continue;
     const apply = createApply(question, current, known, checker);
+    const newHosts = (answer: string): string[] =>
+      lookUp && question.listsNodes ? hostsWithoutAddress(answer.trim(), hosts) : [];
+    // A login asks its own questions, so an answer with new hosts is checked after the prompt.
+    const check: Apply = async (answer) =>
+      newHosts(answer).length > 0 ? { draft: current } : await apply(answer);
     const initial = question.choices?.[0]?.value ?? question.initial?.(current, known);
     const answer = givenAnswer ??
-      (prompter === undefined ? initial : await ask(question, initial, prompter, apply));
+      (prompter === undefined ? initial : await ask(question, initial, prompter, check));
     if (answer === undefined) {
       missing.push(option);
       continue;
     }
+    const names = newHosts(answer);
+    if (lookUp && names.length > 0) hosts.unshift(...await lookUp(names, current));
     const applied = await apply(answer);
     if (applied.draft === undefined) {
       throw new UsageError(`${optionName(option)} "${answer}": ${applied.message}`, applied.hints);

@@ -27,9 +27,11 @@ export function addInitCommand(program: Program, context: CommandContext): void 
     .summary("create a cluster definition by answering questions")
     .description(
       "Create a cluster definition by answering questions. Every question also has an option. " +
-        "Without a terminal, init uses the defaults and reports missing options.\n\n" +
+        "Without a terminal, init uses the defaults and reports missing options. " +
+        "It also adds the usual names of secret files to .gitignore.\n\n" +
         "A list of nodes can contain addresses (10.2.0.10), ranges (10.2.0.10-12), " +
-        "NAME=ADDRESS, NAME=PRIVATE/PUBLIC, and hosts from ~/.ssh/config. " +
+        "NAME=ADDRESS, NAME=PRIVATE/PUBLIC, HOST and NAME=HOST. Unless ~/.ssh/config has the address " +
+        "of a host, init logs in and reads it there. " +
         "For dual-stack, add the IPv6 addresses (10.2.0.10-12 fd00::10-12).\n\n" + importHelp,
     )
     .argument(
@@ -48,6 +50,7 @@ export function addInitCommand(program: Program, context: CommandContext): void 
       example(
         "hakube init",
         "hakube init --masters 10.2.0.10-12 --address kube.example.com",
+        "hakube init --masters one.example.net --node-network 10.2.0.0/24",
         "terraform output -json | hakube init --terraform -",
         "ansible-inventory -i inventory.ini --list | hakube init --inventory -",
       ),
@@ -117,6 +120,7 @@ function addLogin(command: CommandUnknownOpts): void {
     .option("--login-key <file>", "private SSH key; default: the same keys as ssh")
     .option("--make-login-key", "create a new SSH key and copy it to the nodes")
     .option("--jump-host <host>", "jump host: [user@]host[:port]")
+    .option("--node-network <ranges>", "for host names: use each machine's address in this network")
     .option("--try-login", "test the login on all nodes before writing the file")
     .option("--no-try-login", "do not test the login")
     .addOption(

@@ -8,6 +8,7 @@ export type InitOptions = GlobalOptions & Partial<Readonly<Record<InitOption, st
   readonly mastersOutput?: string | undefined;
   readonly workersOutput?: string | undefined;
   readonly inventory?: string | undefined;
+  readonly nodeNetwork?: string | undefined;
   readonly loginKey?: string | undefined;
   readonly makeLoginKey?: true | undefined;
   readonly sshPasswordFile?: string | undefined;

@@ -1,30 +1,42 @@
 import { join } from "node:path";
 import { mapLimit } from "../../../concurrency.ts";
 import type { NodeDefinition, PackageManager } from "../../../definition/cluster_definition.ts";
-import { HakubeError } from "../../../errors.ts";
+import { withDeadline } from "../../../deadline.ts";
+import { ConnectionError, HakubeError, UsageError } from "../../../errors.ts";
+import {
+  type HostAddress,
+  listAddressesCommand,
+  parseHostAddresses,
+} from "../../../importers/host_addresses.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import type { Files, Ports, SshConnection } from "../../../ports.ts";
 import { safe } from "../../../safe_text.ts";
 import { saveHostKeys } from "../../../ssh/known_hosts.ts";
 import { BuiltInConnector } from "../../../ssh/built_in_connector.ts";
+import { LoginKeys } from "../../../ssh/login_keys.ts";
 import { LoginPasswords } from "../../../ssh/login_passwords.ts";
 import { askInTurn } from "../../../ssh/prompt_queue.ts";
 import type { NodeConnector } from "../../../ssh/node_connector.ts";
-import type { CliContext } from "../../cli_context.ts";
+import type { CommandContext } from "../../cli_context.ts";
 import { styled, type Terminal } from "../../output/terminal.ts";
 import { approveHostKeys, homeDirectory } from "../../session/prepare_login.ts";
 
 /** Connections opened at a time. */
 const concurrency = 50;
 
+/** How many characters of an output are kept. This is enough for some hundred addresses. */
+const maxOutput = 65_536;
+
 export interface AccessOptions {
-  readonly context: CliContext;
+  readonly context: CommandContext;
   /** Accepted host keys are stored here, so that all commands find them. */
   readonly assetsDirectory: string;
   /** Stores accepted host keys. */
   readonly files: Files;
   readonly acceptNewHostKeys: boolean;
   readonly warn: (message: string) => void;
+  /** All logins of one `init` share this, so the user types each secret once. */
+  readonly typed: { password?: string; passwords?: LoginPasswords; loginKeys?: LoginKeys };
 }
 
 /**
@@ -34,23 +46,66 @@ export interface AccessOptions {
  */
 export async function prepareAccess(
   nodes: readonly NodeDefinition[],
-  { context, assetsDirectory, files, acceptNewHostKeys, warn }: AccessOptions,
+  { context, assetsDirectory, files, acceptNewHostKeys, warn, typed }: AccessOptions,
   password?: string,
 ): Promise<NodeConnector> {
   const { environment } = context;
   const ports = { ...context.ports, files, prompter: askInTurn(context.ports.prompter) };
+  const home = homeDirectory(context);
+  const passwords = typed.passwords ??= new LoginPasswords({
+    prompter: ports.prompter,
+    login: password,
+  });
+  typed.loginKeys ??= new LoginKeys({ ...ports, home, warn, keyOptional: passwords.canLogIn });
   return await BuiltInConnector.prepare(nodes, {
     ports,
-    home: homeDirectory(context),
+    home,
     environment,
     assetsDirectory,
     clusterKey: () => Promise.resolve(undefined),
     acceptNewHostKeys,
-    passwords: new LoginPasswords({ prompter: ports.prompter, login: password }),
+    passwords,
+    loginKeys: typed.loginKeys,
     concurrency,
     approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
     warn,
   });
+}
+
+/** Asks the machines for their addresses. @returns them by node name. @throws ConnectionError, UsageError */
+export async function readAddresses(
+  login: Pick<NodeConnector, "connect">,
+  nodes: readonly NodeDefinition[],
+): Promise<Map<string, HostAddress[]>> {
+  return new Map(
+    await mapLimit(nodes, concurrency, async (node) => {
+      const { nodeName } = node;
+      const hint = `to describe the machine without a login, write ${nodeName}=ADDRESS`;
+      const unreadable = (): UsageError =>
+        new UsageError(`cannot read the addresses of ${nodeName}`, [
+          `check that this works: ssh ${nodeName} ip address`,
+          hint,
+        ]);
+      await using connection = await login.connect(node).catch((error: unknown) => {
+        // The usual hints name keys of a definition, which does not exist yet.
+        if (
+          error instanceof ConnectionError &&
+          ["unreachable", "login-refused"].includes(error.failure)
+        ) {
+          error.hints = ["check the host name, --login-user, --login-key and --jump-host", hint];
+        }
+        throw error;
+      });
+      const { code, output } = await withDeadline(
+        runOn(connection, listAddressesCommand),
+        30,
+        unreadable,
+      );
+      // In a part of the list, one of several addresses could look like the only one.
+      if (code !== 0 || output.length >= maxOutput) throw unreadable();
+      return [nodeName, parseHostAddresses(output)] as const;
+    }),
+  );
 }
 
 /** The result of a test login. */
@@ -142,7 +197,7 @@ async function runOn(
 async function readStart(output: AsyncIterable<Uint8Array>): Promise<string> {
   let text = "";
   for await (const bytes of output) {
-    if (text.length < 1000) text += new TextDecoder().decode(bytes.subarray(0, 1000));
+    if (text.length < maxOutput) text += new TextDecoder().decode(bytes);
   }
   return text;
 }

@@ -26,7 +26,8 @@ export async function createAndCopyKey(
 ): Promise<void> {
   const { context } = access;
   const { files, random } = context.ports;
-  const password = await readPassword(nodes, options, access);
+  const where = nodes.length === 1 ? `${nodes[0]?.nodeName}` : `all ${nodes.length} nodes`;
+  const password = await readPassword(where, options, access);
   const login = await prepareAccess(nodes, access, password);
   await using _jumpHosts = login;
   const connections: { node: NodeDefinition; connection: SshConnection }[] = [];
@@ -57,10 +58,11 @@ export async function createAndCopyKey(
   }
 }
 
-async function readPassword(
-  nodes: readonly NodeDefinition[],
+/** Returns the password for nodes that have no key yet. It asks only once. @throws UsageError */
+export async function readPassword(
+  where: string,
   { sshPasswordFile }: InitOptions,
-  { context }: AccessOptions,
+  { context, typed }: AccessOptions,
 ): Promise<string> {
   if (sshPasswordFile !== undefined) {
     return await readPasswordFile(context.ports.files, sshPasswordFile, "--ssh-password-file");
@@ -71,9 +73,7 @@ async function readPassword(
       "add --ssh-password-file FILE, where FILE has mode 0600",
     ]);
   }
-  const [{ nodeName } = { nodeName: "the nodes" }] = nodes;
-  const where = nodes.length === 1 ? nodeName : `all ${nodes.length} nodes`;
-  return await prompter.secret(`SSH password for ${where}, to copy the key:`);
+  return typed.password ??= await prompter.secret(`SSH password for ${where}, to copy the key:`);
 }
 
 function copyFailedError(path: string, names: readonly string[]): ConnectionError {

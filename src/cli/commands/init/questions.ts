@@ -31,6 +31,8 @@ export interface Question {
   readonly choices?: readonly Choice<string>[];
   /** Whether the question is needed at all. */
   readonly isAsked: (draft: Draft, known: Known) => boolean;
+  /** Whether the answer is a list of nodes, which can have host names. */
+  readonly listsNodes?: true;
   /** Rules that a later question can still satisfy. */
   readonly postponedRules?: readonly string[];
   /** @throws UsageError for an invalid answer */
@@ -218,11 +220,12 @@ function nodeQuestions(
   firstName: string,
 ): Question[] {
   const [singular, format] = role === "masters"
-    ? ["master", "e.g. 10.2.0.10-12 or hosts in ~/.ssh/config"]
+    ? ["master", "e.g. 10.2.0.10-12 or host names"]
     : ["worker", "same format, or none"];
   return [
     {
       option: role,
+      listsNodes: true,
       text: `Addresses of the ${role} (${format}):`,
       initial: (_draft, { hosts }) => {
         const names = findHostsByRole(role, hosts).map(({ name }) => name).join(" ");

@@ -20,7 +20,7 @@ import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled } from "../../output/terminal.ts";
 import { definitionJsonSchemaText } from "../../reference/definition_json_schema.ts";
 import { fileExistsError, writeOutput } from "../../output/write_output.ts";
-import { answerQuestions } from "./answer_questions.ts";
+import { type AnswerOptions, answerQuestions } from "./answer_questions.ts";
 import {
   addPackageManagers,
   definitionText,
@@ -28,6 +28,9 @@ import {
   yamlDefinitionText,
 } from "../../../importers/draft.ts";
 import { DraftChecker } from "./draft_checker.ts";
+import { assertNodeNetwork } from "../../../importers/host_addresses.ts";
+import { ignoreSecrets, secretPatterns } from "./git_ignore.ts";
+import { lookUpHosts } from "./host_lookup.ts";
 import type { definitionWrittenDocument } from "./init_documents.ts";
 import type { InitOptions } from "./init_options.ts";
 import { initialDraft } from "./initial_draft.ts";
@@ -58,6 +61,7 @@ interface InitContext {
   readonly remembered: RememberedAnswers | undefined;
   /** Keeps accepted host keys in memory until the definition is written. */
   readonly staged: OverlayFiles;
+  readonly typed: AccessOptions["typed"];
 }
 
 interface Answers {
@@ -66,6 +70,11 @@ interface Answers {
   readonly text: string;
   readonly checked: CheckedDefinition;
   readonly schema: boolean;
+}
+
+interface FirstAnswers extends Answers {
+  /** Whether `init` has logged in to find addresses. */
+  readonly hasLoggedIn: boolean;
 }
 
 /**
@@ -82,6 +91,7 @@ export async function runInit(
   const prompter = ports.prompter.interactive && !options.yes ? ports.prompter : undefined;
   const file = named ?? await defaultFile(ports.files, prompter !== undefined && !options.json);
   await assertWritable(ports.files, file, options.force ?? false);
+  if (options.nodeNetwork !== undefined) assertNodeNetwork(options.nodeNetwork);
   const remembered = file === "-" ? undefined : await RememberedAnswers.load(ports.files, file);
   const failed = await createDefinition({
     file,
@@ -91,6 +101,7 @@ export async function runInit(
     prompter: prompter && (remembered?.watch(prompter) ?? prompter),
     remembered,
     staged: new OverlayFiles(ports.files),
+    typed: {},
   });
   await remembered?.forget();
   if (failed.length > 0 && prompter === undefined) {
@@ -132,7 +143,7 @@ async function createDefinition(init: InitContext): Promise<string[]> {
   }
 }
 
-async function askQuestions(init: InitContext): Promise<Answers> {
+async function askQuestions(init: InitContext): Promise<FirstAnswers> {
   const { file, options, context, checker, prompter, remembered } = init;
   if (prompter !== undefined && !options.quiet) {
     const name = file === "-" ? "a cluster definition" : file;
@@ -143,18 +154,33 @@ async function askQuestions(init: InitContext): Promise<Answers> {
       safeDocument(`${wrapAnsi(introduction, context.terminal.window()?.columns ?? Infinity)}\n\n`),
     );
   }
-  const answered = await answerQuestions(questions, await initialDraft(init), {
-    given: optionAnswers(options),
+  const asking: AnswerOptions = {
+    answers: optionAnswers(options),
     prompter,
     clusterName: suggestClusterName(await absolutePath(context.ports.files, checkedPath(file))),
     hosts: await sshConfigHosts(context),
     checker,
+  };
+  let chosenKey: Promise<LoginKeyChoice> | undefined;
+  const chooseKey = (draft: Draft): Promise<LoginKeyChoice> =>
+    chosenKey ??= chooseLoginKey(draft, options, prompter, context);
+  const access = accessOptions(init);
+  let hasLoggedIn = false;
+  const answered = await answerQuestions(questions, await initialDraft(init), {
+    ...asking,
+    lookUp: options.tryLogin === false ? undefined : (names, draft) => {
+      hasLoggedIn = true;
+      return lookUpHosts(names, draft, { asking, options, access, chooseKey });
+    },
   });
-  const loginKey = await chooseLoginKey(answered, options, prompter, context);
+  if (options.nodeNetwork !== undefined && !hasLoggedIn) {
+    access.warn("--node-network has no effect, because the addresses of all nodes are known");
+  }
+  const loginKey = await chooseKey(answered);
   const draft = loginKey.path === undefined
     ? answered
     : { ...answered, sshLoginKey: relativeToFile(loginKey.path, checkedPath(file)) };
-  return await formatDraft(draft, loginKey, init);
+  return { ...await formatDraft(draft, loginKey, init), hasLoggedIn };
 }
 
 /** A definition for standard output is checked as if it were a file in the current directory. */
@@ -193,12 +219,15 @@ function optionAnswers(options: InitOptions): Map<InitOption, string> {
   }));
 }
 
-async function testLogin({ checked, loginKey }: Answers, init: InitContext): Promise<LoginTest[]> {
+async function testLogin(
+  { checked, loginKey, hasLoggedIn }: FirstAnswers,
+  init: InitContext,
+): Promise<LoginTest[]> {
   const { options, context, prompter } = init;
   // Copying a new key to the nodes tests the login anyway.
   if (loginKey.isNew || options.tryLogin === false) return [];
-  const isWanted = options.tryLogin ??
-    await prompter?.confirm("Test the SSH login on all nodes now?", true) ?? false;
+  const isWanted = options.tryLogin || hasLoggedIn ||
+    await prompter?.confirm("Test the SSH login on all nodes now?", true);
   if (!isWanted) return [];
   const nodes = allNodes(checked.definition);
   try {
@@ -241,11 +270,12 @@ function assetsDirectory(file: string, { assetsDir }: InitOptions): string {
   return assetsDir ?? defaultDirectory(file, "assets");
 }
 
-function accessOptions({ file, options, context, staged }: InitContext): AccessOptions {
+function accessOptions({ file, options, context, staged, typed }: InitContext): AccessOptions {
   return {
     context,
     assetsDirectory: assetsDirectory(file, options),
     files: staged,
+    typed,
     acceptNewHostKeys: options.acceptNewHostKeys ?? false,
     warn: (message: string) => context.terminal.err(safe`warning: ${message}\n`),
   };
@@ -311,10 +341,22 @@ async function writeFiles({ text, schema }: Answers, init: InitContext): Promise
     await writeOutput(files, schemaFile, definitionJsonSchemaText(), { mode: 0o644, force: true });
   }
   await saveAcceptedKeys(staged, context.ports, assetsDirectory(file, options));
+  await writeGitIgnore(init);
   if (options.json) printJson({ path: file });
   else if (!options.quiet) {
     const cluster = clusterArguments(file, options.assetsDir);
     context.terminal.err(safe`wrote ${file}\nNext: hakube render ${cluster}\n`);
+  }
+}
+
+async function writeGitIgnore({ file, options, context }: InitContext): Promise<void> {
+  const path = join(dirname(file), ".gitignore");
+  const result = await ignoreSecrets(context.ports.files, path);
+  if (result === "failed") {
+    const names = secretPatterns.join(" ");
+    context.terminal.err(safe`warning: cannot add to ${path}; keep these out of Git: ${names}\n`);
+  } else if (result === "written" && !options.json && !options.quiet) {
+    context.terminal.err(safe`added the names of secret files to ${path}\n`);
   }
 }
 

@@ -21,7 +21,7 @@ Deno.test("init writes a definition from options, without default values", async
     ...["--network", "flannel", "--login-user", "ubuntu", "--kubernetes-version", "1.36.4"],
   ]);
   assert.equal(code, 0);
-  assert.deepEqual(added, ["cluster.json", "hakube.schema.json"]);
+  assert.deepEqual(added, ["cluster.json", "hakube.schema.json", ".gitignore"]);
   assert.equal(
     await textOf(files),
     `// Cluster definition, created by hakube init. To see all keys: hakube help definition
@@ -54,7 +54,10 @@ const invalid: readonly (readonly [args: readonly string[], error: RegExp])[] = 
   [["prod.txt"], /not "prod\.txt"\n {2}hint: .*hakube init prod\.yaml\n/],
   [["--masters", "10.2.0.10-11", "--address", "x"], /--masters "10\.2\.0\.10-11": .*masters/],
   [["--masters", "10.2.0.300", "--address", "x"], /privateIP "10\.2\.0\.300" is not an IP address/],
-  [["--masters", "db1", "--address", "x"], /neither an address nor a host/],
+  [["--masters", "db1", "--no-try-login"], /neither an address nor a host.*\n.*--no-try-login/],
+  [["--masters", "10.2.0.1o"], /neither an address nor a host/],
+  [["--masters", "root@db1"], /host name without a user/],
+  [["--masters", "db1", "--node-network", "10.2.0.0/33"], /not a list of networks/],
   [["--masters", "10.2.0.10", "--address", "a_b"], /--address "a_b": .* is not an IP address/],
   [["--masters", "10.2.0.10", "--workers", "10.2.0.10"], /--workers .*10\.2\.0\.10/],
   [[...nodes, "--network", "romana"], /--network "romana": .*is not a bundled hook/],
