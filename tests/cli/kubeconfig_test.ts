@@ -278,3 +278,42 @@ Deno.test("kubeconfig --merge looks for the name in every file of KUBECONFIG", a
   assert.equal(parse(files.text("/site/a")).clusters[0].cluster["proxy-url"], "x");
   assert.equal(files.text("/site/b"), same);
 });
+
+Deno.test("kubeconfig --user names the person, and says what a missing option means", async () => {
+  const files = await renderedSite();
+  for (
+    const [options, subject, note] of [
+      ["--user a+b@example.com --group viewers", ["viewers", "a+b@example.com"], /^$/],
+      ["--user operator", ["kubeadm:cluster-admins", "operator"], /operator is an administrator/],
+      ["--group system:masters", ["system:masters", "hakube-admin"], /add --user NAME/],
+      ["--user system:a --group system:b --allow-reserved-name", ["system:b", "system:a"], /^$/],
+    ] as const
+  ) {
+    const { stdout, stderr } = await runInProcess([...kubeconfig, ...options.split(" ")], {
+      files,
+    });
+    assert.match(stderr, note);
+    const [{ name, user }] = parse(stdout).users;
+    const certificate = new X509Certificate(atob(user["client-certificate-data"]));
+    assert.equal(certificate.subject.replaceAll("\\", ""), `O=${subject[0]}\nCN=${subject[1]}`);
+    assert.equal(name, `${subject[1]}@lab`);
+  }
+});
+
+Deno.test("kubeconfig --user refuses reserved and invalid names", async () => {
+  for (
+    const [error, ...options] of [
+      [/is reserved/, "system:node:m0"],
+      [/is reserved/, "hakube:autoscaling"],
+      [/is reserved/, "kubernetes-admin"],
+      [/--group "system:masters" is reserved/, "operator", "--group", "system:masters"],
+      [/not a valid user name/, ""],
+      [/not a valid user name/, "a".repeat(65)],
+      [/not a valid user name/, "a,O=b", "--allow-reserved-name"],
+    ] as const
+  ) {
+    const { code, stdout, stderr } = await runInProcess([...kubeconfig, "--user", ...options], {});
+    assert.deepEqual([code, stdout], [2, ""]);
+    assert.match(stderr, error);
+  }
+});

@@ -146,6 +146,8 @@ export const usageErrors: readonly Provocation[] = [
     site({ autoscaling: undefined }),
   ),
   byCommand("invalid --server", [...kubeconfig, "--server", "kube.example.com"], site()),
+  byCommand("invalid --user", [...kubeconfig, "--user", "a b"], site()),
+  byCommand("a reserved --user", [...kubeconfig, "--user", "system:kube-scheduler"], site()),
   byCommand("invalid --group", [...kubeconfig, "--group", "a b"], site()),
   byCommand("empty --output", [...kubeconfig, "--output", ""], site()),
   byCommand("--output with an existing file", [

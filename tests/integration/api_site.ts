@@ -5,6 +5,7 @@ import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../src/adapters/deno_random.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
+import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { OperationName } from "../../src/plan/operations.ts";
 import { getNodePlan } from "../../src/plan/plan.ts";
 import { bundleSecrets } from "../../src/runs/bundle.ts";
@@ -26,7 +27,15 @@ export class ApiSite implements AsyncDisposable {
 
   /** @param operations whose functions `call` can run, in addition to those of the boot script */
   static async start(...operations: readonly OperationName[]): Promise<ApiSite> {
-    const api = new ApiSite(await EtcdSite.start(), operations);
+    return await ApiSite.startWith({}, ...operations);
+  }
+
+  /** Like {@link start}, with other keys in the definition. */
+  static async startWith(
+    change: Partial<ClusterDefinition>,
+    ...operations: readonly OperationName[]
+  ): Promise<ApiSite> {
+    const api = new ApiSite(await EtcdSite.start(change), operations);
     try {
       await api.#prepare();
       await api.#serveAll();

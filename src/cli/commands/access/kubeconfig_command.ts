@@ -5,6 +5,7 @@ import { apiServerPort, formatEndpoint } from "../../../definition/endpoint.ts";
 import { UsageError } from "../../../errors.ts";
 import type { MergeResult } from "../../../kubeconfig/kubeconfig_files.ts";
 import { kubeconfigLimits } from "../../../kubeconfig/kubeconfig_limits.ts";
+import { assertUserName } from "../../../kubeconfig/user_names.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe, safeDocument, safeJson, safeLines } from "../../../safe_text.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
@@ -30,16 +31,23 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
     .option("--force", "replace an existing file; with --merge: a cluster of the same name")
     .option("--server <url>", "URL of the Kubernetes API; default: the load balancer or a master")
     .option("--ttl <duration>", "validity of the certificate, for example 90m or 30d", "24h")
+    .option(
+      "--user <name>",
+      "name of the person, for RBAC and the audit log; default: hakube-admin",
+    )
     .option("--group <name>", "Kubernetes group of the user", "kubeadm:cluster-admins")
+    .option("--allow-reserved-name", "with --user: allow a user or group such as system:masters")
     .addHelpText(
       "after",
       example(
         "hakube kubeconfig cluster.json --merge",
         "kubectl get nodes",
+        "hakube kubeconfig --user auditor --group viewers --output auditor.kubeconfig",
       ),
     )
     .action(async (path, options, command) => {
-      await runKubeconfig(path, { ...options, ...command.optsWithGlobals() }, context);
+      const hasGroup = command.getOptionValueSource("group") !== "default";
+      await runKubeconfig(path, { ...options, ...command.optsWithGlobals(), hasGroup }, context);
     });
 }
 
@@ -54,7 +62,11 @@ interface KubeconfigCommandOptions extends SaveOptions {
   readonly assetsDir: string;
   readonly server?: string | undefined;
   readonly ttl: string;
+  readonly user?: string | undefined;
   readonly group: string;
+  /** Whether the command line names the group. */
+  readonly hasGroup: boolean;
+  readonly allowReservedName?: true | undefined;
   readonly allowTwoMasters?: true | undefined;
 }
 
@@ -67,6 +79,8 @@ async function runKubeconfig(
   const ttlHours = parseDuration(options.ttl);
   const server = options.server === undefined ? undefined : parseServer(options.server);
   const group = parseGroup(options.group);
+  const { user, allowReservedName = false } = options;
+  if (user !== undefined) assertUserName(user, group, allowReservedName);
   if (options.output !== undefined) parseOutputPath(options.output);
   const [{ loadRunningCluster }, { createKubeconfig }] = await Promise.all([
     import("../../session/load_cluster.ts"),
@@ -80,10 +94,12 @@ async function runKubeconfig(
   const kubeconfig = await createKubeconfig(assets, {
     clusterName: definition.clusterName,
     server: server ?? defaultServer(definition),
+    ...(user !== undefined && { user }),
     group,
     ttlHours,
   }, ports);
   if (!options.quiet) warnAboutEarlyExpiry(kubeconfig, options.ttl, terminal);
+  if (!options.quiet && !options.json) noteDefaults(options, terminal);
   await saveKubeconfig(kubeconfig, options, context);
 }
 
@@ -144,6 +160,17 @@ async function mergeInto(
     : [output] as const;
   const paths = listed ?? [join(homeDirectory(context), ".kube/config")];
   return await mergeIntoFile(paths, document, force, files);
+}
+
+/** A kubeconfig for a colleague needs both options, and it cannot be revoked after it is sent. */
+function noteDefaults({ user, hasGroup }: KubeconfigCommandOptions, terminal: Terminal): void {
+  if (user !== undefined && !hasGroup) {
+    terminal.err(safe`note: ${user} is an administrator; for fewer rights, add --group NAME\n`);
+  } else if (user === undefined && hasGroup) {
+    terminal.err(
+      safe`note: the audit log will show hakube-admin; to name the person, add --user NAME\n`,
+    );
+  }
 }
 
 function warnAboutEarlyExpiry({ expiresEarly }: Kubeconfig, ttl: string, terminal: Terminal): void {
