@@ -1,16 +1,19 @@
 import { Eta } from "eta";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { autoscalingSigner } from "../plan/autoscaling.ts";
-import { coreDNSPatch } from "../plan/node_settings.ts";
+import { clusterPartsOf, partsOf } from "../plan/parts/node_parts.ts";
 import type { ClusterPlan, NodePlan } from "../plan/plan.ts";
 import { removedNodesPolicy } from "../plan/removed_nodes.ts";
+import type { ValueGroup } from "../plan/value_group.ts";
 import { verifyDocuments, verifyNamespaceDocument } from "../plan/verify_documents.ts";
 import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { addonFiles } from "./scripts/addon_files.ts";
-import { groupsText, type ValueGroup } from "./scripts/assignments.ts";
-import { bootParts, hasCloud, hasNetwork, libraryDigest } from "./scripts/library.ts";
+import { groupsText } from "./scripts/assignments.ts";
+import { bootParts, libraryDigest } from "./scripts/library.ts";
+import { columns, inFileOrder } from "./scripts/script_order.ts";
 import { nodeValues, operationValues, sharedValues } from "./scripts/script_values.ts";
+import { stepLines } from "./scripts/step_lines.ts";
 import type { Templates } from "./templates.ts";
 
 /** Renders the scripts of a plan. The same arguments give the same bytes. */
@@ -23,11 +26,10 @@ export interface ScriptRenderer {
 /** Path of the values for operations, next to the boot scripts. */
 export const operationValuesFile = "cluster/operations.sh";
 
-/** Compiles the templates once for all scripts of a plan. @param joinsItself the script is for user data */
+/** Compiles the templates once for all scripts of a plan. */
 export function scriptRenderer(
   plan: ClusterPlan,
   templates: Templates,
-  joinsItself = false,
 ): ScriptRenderer {
   const render = templateRenderer(plan, templates);
   const kinds = new Map<string, KindData>();
@@ -42,17 +44,19 @@ export function scriptRenderer(
   return {
     bootScript(nodePlan, loginPublicKey) {
       const { node, files, secrets } = nodePlan;
-      const kind = `${node.role} ${node.packageManager} ${hasKubeletFiles(nodePlan)}`;
-      const shared = kinds.get(kind) ?? kindData(plan, nodePlan, templates, joinsItself);
+      const { role, packageManager, joinsItself } = node;
+      const steps = partsOf(plan.definition, node).map(({ name }) => name);
+      const kind = [role, packageManager, ...steps].join();
+      const shared = kinds.get(kind) ?? kindData(plan, node, templates);
       kinds.set(kind, shared);
       const own = groupsText(nodeValues(plan, nodePlan, loginPublicKey), !joinsItself);
       const installed = secrets.filter(({ installAs }) => installAs !== undefined);
-      return render(node.role, {
+      return render("node", {
         ...shared,
         node,
         joinsItself,
         values: `${own}\n${shared.values}`,
-        fileLists: Map.groupBy(files, ({ step }) => listName(step, "files")),
+        fileLists: Map.groupBy(inFileOrder(files), ({ step }) => listName(step, "files")),
         secretLists: Map.groupBy(
           installed,
           ({ installAs }) => listName(installAs?.step, "secrets"),
@@ -78,27 +82,26 @@ export function templateRenderer(
   return (template, data) => eta.render(`@${template}`, { definition, ...helpers, ...data });
 }
 
-/** What the scripts of all nodes with the same role and package manager share. There may be thousands of them. */
+/** What the scripts of all nodes with the same steps and package manager share. There may be thousands of them. */
 interface KindData {
   readonly values: string;
   readonly library: string;
   readonly hooks: readonly UserHook[];
   readonly labels: readonly { readonly nodeName: string; readonly labels: readonly string[] }[];
-  readonly hasNetwork: boolean;
-  readonly hasCloud: boolean;
-  readonly hasDnsRules: boolean;
+  readonly nodeSteps: string;
+  /** Empty on a worker. */
+  readonly clusterSteps: string;
 }
 
 function kindData(
   plan: ClusterPlan,
-  nodePlan: NodePlan,
+  node: NodeDefinition,
   { library }: Templates,
-  joinsItself: boolean,
 ): KindData {
   const { definition } = plan;
-  const { node } = nodePlan;
+  const { joinsItself } = node;
   const hooks = userHooks(definition, node.role);
-  const parts = bootParts(definition, node, joinsItself, hasKubeletFiles(nodePlan));
+  const parts = bootParts(definition, node);
   const others: ValueGroup = {
     comment: ["The functions below that run a script of the cluster definition"],
     values: {
@@ -112,14 +115,9 @@ function kindData(
     library: groupsText([{ comment: [], values }]),
     hooks,
     labels: node.role === "master" ? nodeLabels(plan) : [],
-    hasNetwork: hasNetwork(definition),
-    hasCloud: hasCloud(definition.hooks),
-    hasDnsRules: coreDNSPatch(definition) !== undefined,
+    nodeSteps: stepLines(partsOf(definition, node), definition, node, columns[node.role]),
+    clusterSteps: stepLines(clusterPartsOf(definition, node), definition, node, columns.cluster),
   };
-}
-
-function hasKubeletFiles({ files }: NodePlan): boolean {
-  return files.some(({ step }) => step === "kubelet");
 }
 
 /** Lists whose name is not that of their step. */

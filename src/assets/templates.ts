@@ -5,7 +5,7 @@ import { readBundledText } from "./bundled_files.ts";
 import { builtInPrograms, type Library, programText, readLibrary } from "./scripts/library.ts";
 
 export interface Templates {
-  /** The text of each template by its name in `templates/`, without extensions: `master`, `script/head`. */
+  /** The text of each template by its name in `templates/`, without extensions: `node`, `script/body`. */
   readonly texts: ReadonlyMap<string, string>;
   readonly library: Library;
   /** The text of the launcher. */
@@ -20,15 +20,7 @@ export const bundledHooks = {
   postinstall: [] as string[],
 };
 
-const names = [
-  "master",
-  "worker",
-  "user_data",
-  "script/head",
-  "script/master_machine_steps",
-  "script/body",
-  "script/operations",
-];
+const names = ["node", "user_data", "script/body", "script/operations"];
 
 /** Reads all templates. */
 export async function readTemplates(files: Files): Promise<Templates> {

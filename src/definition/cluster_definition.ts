@@ -1,9 +1,15 @@
+import type { PlainKeys } from "./definition_defaults.ts";
 import type { DefinitionInput } from "./definition_schema.ts";
 import type { ComponentVersions } from "./known_releases.ts";
 
-/** A valid cluster definition with all defaults. Its keys are described in docs/reference/definition.md. */
-export interface ClusterDefinition {
-  readonly clusterName: string;
+/**
+ * A valid cluster definition with all defaults. Its keys are described in docs/reference/definition.md. A key has the
+ * type and the default of its schema, unless {@link CompletedKeys} gives it another form.
+ */
+export interface ClusterDefinition extends Omit<PlainKeys, keyof CompletedKeys>, CompletedKeys {}
+
+/** The values that `completeDefinition` computes, or reads from files. */
+interface CompletedKeys {
   /** Additional names and addresses for the API server's certificate. */
   readonly masterFQDNs: readonly string[];
   readonly masterLoadBalancerAddress: Endpoint;
@@ -15,21 +21,16 @@ export interface ClusterDefinition {
   readonly etcdPKIDir: string;
   readonly sshKeysDir: string;
   readonly scriptsDir: string;
-  readonly etcdCACommonName: string;
-  readonly etcdClientCommonName: string;
   readonly etcdCACertExpiryHours: number;
   /** undefined: hakube installs the pod network once, and does not change it. `hooks` has its name. */
   readonly podNetwork: PodNetwork | undefined;
   /** `podNetwork.images`. They are no setting of the network, so they never change a running one. */
   readonly podNetworkImages?: readonly string[];
-  /** Canonical CIDR: `10.32.0.0/12`. In a dual-stack cluster `10.32.0.0/12,fd00:10:32::/48`, and `serviceCIDR` too. */
   /** What the cluster has. These replace the defaults of this hakube. */
   readonly keptVersions?: ComponentVersions;
+  /** Canonical CIDR: `10.32.0.0/12`. In a dual-stack cluster `10.32.0.0/12,fd00:10:32::/48`, and `serviceCIDR` too. */
   readonly podNetworkCIDR: string;
-  /** The largest packet of a pod, in bytes. undefined: the pod network derives it from the nodes' interfaces. */
-  readonly podNetworkMTU: number | undefined;
   readonly serviceCIDR: string;
-  readonly dnsDomain: string;
   /** In the definition's order. Never empty. */
   readonly masters: readonly NodeDefinition[];
   readonly workers: readonly NodeDefinition[];
@@ -46,8 +47,6 @@ export interface ClusterDefinition {
   readonly proxy: Proxy | undefined;
   /** CAs that nodes trust in addition to those of their operating system. */
   readonly trustedCAs: readonly TrustedCA[];
-  readonly encryptionAtRest: boolean;
-  readonly audit: boolean;
   /** Public age keys, sorted. Empty if the secrets are not kept in Git. */
   readonly recipients: readonly string[];
   /** undefined: only users take snapshots. */
@@ -146,6 +145,8 @@ export interface NodeDefinition {
   readonly schedulable: boolean;
   /** Overrides the settings that all kubelets share. */
   readonly kubeletConfiguration?: JsonObject;
+  /** It stands for the machines that join with the output of `hakube user-data`. */
+  readonly joinsItself?: true;
 }
 
 export interface Taint {

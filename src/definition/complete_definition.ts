@@ -18,7 +18,7 @@ import type {
   TrustedCA,
   Versions,
 } from "./cluster_definition.ts";
-import { defaultRange, definitionDefaults as defaults } from "./definition_defaults.ts";
+import { defaultRange, definitionDefaults as defaults, plainKeys } from "./definition_defaults.ts";
 import type { DefinitionFacts } from "./definition_facts.ts";
 import type {
   DefinitionInput,
@@ -45,41 +45,36 @@ export function completeDefinition(
   input: DefinitionInput,
   facts: CompletionFacts,
 ): ClusterDefinition {
+  const { pack, ...plain } = plainKeys(input);
   const address = input.masters[0]?.privateIP;
   const mirrors = completeMirrors(input.mirrors ?? {}, facts);
   return {
-    clusterName: input.clusterName ?? defaults.clusterName,
+    ...plain,
     masterFQDNs: [...new Set((input.masterFQDNs ?? []).map((name) => name.toLowerCase()))],
     masterLoadBalancerAddress: parseEndpoint(input.masterLoadBalancerAddress),
     ...completeVersions(input, facts),
-    etcdPKIDir: normalizeDirectory(input.etcdPKIDir ?? defaults.etcdPKIDir),
-    sshKeysDir: normalizeDirectory(input.sshKeysDir ?? defaults.sshKeysDir),
-    scriptsDir: normalizeDirectory(input.scriptsDir ?? defaults.scriptsDir),
-    etcdCACommonName: input.etcdCACommonName ?? defaults.etcdCACommonName,
-    etcdClientCommonName: input.etcdClientCommonName ?? defaults.etcdClientCommonName,
+    etcdPKIDir: normalizeDirectory(plain.etcdPKIDir),
+    sshKeysDir: normalizeDirectory(plain.sshKeysDir),
+    scriptsDir: normalizeDirectory(plain.scriptsDir),
     etcdCACertExpiryHours: durationHours(input.etcdCACertExpiry ?? defaults.etcdCACertExpiry),
     podNetwork: completePodNetwork(input),
     ...(input.podNetwork?.images && { podNetworkImages: input.podNetwork.images }),
     podNetworkCIDR: input.podNetworkCIDR ?? defaultRange("podNetworkCIDR", address),
-    podNetworkMTU: input.podNetworkMTU,
     serviceCIDR: input.serviceCIDR ?? defaultRange("serviceCIDR", address),
-    dnsDomain: input.dnsDomain ?? defaults.dnsDomain,
     masters: input.masters.map((node) => completeNode("master", node, input, facts)),
     workers: (input.workers ?? []).map((node) => completeNode("worker", node, input, facts)),
     hooks: completeHooks(input, facts),
     addons: (input.addons ?? []).map((addon) => completeAddon(addon, facts)),
     loadBalancer: completeLoadBalancer(input),
     mirrors,
-    ...(input.pack && {
-      pack: { ...input.pack, sha256: input.pack.sha256.toLowerCase(), packedFrom: mirrors },
+    ...(pack && {
+      pack: { ...pack, sha256: pack.sha256.toLowerCase(), packedFrom: mirrors },
     }),
     ...(input.acceptExpiredKeys && {
       acceptExpiredKeys: input.acceptExpiredKeys.map(plainFingerprint),
     }),
     proxy: completeProxy(input),
     trustedCAs: completeTrustedCAs(input, facts),
-    encryptionAtRest: input.encryptionAtRest ?? defaults.encryptionAtRest,
-    audit: input.audit ?? defaults.audit,
     recipients: [...new Set(input.recipients ?? [])].toSorted(),
     snapshots: completeSnapshots(input, facts),
     autoscaling: input.autoscaling && {

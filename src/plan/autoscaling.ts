@@ -113,7 +113,9 @@ export function newWorker(
   if (master === undefined) throw new Error("the definition has no master");
   const privateIPs = ["THIS_ADDRESS", "THIS_IPV6_ADDRESS"].slice(0, master.privateIPs.length);
   return {
-    ...master,
+    joinsItself: true,
+    publicIP: master.publicIP,
+    ssh: master.ssh,
     role: "worker",
     nodeName: "THIS_NODE",
     privateIP: "THIS_ADDRESS",

@@ -3,8 +3,7 @@ import {
   type ClusterDefinition,
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
-import { findNetworkProvider } from "./network/network_providers.ts";
-import { mirrorPort } from "./site/pack_server.ts";
+import { listOf } from "./parts/node_parts.ts";
 
 /** Connections that the firewall of a node has to accept. */
 export interface FirewallRule {
@@ -25,8 +24,9 @@ export interface FirewallRule {
  */
 export function firewallRules(
   definition: ClusterDefinition,
-  { nodeName, role }: NodeDefinition,
+  own: NodeDefinition,
 ): readonly FirewallRule[] {
+  const { nodeName, role } = own;
   const others = allNodes(definition).filter((node) => node.nodeName !== nodeName);
   const masters = role === "master" ? others.filter((node) => node.role === "master") : [];
   const into = (
@@ -43,18 +43,17 @@ export function firewallRules(
       ? [{ ...any, direction: "in", protocol: "tcp", ports: "6443" } as const]
       : []),
     ...into("tcp", "2379:2380", masters),
-    ...(role === "master" && definition.pack ? into("tcp", `${mirrorPort}`, others) : []),
     ...(loadBalancer.type === "keepalived"
       ? masters.map(({ privateIP: from }) =>
         ({ ...any, direction: "in", protocol: "vrrp", from }) as const
       )
       : []),
-    // Workers too, because metrics-server can run there.
-    ...into("tcp", "10250", others),
-    ...(findNetworkProvider(definition)?.ports ?? []).flatMap(({ port }) => {
-      const [protocol, number = ""] = port.split("/");
-      return into(protocol === "udp" ? "udp" : "tcp", number, others);
-    }),
+    ...listOf("ports", definition, own).filter(({ isForNodes }) => isForNodes).flatMap(
+      ({ port }) => {
+        const [protocol, number = ""] = port.split("/");
+        return into(protocol === "udp" ? "udp" : "tcp", number, others);
+      },
+    ),
     ...podNetworkCIDR.split(",").flatMap((pods): FirewallRule[] => [
       { ...any, direction: "in", from: pods },
       { ...any, direction: "forward", from: pods },

@@ -3,38 +3,16 @@ import {
   allNodes,
   type ClusterDefinition,
   type NodeDefinition,
-  type PackageManager,
 } from "../definition/cluster_definition.ts";
-import { apiFailoverUnit, apiProxyConfiguration, apiProxyUnit } from "./api_proxy.ts";
-import { apiServerFiles } from "./api_server_files.ts";
-import { autoscalingFiles, newWorker } from "./autoscaling.ts";
-import { cloudFiles } from "./cloud/cloud_files.ts";
-import { containerdConfig, containerdProxy, registryHosts } from "./containerd_config.ts";
-import { etcdEnvironment, etcdUnit } from "./etcd_environment.ts";
-import { initDocuments, joinDocuments, upgradeDocuments } from "./kubeadm_documents.ts";
-import { kubeletFiles } from "./kubelet_settings.ts";
-import { directRouteFiles } from "./network/direct_routes.ts";
-import { networkFiles } from "./network/network_files.ts";
-import { nodePaths } from "./node_paths.ts";
-import {
-  auditPolicy,
-  coreDNSPatch,
-  kernelSettings,
-  networkManagerSettings,
-  staticPodPatches,
-  trustedCAFiles,
-} from "./node_settings.ts";
+import { newWorker } from "./autoscaling.ts";
+import { listOf, partsOf } from "./parts/node_parts.ts";
 import type { ClusterPlan, NodePlan, PlannedFile } from "./plan.ts";
 import { planCAs, planCertificates } from "./plan_certificates.ts";
 import { isIssuedPerRun, planSecrets } from "./plan_secrets.ts";
-import { findRelease } from "./release_catalog.ts";
-import { snapshotFiles } from "./scheduled_snapshots.ts";
-import { aptConfiguration } from "./site/apt_configuration.ts";
-import { mirrorCAs } from "./site/mirror_access.ts";
-import { mirrorFiles, mirrorSecrets } from "./site/pack_mirror.ts";
+import { getRelease } from "./release_catalog.ts";
+import { mirrorSecrets } from "./site/pack_mirror.ts";
 import { originalMirrors } from "./sources/original_mirrors.ts";
 import { plannedSources } from "./sources/planned_sources.ts";
-import { toYaml } from "./yaml_documents.ts";
 
 /**
  * This folder decides which files, certificates and secrets each node gets. It uses no files, clock or random numbers,
@@ -51,11 +29,7 @@ export function planCluster(checked: ClusterDefinition): ClusterPlan {
   const release = getRelease(definition);
   const registries = packedRegistries(definition, release);
   const nodes = allNodes(definition);
-  // Created once for all nodes with the same package manager, because there may be thousands.
-  const shared = new Map(
-    [...new Set(nodes.map(({ packageManager }) => packageManager))]
-      .map((manager) => [manager, sharedFiles(definition, release, manager)]),
-  );
+  const filesOf = filePlanner(definition);
   return {
     definition,
     release,
@@ -64,7 +38,7 @@ export function planCluster(checked: ClusterDefinition): ClusterPlan {
     nodes: nodes.map((node) =>
       withPack(definition, registries, {
         node,
-        files: [...shared.get(node.packageManager) ?? [], ...nodeFiles(definition, release, node)],
+        files: filesOf(node),
         secrets: planSecrets(definition, node),
       })
     ),
@@ -77,10 +51,7 @@ export function planNewWorker(definition: ClusterDefinition): NodePlan {
   const node = newWorker(definition);
   return withPack(definition, packedRegistries(definition, release), {
     node,
-    files: [
-      ...sharedFiles(definition, release, node.packageManager),
-      ...nodeFiles(definition, release, node),
-    ],
+    files: filePlanner(definition)(node),
     secrets: planSecrets(definition, node).filter(({ source }) => !isIssuedPerRun(source)),
   });
 }
@@ -110,102 +81,19 @@ function withPack(
   const replaced = new Set(added.flatMap(({ installAs }) => installAs?.path ?? []));
   return {
     node,
-    files: [...files.filter(({ path }) => !replaced.has(path)), ...mirrorFiles(node)],
+    files: files.filter(({ path }) => !replaced.has(path)),
     secrets: [...secrets.filter(({ installAs }) => !replaced.has(installAs?.path ?? "")), ...added],
   };
 }
 
-function getRelease({ kubernetesVersion }: ClusterDefinition): Release {
-  const release = findRelease(kubernetesVersion);
-  if (release !== undefined) return release;
-  throw new Error(`Kubernetes ${kubernetesVersion} is not in the release catalog`);
-}
-
-/** Files that are the same on every node with this package manager. */
-function sharedFiles(
-  definition: ClusterDefinition,
-  release: Release,
-  packageManager: PackageManager,
-): PlannedFile[] {
-  return [
-    ...kernelSettings(definition),
-    ...networkManagerSettings(packageManager),
-    ...directRouteFiles(definition),
-    file("containerd", nodePaths.containerdConfig, containerdConfig(release, packageManager)),
-    ...registryHosts(definition),
-    ...containerdProxy(definition),
-    ...(packageManager === "apt" ? aptConfiguration(definition) : []),
-    ...mirrorCAs(definition),
-    ...trustedCAFiles(definition, packageManager),
-  ];
-}
-
-function nodeFiles(
-  definition: ClusterDefinition,
-  release: Release,
-  node: NodeDefinition,
-): PlannedFile[] {
-  const upgradeDocument = (): string => toYaml(upgradeDocuments(definition, release, node));
-  const joinDocument = (): string => toYaml(joinDocuments(definition, release, node));
-  const apiProxy = definition.loadBalancer.type !== "local" ? [] : [
-    file("load-balancer", nodePaths.apiProxy, apiProxyConfiguration(definition, node)),
-    file("load-balancer", nodePaths.apiProxyUnit, apiProxyUnit(node.packageManager)),
-    file("load-balancer", nodePaths.apiFailoverUnit, apiFailoverUnit),
-  ];
-  if (node.role === "worker") {
-    return [
-      ...apiProxy,
-      ...kubeletFiles(definition, node),
-      file("join", nodePaths.kubeadmJoin, joinDocument),
-      file("upgrade", nodePaths.kubeadmUpgrade, upgradeDocument),
-    ];
-  }
-  return [
-    ...apiProxy,
-    ...kubeletFiles(definition, node),
-    file("etcd", nodePaths.etcdEnvironment, etcdEnvironment(definition, node)),
-    file("etcd", nodePaths.etcdUnit, etcdUnit()),
-    // Also without audit: a master that joins before `hakube apply` has the settings of the others, which may need it.
-    file("control-plane", nodePaths.auditPolicy, auditPolicy),
-    // Both documents, because any master may initialize the cluster, and may have to rejoin it later.
-    file(
-      "control-plane",
-      nodePaths.kubeadmInit,
-      () => toYaml(initDocuments(definition, release, node)),
-    ),
-    file("control-plane", nodePaths.kubeadmJoin, joinDocument),
-    ...apiServerFiles(definition),
-    ...staticPodPatches(node.packageManager),
-    file("upgrade", nodePaths.kubeadmUpgrade, upgradeDocument),
-    ...snapshotFiles(definition),
-    ...autoscalingFiles(definition),
-    ...coreDNSFiles(definition),
-    ...podNetworkFiles(definition),
-    ...cloudFiles(definition),
-  ];
-}
-
-function coreDNSFiles(definition: ClusterDefinition): PlannedFile[] {
-  const patch = coreDNSPatch(definition);
-  return patch === undefined ? [] : [file("control-plane", nodePaths.coreDNSPatch, patch)];
-}
-
-/** Files for a bundled pod network. A user's own script brings its own manifests. */
-function podNetworkFiles(definition: ClusterDefinition): PlannedFile[] {
-  return Object.entries(networkFiles(definition)).map(([name, text]) =>
-    file("network", `${nodePaths.network}/${name}`, text)
-  );
-}
-
-/** Formatting YAML takes most of the time of a plan, and most commands read few files. So it can wait until one does. */
-function file(step: string, path: string, text: string | (() => string)): PlannedFile {
-  let content = text;
-  return {
-    step,
-    path,
-    mode: "0644",
-    get content(): string {
-      return typeof content === "string" ? content : content = content();
-    },
-  };
+/** Returns a function that plans the files of a node. Nodes of one kind share the same objects where they can. */
+function filePlanner(definition: ClusterDefinition): (node: NodeDefinition) => PlannedFile[] {
+  const shared = new Map<string, PlannedFile[]>();
+  return (node) =>
+    partsOf(definition, node).flatMap((part) => {
+      const kind = `${part.name} ${node.role} ${node.packageManager}`;
+      const files = shared.get(kind) ?? listOf("sharedFiles", definition, node, [part]);
+      shared.set(kind, files);
+      return [...files, ...listOf("files", definition, node, [part])];
+    });
 }

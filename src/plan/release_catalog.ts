@@ -5,6 +5,7 @@ import {
   type Release,
   releases,
 } from "../catalog/kubernetes.ts";
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { KnownReleases } from "../definition/known_releases.ts";
 import { minorVersion } from "../definition/version.ts";
 
@@ -25,3 +26,10 @@ export const releaseCatalog: KnownReleases = {
   release: findRelease,
   hasEtcdSha256: (version) => Object.hasOwn(etcdSha256, version),
 };
+
+/** Finds the row for the Kubernetes of a definition. @throws Error if there is none */
+export function getRelease({ kubernetesVersion }: ClusterDefinition): Release {
+  const release = findRelease(kubernetesVersion);
+  if (release !== undefined) return release;
+  throw new Error(`Kubernetes ${kubernetesVersion} is not in the release catalog`);
+}

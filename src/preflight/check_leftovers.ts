@@ -1,10 +1,6 @@
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import {
-  type CheckContext,
-  isPartOfCluster,
-  listPorts,
-  type NodeMeasurement,
-} from "./measurements.ts";
+import { listOf } from "../plan/parts/node_parts.ts";
+import { type CheckContext, isPartOfCluster, type NodeMeasurement } from "./measurements.ts";
 import type { NodeFindings } from "./preflight_checks.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 
@@ -100,7 +96,7 @@ function checkPorts(
   { definition }: CheckContext,
   findings: NodeFindings,
 ): void {
-  for (const { port, process } of listPorts(node, definition)) {
+  for (const { port, process } of listOf("ports", definition, node)) {
     const users = facts.listeners.filter((listener) =>
       listener.port === port && listener.process !== process
     );

@@ -1,5 +1,5 @@
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import { neededDistributionPackages, webServerPackages } from "../plan/sources/packages.ts";
+import { listOf } from "../plan/parts/node_parts.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
 import { packedSystem, type PackFacts } from "./check_pack.ts";
@@ -9,7 +9,6 @@ import { measureRepositories, type RepositoryOptions } from "./measure_repositor
 import {
   type ClockReading,
   type DiskTiming,
-  listPorts,
   listSources,
   type NodeMeasurement,
 } from "./measurements.ts";
@@ -38,7 +37,7 @@ export async function measureNode(
 ): Promise<NodeMeasurement> {
   const { definition, ignored } = options;
   const clock = await readClock(session, options.clock);
-  const ports = listPorts(node, definition).map(({ port }) => port);
+  const ports = listOf("ports", definition, node).map(({ port }) => port);
   const facts = await session.ask("facts", ...ports);
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
@@ -64,16 +63,15 @@ export async function measureNode(
 
 /** `mirrors` has no key for the distribution, so a site with mirrors can overlook these packages. */
 async function findAbsentPackages(
-  { role, packageManager }: NodeDefinition,
+  node: NodeDefinition,
   session: PreflightSession,
   facts: MachineFacts,
   { definition, pack }: MeasureOptions,
 ): Promise<string[]> {
   if (definition.mirrors.kubernetesPackages === undefined) return [];
   const packed = pack && packedSystem(pack, facts)?.packages;
-  const needed = neededDistributionPackages(definition, packageManager)
-    .filter((name) => !packed?.has(name))
-    .filter((name) => role === "master" || name !== webServerPackages[packageManager]);
+  const needed = listOf("packages", definition, node).filter((name) => !packed?.has(name))
+    .toSorted();
   const { packages } = await session.ask("absent", ...needed);
   return needed.filter((name) => packages.includes(name));
 }

@@ -136,42 +136,6 @@ export const packPort = `tcp/${mirrorPort}`;
 /** VRRP has its own IP protocol, without ports. */
 export const vrrpPort = "vrrp/112";
 
-/**
- * From kubernetes.io/docs/reference/networking/ports-and-protocols, plus the ports on the loopback interface: etcd's
- * metrics and the health checks of kubelet and kube-proxy.
- */
-const masterPorts: readonly NetworkPort[] = [
-  { port: apiPort, process: "kube-apiserver" },
-  { port: "tcp/2379", process: "etcd" },
-  { port: "tcp/2380", process: "etcd" },
-  { port: "tcp/2381", process: "etcd" },
-  { port: "tcp/10257", process: "kube-controller" },
-  { port: "tcp/10259", process: "kube-scheduler" },
-];
-const commonPorts: readonly NetworkPort[] = [
-  { port: "tcp/10248", process: "kubelet" },
-  { port: "tcp/10249", process: "kube-proxy" },
-  { port: "tcp/10250", process: "kubelet" },
-  { port: "tcp/10256", process: "kube-proxy" },
-];
-
-/** Lists the ports that a node needs. Only the cluster's own programs may use them. */
-export function listPorts(
-  { role }: NodeDefinition,
-  definition: ClusterDefinition,
-): readonly NetworkPort[] {
-  const { loadBalancer, masterLoadBalancerAddress } = definition;
-  const apiProxy = { port: `tcp/${masterLoadBalancerAddress.port}`, process: "hakube-api-proxy" };
-  return [
-    ...(role === "master" ? masterPorts : []),
-    ...(role === "master" && definition.pack ? [{ port: packPort, process: "nginx" }] : []),
-    ...(loadBalancer.type === "local" ? [apiProxy] : []),
-    ...commonPorts,
-    ...networkPorts(definition),
-    ...findNetworkProvider(definition)?.localPorts ?? [],
-  ];
-}
-
 /** Lists the ports that the pod network needs between nodes. They are unknown for a custom network. */
 export function networkPorts(definition: ClusterDefinition): readonly NetworkPort[] {
   return findNetworkProvider(definition)?.ports ?? [];

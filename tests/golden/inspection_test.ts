@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { type ScriptPhase, scriptSteps } from "../../src/assets/inspection/script_code.ts";
-import {
-  clusterStepDescriptions,
-  nodeStepDescriptions,
-} from "../../src/assets/inspection/step_descriptions.ts";
+import { clusterParts } from "../../src/plan/parts/cluster_parts.ts";
+import { partsByRole } from "../../src/plan/parts/node_parts.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { otherDefinitions } from "../fakes/other_definitions.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
@@ -29,9 +27,10 @@ Deno.test("inspect: every step of every sample has a description and functions",
       }
     }
   }
-  // Every description must also belong to a step. "trust" and "cloud" appear only in some samples.
-  assert.deepEqual([...seen.node].sort(), Object.keys(nodeStepDescriptions).sort());
-  assert.deepEqual([...seen.cluster].sort(), Object.keys(clusterStepDescriptions).sort());
+  // Every part must also be in some script. Only user data has "identity".
+  const namesOf = (parts: readonly { name: string }[]) => new Set(parts.map(({ name }) => name));
+  assert.deepEqual(seen.node.add("identity"), namesOf(Object.values(partsByRole).flat()));
+  assert.deepEqual(seen.cluster, namesOf(clusterParts));
 });
 
 Deno.test("inspect: every file and secret of a plan belongs to a step of its script", async () => {

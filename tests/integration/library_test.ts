@@ -7,6 +7,7 @@ import { type RunCode, RunnableScripts } from "../../src/assets/scripts/runnable
 import { bootParts, partText } from "../../src/assets/scripts/library.ts";
 import { withoutIndentation } from "../../src/assets/scripts/shell_functions.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
+import { newWorker } from "../../src/plan/autoscaling.ts";
 import { getNodePlan } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { planSample } from "../golden/rendered_samples.ts";
@@ -116,7 +117,7 @@ Deno.test("an operation gets the values and files of another plan as data", asyn
 
 Deno.test("the functions in user data are those of the library", async () => {
   for (const packageManager of ["apt", "dnf"] as const) {
-    const parts = bootParts(plan.definition, { role: "worker", packageManager }, true)
+    const parts = bootParts(plan.definition, { ...newWorker(plan.definition), packageManager })
       .filter((part) => !part.startsWith("services/"));
     const whole = parts.map((part) => partText(templates.library, part)).join("");
     // As if the script called all of them.

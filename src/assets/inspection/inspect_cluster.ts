@@ -1,5 +1,8 @@
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { clusterParts } from "../../plan/parts/cluster_parts.ts";
+import type { NodePart, StepDescription } from "../../plan/parts/node_part.ts";
+import { partsByRole } from "../../plan/parts/node_parts.ts";
 import {
   type ClusterPlan,
   type NodePlan,
@@ -17,11 +20,6 @@ import {
   nodesByAsset,
 } from "./inspect_certificates.ts";
 import { type ScriptStep, scriptSteps } from "./script_code.ts";
-import {
-  clusterStepDescriptions,
-  nodeStepDescriptions,
-  type StepDescription,
-} from "./step_descriptions.ts";
 
 /**
  * This folder collects what `hakube inspect` shows. It reads the rendered scripts themselves, so it describes what
@@ -105,7 +103,7 @@ export async function inspectCluster(
     plan,
     nodes: inspected,
     clusterSteps: scriptSteps(master, "cluster")
-      .map((step) => inspectStep(step, undefined, clusterStepDescriptions)),
+      .map((step) => inspectStep(step, undefined, clusterParts)),
     certificates: certificates.filter(isSelected),
     secrets: assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) => ({
       path,
@@ -138,7 +136,7 @@ async function inspectNode(
   return {
     node,
     steps: scriptSteps(text, "node").map((step) => ({
-      ...inspectStep(step, nodePlan, nodeStepDescriptions),
+      ...inspectStep(step, nodePlan, partsByRole[node.role]),
       hook: hooks[step.name],
     })),
     script: {
@@ -154,13 +152,14 @@ async function inspectNode(
 function inspectStep(
   step: ScriptStep,
   nodePlan: NodePlan | undefined,
-  descriptions: Readonly<Record<string, StepDescription>>,
+  parts: readonly NodePart[],
 ): InspectedStep {
-  const description = descriptions[step.name];
-  if (description === undefined) throw new Error(`the step "${step.name}" has no description`);
+  const { does, decides } = parts.find(({ name }) => name === step.name) ?? {};
+  if (does === undefined) throw new Error(`the step "${step.name}" has no description`);
   return {
     ...step,
-    ...description,
+    does,
+    ...(decides && { decides }),
     hook: undefined,
     files: nodePlan?.files.filter((file) => file.step === step.name) ?? [],
     secrets: nodePlan?.secrets.filter(({ installAs }) => installAs?.step === step.name) ?? [],

@@ -6,9 +6,10 @@ import {
 } from "../../definition/cluster_definition.ts";
 import { addonAccess, addonDownload, addonHelm } from "../../plan/addons/addon_downloads.ts";
 import { curlOptions } from "../../plan/site/mirror_access.ts";
+import type { ValueGroup } from "../../plan/value_group.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
 import { jsonDigest } from "../digest.ts";
-import { groupsText, type ValueGroup } from "./assignments.ts";
+import { groupsText } from "./assignments.ts";
 import { helmValues } from "../../plan/helm.ts";
 import { lookupUrl } from "../../plan/addons/chart_place.ts";
 

@@ -1,16 +1,5 @@
+import type { ShellValue, ValueGroup } from "../../plan/value_group.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-
-/** The value of a shell variable: a word, an array, or an associative array. */
-export type ShellValue = string | readonly string[] | ReadonlyMap<string, string>;
-
-/** Variables that belong together. */
-export interface ValueGroup {
-  /** Lines of a comment. */
-  readonly comment: readonly string[];
-  readonly values: Readonly<Record<string, ShellValue>>;
-  /** These identify a script. They are on one line, where earlier releases of hakube look for them too. */
-  readonly isReadonly?: boolean;
-}
 
 const maxColumns = 118;
 

@@ -1,12 +1,9 @@
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { hasDirectRoutes } from "../../plan/network/direct_routes.ts";
-import { helmDownload } from "../../plan/network/network_downloads.ts";
-import { findNetworkProvider } from "../../plan/network/network_providers.ts";
-import { coreDNSPatch, keepsSwap } from "../../plan/node_settings.ts";
-import { acceptedExpiredKeys } from "../../plan/package_sources.ts";
+import { clusterPartsOf, listOf, partsOf } from "../../plan/parts/node_parts.ts";
 import type { Files } from "../../ports.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
+import { inLibraryOrder } from "./script_order.ts";
 
 /**
  * This folder puts the scripts for nodes together, from the shared library and the values of one cluster.
@@ -103,69 +100,16 @@ function isPart(word: string): boolean {
   return /^(?:\w+\/)*\w+\.sh$/.test(word);
 }
 
-/** The parts that the boot script of a node needs. @param joinsItself the script is for user data */
-export function bootParts(
-  definition: ClusterDefinition,
-  { role, packageManager }: Pick<NodeDefinition, "role" | "packageManager">,
-  joinsItself = false,
-  hasKubeletFiles = false,
-): string[] {
-  const { hooks, trustedCAs, pack, loadBalancer: { type } } = definition;
-  const isMaster = role === "master";
-  return [
-    !joinsItself && "load",
+/** The files of the library that the boot script of a node needs. */
+export function bootParts(definition: ClusterDefinition, node: NodeDefinition): string[] {
+  const parts = [...partsOf(definition, node), ...clusterPartsOf(definition, node)];
+  const names = [
+    ...node.joinsItself ? [] : ["load"],
     "environment run shared/wait shared/files",
-    `shared/download${pack === undefined ? "" : "_from_pack"} shared/hooks shared/kubectl`,
-    hooks.preinstall?.source === "bundled" && `steps/${hooks.preinstall.reference}`,
-    "steps/host",
-    !keepsSwap(definition) && "steps/swap",
-    pack !== undefined && "steps/mirror",
-    pack !== undefined && packageManager === "apt" && "steps/mirror_apt",
-    pack !== undefined && isMaster && "steps/mirror_server shared/pack_store steps/old_packs",
-    trustedCAs.length > 0 && "steps/trust",
-    `steps/packages steps/${packageManager} steps/signing_keys steps/containerd steps/images`,
-    acceptedExpiredKeys(definition, packageManager).length > 0 &&
-    `steps/expired_keys_${packageManager}`,
-    hasKubeletFiles && "steps/kubelet",
-    !joinsItself && "steps/containerd_update shared/watch shared/host_process",
-    type === "local" && "steps/haproxy services/api_failover steps/known_masters",
-    type === "keepalived" && isMaster && "steps/keepalived steps/known_masters",
-    ...(isMaster ? masterParts(definition) : [joinsItself && "steps/identity", "steps/join"]),
-    hasDirectRoutes(definition) && "steps/routes services/routes",
-    "steps/node_certificate steps/file_modes",
-    !joinsItself && "steps/access shared/authorized_keys shared/user_home",
-    "steps/ready",
-    // A new machine has no earlier definition, and clouds accept little user data.
-    !joinsItself && "repair/leftovers",
-    isMaster && "repair/etcd_join repair/etcd_quorum repair/etcd_old_data",
-    isMaster && "repair/kubeadm repair/api_certificate",
-  ].flatMap((names) => names === false ? [] : names.split(" ")).map((name) => `${name}.sh`);
-}
-
-function masterParts(definition: ClusterDefinition): (string | false)[] {
-  const { hooks, snapshots, autoscaling, masters, workers } = definition;
-  const network = findNetworkProvider(definition) === undefined ? "hook" : "bundled";
-  return [
-    "shared/etcd_client shared/members shared/kubeadm_certificates shared/cluster_configuration",
-    "steps/pki steps/etcd steps/quorum steps/control_plane steps/control_plane_join",
-    "steps/api_certificate steps/administrator",
-    hasNetwork(definition) && `steps/network steps/network_${network}`,
-    hasCloud(hooks) && "steps/cloud",
-    helmDownload(definition) !== undefined && "shared/helm",
-    snapshots !== undefined && "steps/snapshots services/scheduled_snapshot",
-    autoscaling !== undefined && "steps/autoscaling services/autoscaling",
-    [...masters, ...workers].some(({ labels }) => Object.keys(labels).length > 0) && "steps/labels",
-    coreDNSPatch(definition) !== undefined && "steps/dns_rules",
-    "steps/dns steps/join_tokens",
+    `shared/download${definition.pack ? "_from_pack" : ""} shared/hooks shared/kubectl steps/ready`,
+    ...listOf("library", definition, node, parts),
   ];
-}
-
-/** Whether there is a pod network to install. Otherwise nodes do not become Ready until the user installs one. */
-export function hasNetwork({ hooks }: ClusterDefinition): boolean {
-  return hooks.networkProvider.reference !== "none";
-}
-
-/** Whether there is something to install for a cloud. */
-export function hasCloud(hooks: ClusterDefinition["hooks"]): boolean {
-  return hooks.cloudControllerManager !== undefined || hooks.cloudProviderConfig !== undefined;
+  return inLibraryOrder(
+    [...new Set(names.flatMap((line) => line.split(" ")))].map((name) => `${name}.sh`),
+  );
 }

@@ -3,6 +3,7 @@ import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
 import { otherDefinitions } from "../../../tests/fakes/other_definitions.ts";
 import { resolvedAddon, resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
 import { planSample, sampleNames } from "../../../tests/golden/rendered_samples.ts";
+import { newWorker } from "../../plan/autoscaling.ts";
 import { operationNames } from "../../plan/operations.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
@@ -119,7 +120,7 @@ Deno.test("each part of the library is used, and each operation has a part", () 
   const used = new Set([
     ...runs.flatMap(({ parts }) => parts),
     ...Object.values(programParts).flat(),
-    ...bootParts(definition, { role: "worker", packageManager: "apt" }, true),
+    ...bootParts(definition, newWorker(definition)),
   ]);
   assert.deepEqual([...used].sort(), [...library.keys()].sort());
 });

@@ -38,9 +38,9 @@ export function renderUserData(
   const { node, secrets, files: planned } = planNewWorker(plan.definition);
   const written = planned.filter(({ step }) => step !== "upgrade").map(withShortComment);
   const texts = new Map([...templates.texts].map(([name, text]) => [name, withoutComments(text)]));
-  const script = scriptRenderer(plan, { ...templates, texts }, true)
+  const script = scriptRenderer(plan, { ...templates, texts })
     .bootScript({ node, secrets, files: written }, "");
-  const library = usedCode(templates.library, bootParts(plan.definition, node, true), script);
+  const library = usedCode(templates.library, bootParts(plan.definition, node), script);
   const pieces = shellPieces(script);
   const textOf = (hooks: boolean): string =>
     pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)

@@ -1,6 +1,8 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
+import { listOf } from "../../plan/parts/node_parts.ts";
 import type { NodePlan, PlannedSecret } from "../../plan/plan.ts";
 import type { NodeFile, NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
@@ -10,6 +12,7 @@ const unevenSteps: readonly string[] = ["upgrade", "network", "cloud", "kubelet"
 
 /** Compares the files that a boot script has written. @param script its text */
 export function compareFiles(
+  definition: ClusterDefinition,
   nodePlan: NodePlan,
   found: NodeInEffect,
   script: string,
@@ -28,7 +31,7 @@ export function compareFiles(
         .map((one): Difference => ({ ...one, isEdit: found.files.has(path) }))
         .map((one): Difference => step === "etcd" ? { ...one, repair: "etcd" } : one)
     ),
-    ...compareServiceScripts(nodePlan, found, script),
+    ...compareServiceScripts(definition, nodePlan, found, script),
   ];
 }
 
@@ -50,18 +53,16 @@ function compareFile(
 
 /** The boot script composes the scripts of hakube's services on the node. That of an earlier hakube contains them. */
 function compareServiceScripts(
+  definition: ClusterDefinition,
   { node }: NodePlan,
   { files, units, keepalivedSha256, servicesSha256 }: NodeInEffect,
   script: string,
 ): Difference[] {
   const texts = script.matchAll(/<<'END_OF_SCRIPT'\n(.*?\n)END_OF_SCRIPT\n/gs);
   const digests = new Set([...servicesSha256, ...texts.map(([, text = ""]) => sha256(text))]);
-  const scripts = Object.entries({
-    "hakube-api-failover": nodePaths.apiFailoverScript,
-    "hakube-routes": nodePaths.routesScript,
-    "hakube-snapshot.timer": nodePaths.snapshotScript,
-    "hakube-autoscaling": nodePaths.autoscalingScript,
-  }).filter(([unit]) => units.has(unit)).flatMap(([, path]) => {
+  const scripts = listOf("services", definition, node).flatMap(({ name, script: composed }) => {
+    if (composed === undefined || !units.has(name)) return [];
+    const { path } = composed;
     const file = files.get(path);
     // Without any checksum, the node has failed to compose the scripts. That says nothing about this one.
     const isRight = digests.size === 0 || digests.has(file?.sha256 ?? "");

@@ -26,7 +26,7 @@ export async function compareNode(
   differences.push(...found.wrongKeys.map(damagedKey));
   if (isCurrent && assets !== undefined) {
     differences.push(
-      ...compareFiles(nodePlan, found, script),
+      ...compareFiles(definition, nodePlan, found, script),
       ...await compareSecrets(nodePlan, found, script, assets),
       ...found.sysctls.map(([key, value]): Difference => ({
         rule: "kernel-setting",

@@ -1,38 +1,20 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
+import { listOf } from "../../plan/parts/node_parts.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
 /** The systemd units that a node needs, in the order in which they start, and the files that they read when they do. */
 export function plannedUnits(
-  { loadBalancer: { type }, snapshots, autoscaling, pack }: ClusterDefinition,
-  { node, files }: NodePlan,
+  definition: ClusterDefinition,
+  { node }: NodePlan,
   script = "",
-): Map<string, string[]> {
-  const isMaster = node.role === "master";
-  const cas = files.filter(({ step }) => step === "trust").map(({ path }) => path);
-  // The script of an earlier release does not have this service.
-  const keepsRoutes = files.some(({ path }) => path === nodePaths.routesUnit) &&
-    (script === "" || script.includes(nodePaths.routesUnit));
-  const units: [boolean, string, ...string[]][] = [
-    [isMaster && pack !== undefined, "hakube-mirror", nodePaths.mirrorServer, nodePaths.mirrorUnit],
-    [true, "containerd", nodePaths.containerdConfig, nodePaths.containerdProxy, ...cas],
-    [type === "local", "hakube-api-proxy", nodePaths.apiProxy, nodePaths.apiProxyUnit],
-    [
-      type === "local",
-      "hakube-api-failover",
-      nodePaths.apiFailoverScript,
-      nodePaths.apiFailoverUnit,
-    ],
-    [isMaster && type === "keepalived", "keepalived", nodePaths.keepalived],
-    [isMaster, "etcd"],
-    [true, "kubelet"],
-    [keepsRoutes, "hakube-routes", nodePaths.routesScript],
-    [isMaster && snapshots !== undefined, "hakube-snapshot.timer"],
-    [isMaster && autoscaling !== undefined, "hakube-autoscaling", nodePaths.autoscalingScript],
-  ];
-  return new Map(units.filter(([isNeeded]) => isNeeded).map(([, name, ...read]) => [name, read]));
+): Map<string, readonly string[]> {
+  // The script of an earlier release may not have all services.
+  const services = listOf("services", definition, node).filter(({ name }) =>
+    script === "" || !name.startsWith("hakube-") || script.includes(name)
+  );
+  return new Map(services.map(({ name, reads = [] }) => [name, reads]));
 }
 
 /** Whether a file was written after the service has started. Clocks and tools round, so one second does not count. */

@@ -1,7 +1,6 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
-import { getNodePlan } from "../../plan/plan.ts";
 import {
   absent,
   type ClusterFactReader,
@@ -106,7 +105,7 @@ export const nodes: NodeFactReader<NodeInEffect> = {
   from: "nodes",
   request: "in_effect",
   async read({ ask, plan, node }) {
-    const paths = observedPaths(getNodePlan(plan, node.nodeName));
+    const paths = observedPaths(plan, node.nodeName);
     return parseNodeInEffect(await ask("in_effect", ...paths));
   },
 };

@@ -1,7 +1,8 @@
 import { kubeletPaths } from "../../plan/kubelet_settings.ts";
 import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import type { NodePlan } from "../../plan/plan.ts";
+import { listOf } from "../../plan/parts/node_parts.ts";
+import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { certificateEnd, parsePairs } from "./master_state.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
@@ -59,7 +60,8 @@ export interface NodeFile {
 }
 
 /** The files to ask a node about. They include the CAs and the proxy of an earlier definition. */
-export function observedPaths({ node, files, secrets }: NodePlan): string[] {
+export function observedPaths(plan: ClusterPlan, nodeName: string): string[] {
+  const { node, files, secrets } = getNodePlan(plan, nodeName);
   return [
     ...new Set([
       ...files.map(({ path }) => path),
@@ -75,10 +77,7 @@ export function observedPaths({ node, files, secrets }: NodePlan): string[] {
       ...(node.role === "master"
         ? networkProviders.map(({ file }) => `${nodePaths.network}/${file}`)
         : []),
-      nodePaths.apiFailoverScript,
-      nodePaths.routesScript,
-      nodePaths.snapshotScript,
-      nodePaths.autoscalingScript,
+      ...listOf("services", plan.definition, node).flatMap(({ script }) => script?.path ?? []),
       nodePaths.keepalived,
       nodePaths.keepalivedCheck[node.packageManager],
     ]),

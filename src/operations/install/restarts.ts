@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { sha256 } from "../../assets/digest.ts";
-import { hasMissed, plannedUnits } from "../../cluster/compare/compare_services.ts";
+import { hasMissed } from "../../cluster/compare/compare_services.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { answersTo } from "../../cluster/facts/facts.ts";
@@ -14,6 +14,8 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
+import type { Service } from "../../plan/parts/node_part.ts";
+import { listOf } from "../../plan/parts/node_parts.ts";
 import { listNames } from "../../text.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { getNodePlan, type NodePlan, sharedScriptPath } from "../../plan/plan.ts";
@@ -32,7 +34,7 @@ async function observeJoined(
     { nodeName }: NodeDefinition,
   ): string[] => [
     "--node-only",
-    ...observedPaths(getNodePlan(plan, nodeName)),
+    ...observedPaths(plan, nodeName),
     `${lastLibrary}/services/*.sh`,
   ];
   const { answers } = await observe(
@@ -74,12 +76,6 @@ export function describeRestart(unit: string, names: readonly string[]): string 
 /** Where the launcher keeps the library of the last boot script. */
 const lastLibrary = `${posix.dirname(nodePaths.lastScript)}/lib`;
 
-/** Nodes compose the scripts of these services from a part of the library. */
-const serviceParts: ReadonlyMap<string, string> = new Map([
-  ["hakube-api-failover", "services/api_failover.sh"],
-  ["hakube-autoscaling", "services/autoscaling.sh"],
-]);
-
 /** @param digestOf a part of the library in the assets */
 function restartedUnits(
   definition: ClusterDefinition,
@@ -91,16 +87,16 @@ function restartedUnits(
   const isOutdated = (unit: string, path: string): boolean =>
     hasMissed(found, unit, path) ||
     planned.has(path) && planned.get(path) !== found.files.get(path)?.sha256;
-  const restarts = ([unit, paths]: [string, string[]]): boolean => {
+  const restarts = ({ name: unit, reads: paths = [], script }: Service): boolean => {
     if (unit === "containerd") return restartsContainerd(nodePlan, found);
-    const part = serviceParts.get(unit);
+    const part = script && paths.includes(script.path) ? script.from : undefined;
     const hasNewCode = part !== undefined &&
       digestOf(part) !== found.files.get(`${lastLibrary}/${part}`)?.sha256;
     // keepalived only reloads.
     return unit !== "keepalived" && found.units.get(unit)?.state === "active" &&
       (hasNewCode || paths.some((path) => isOutdated(unit, path)));
   };
-  return [...plannedUnits(definition, nodePlan)].filter(restarts).map(([unit]) => unit);
+  return listOf("services", definition, nodePlan.node).filter(restarts).map(({ name }) => name);
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Architecture } from "../../catalog/etcd.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { neededDistributionPackages, webServerPackages } from "../../plan/sources/packages.ts";
+import { neededDistributionPackages } from "../../plan/parts/node_parts.ts";
+import { webServerPackages } from "../../plan/sources/packages.ts";
 import type { System } from "../../plan/sources/systems.ts";
 import { ifPresent } from "../../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";

@@ -91,3 +91,8 @@ export function needsKubeProxy(definition: ClusterDefinition): boolean {
   const name = findNetworkProvider(definition)?.name;
   return usesKubeProxy(definition) && name !== undefined && name !== "cilium";
 }
+
+/** Whether there is a pod network to install. Otherwise nodes do not become Ready until the user installs one. */
+export function hasNetwork({ hooks }: ClusterDefinition): boolean {
+  return hooks.networkProvider.reference !== "none";
+}

@@ -1,4 +1,4 @@
-import type { ClusterDefinition, PackageManager } from "../../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions } from "../../definition/version.ts";
 
 /** A package in the version that nodes install and hold. */
@@ -31,7 +31,6 @@ export function containerdPackages({ containerdVersion }: ClusterDefinition): Ve
 }
 
 export const loadBalancerPackages = {
-  external: [],
   keepalived: ["keepalived"],
   local: ["haproxy", "nftables"],
 };
@@ -62,18 +61,3 @@ export const distributionPackages = {
 
 /** The web server with which masters serve a pack. */
 export const webServerPackages = { apt: "nginx", dnf: "nginx-core" } as const;
-
-/** The packages that nodes install from their distribution if they are missing. */
-export function neededDistributionPackages(
-  { loadBalancer, snapshots, pack }: ClusterDefinition,
-  packageManager: PackageManager,
-): string[] {
-  const { programs, kubernetes, snapshots: backup } = distributionPackages[packageManager];
-  return [
-    ...programs,
-    ...kubernetes,
-    ...loadBalancerPackages[loadBalancer.type],
-    ...(snapshots === undefined ? [] : backup),
-    ...(pack === undefined ? [] : [webServerPackages[packageManager]]),
-  ].toSorted();
-}

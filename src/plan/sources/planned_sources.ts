@@ -14,6 +14,7 @@ import { registryApi } from "../containerd_config.ts";
 import { helmDownload, networkFile } from "../network/network_downloads.ts";
 import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
 import { etcdDownload, packageSources } from "../package_sources.ts";
+import { neededDistributionPackages } from "../parts/node_parts.ts";
 import type { ClusterPlan } from "../plan.ts";
 import { addonFiles, addonImages, unknownAddonImages } from "./addon_sources.ts";
 import { kubernetesImages } from "./kubernetes_images.ts";
@@ -22,7 +23,6 @@ import {
   containerdPackages,
   kubernetesDependencies,
   kubernetesPackages,
-  neededDistributionPackages,
   type VersionedPackage,
 } from "./packages.ts";
 

@@ -1,18 +1,15 @@
 import { basename, dirname } from "node:path/posix";
-import { hasNetwork } from "../../../assets/scripts/library.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
-import { hasDirectRoutes } from "../../../plan/network/direct_routes.ts";
 import { nodePaths } from "../../../plan/node_paths.ts";
 import { keepsSwap } from "../../../plan/node_settings.ts";
+import { listOf, writtenPaths } from "../../../plan/parts/node_parts.ts";
 import type { NodePlan } from "../../../plan/plan.ts";
 import {
   containerdPackages,
   kubernetesDependencies,
   kubernetesPackages,
-  neededDistributionPackages,
 } from "../../../plan/sources/packages.ts";
-import { listPorts } from "../../../preflight/measurements.ts";
 
 /** The kinds of changes, in the order in which they are shown. */
 export const changeKinds = ["packages", "services", "ports", "kernel", "files"] as const;
@@ -26,30 +23,22 @@ export type MachineChanges = Readonly<Record<ChangeKind, readonly string[]>>;
 export function machineChanges(definition: ClusterDefinition, nodePlan: NodePlan): MachineChanges {
   const { node } = nodePlan;
   const paths = writtenPaths(definition, nodePlan);
+  const services = listOf("services", definition, node).map(({ name }) => name);
   const units = paths.filter((path) => /^\/etc\/systemd\/system\/[^/]+$/.test(path))
     .map((path) => basename(path, ".service"));
   return {
     packages: packages(definition, node),
-    services: [
-      "containerd",
-      "kubelet",
-      ...runsKeepalived(definition, node) ? ["keepalived"] : [],
-      ...units,
-    ],
+    services: [...new Set([...services, ...units])],
     ports: [
-      ...listPorts(node, definition).map(({ port, process }) =>
+      ...listOf("ports", definition, node).map(({ port, process }) =>
         `${port} ${process || "pod network"}`
       ),
-      ...runsKeepalived(definition, node) ? ["VRRP keepalived"] : [],
+      ...services.includes("keepalived") ? ["VRRP keepalived"] : [],
       ...usesKubeProxy(definition) ? ["those of NodePort Services"] : [],
     ],
     kernel: kernelSettings(definition, nodePlan),
     files: paths,
   };
-}
-
-function runsKeepalived({ loadBalancer }: ClusterDefinition, { role }: NodeDefinition): boolean {
-  return loadBalancer.type === "keepalived" && role === "master";
 }
 
 function packages(definition: ClusterDefinition, node: NodeDefinition): string[] {
@@ -58,8 +47,7 @@ function packages(definition: ClusterDefinition, node: NodeDefinition): string[]
     ...[...kubernetesPackages(definition), ...containerdPackages(definition)]
       .map(({ name, version }) => `${name} ${version.replace("-*", "")}`),
     ...kubernetesDependencies(definition),
-    ...neededDistributionPackages(definition, node.packageManager)
-      .filter((name) => isMaster || !/^(keepalived|age|nginx.*)$/.test(name)),
+    ...new Set(listOf("packages", definition, node).toSorted()),
     ...isMaster ? [`etcd ${definition.etcdVersion} (from its release, with the user etcd)`] : [],
   ];
 }
@@ -74,43 +62,6 @@ function kernelSettings(definition: ClusterDefinition, { files }: NodePlan): str
     ...definition.loadBalancer.type === "local" ? ["nftables rules while a master is down"] : [],
     ...linesOf(nodePaths.sysctls, nodePaths.limits).map((line) => line.replaceAll(/^-| /g, "")),
   ];
-}
-
-/** The files that the script lists, and those that the library writes by itself. A directory ends with a slash. */
-function writtenPaths(definition: ClusterDefinition, { node, files, secrets }: NodePlan): string[] {
-  const { loadBalancer, snapshots, autoscaling, hooks } = definition;
-  const isMaster = node.role === "master";
-  const others: [boolean, ...string[]][] = [
-    [true, `/etc/hakube/${node.packageManager}/`, "/etc/kubernetes/", "/var/lib/kubelet/"],
-    [true, "/var/lib/hakube/", "/var/log/hakube/", "~/.ssh/authorized_keys"],
-    [true, "/etc/cni/net.d/", "/opt/cni/bin/", "/var/lib/containerd/"],
-    [isMaster && hasNetwork(definition), "/etc/hakube/network/"],
-    [!keepsSwap(definition), "/etc/fstab"],
-    [loadBalancer.type === "local", nodePaths.apiFailoverScript],
-    [hasDirectRoutes(definition), nodePaths.routesScript],
-    [runsKeepalived(definition, node), "/etc/keepalived/"],
-    [
-      hooks.preinstall?.reference === "aws",
-      "/etc/hostname",
-      "/etc/hosts",
-      "/etc/cloud/cloud.cfg.d/",
-    ],
-    [isMaster, "/etc/etcd/", `${nodePaths.etcdData}/`, "~root/.kube/config"],
-    [isMaster, ...["etcd", "etcdctl", "etcdutl"].map((name) => `/usr/local/bin/${name}`)],
-    [isMaster && definition.audit, `${nodePaths.auditLogs}/`],
-    [definition.pack !== undefined, `${nodePaths.mirrorAccess}/`],
-    [isMaster && definition.pack !== undefined, `${nodePaths.mirrorStore}/`],
-    [isMaster && snapshots !== undefined, nodePaths.snapshotScript],
-    [isMaster && autoscaling !== undefined, nodePaths.autoscalingScript],
-  ];
-  const paths = [
-    ...files.filter(({ step }) => step !== "upgrade").map(({ path }) => path),
-    ...secrets.flatMap(({ installAs }) => installAs?.path ?? []),
-    ...others.flatMap(([isWritten, ...some]) => isWritten ? some : []),
-  ];
-  const directories = paths.filter((path) => path.endsWith("/"));
-  return paths.filter((path) => !directories.some((one) => path !== one && path.startsWith(one)))
-    .sort();
 }
 
 /** One kind of changes, for people. */

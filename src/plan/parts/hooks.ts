@@ -1,0 +1,22 @@
+import type { NodePart } from "./node_part.ts";
+
+export const preinstall: NodePart = {
+  name: "preinstall",
+  does: "Runs the preinstall hook every time, even if it ran before.",
+  appliesTo: ({ hooks }) => hooks.preinstall !== undefined,
+  step: { seconds: 900, hook: "preinstall_hook" },
+  library: (
+    { hooks: { preinstall: hook } },
+  ) => [hook?.source === "bundled" && `steps/${hook.reference}`],
+  otherPaths: ({ hooks }) =>
+    hooks.preinstall?.reference === "aws"
+      ? ["/etc/hostname", "/etc/hosts", "/etc/cloud/cloud.cfg.d/"]
+      : [],
+};
+
+export const postinstall: NodePart = {
+  name: "postinstall",
+  does: "Runs the postinstall hook every time, even if it ran before.",
+  appliesTo: ({ hooks }) => hooks.postinstall !== undefined,
+  step: { seconds: 900, hook: "postinstall_hook" },
+};

@@ -1,0 +1,106 @@
+import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { joinDocuments, upgradeDocuments } from "../kubeadm_documents.ts";
+import { kubeletFiles } from "../kubelet_settings.ts";
+import { findNetworkProvider, hasNetwork } from "../network/network_providers.ts";
+import { nodePaths } from "../node_paths.ts";
+import type { PlannedFile } from "../plan.ts";
+import { getRelease } from "../release_catalog.ts";
+import { toYaml } from "../yaml_documents.ts";
+import { type NodePart, type NodePort, plannedFile } from "./node_part.ts";
+
+export const ownKubelet: NodePart = {
+  name: "kubelet",
+  does: "Gives a new node the settings that only its own kubelet has.",
+  appliesTo: (definition, node) => kubeletFiles(definition, node).length > 0,
+  step: { seconds: 60, probe: "kubelet_is_prepared", action: "prepare_kubelet" },
+  library: ["steps/kubelet"],
+  files: kubeletFiles,
+};
+
+export const identity: NodePart = {
+  name: "identity",
+  does: "Asks the masters for the certificates with which this machine joins by itself.",
+  appliesTo: (_, { joinsItself }) => joinsItself ?? false,
+  step: { seconds: 900, probe: "has_identity", action: "request_identity" },
+  library: ["steps/identity"],
+};
+
+/** Where kubeadm, the kubelet and the pod network write on every node. */
+export const kubernetesPaths: readonly string[] = [
+  "/etc/kubernetes/",
+  "/var/lib/kubelet/",
+  "/etc/cni/net.d/",
+  "/opt/cni/bin/",
+];
+
+export const join: NodePart = {
+  name: "join",
+  does: "Waits until the cluster is initialized, then runs kubeadm join. The certificate for " +
+    "joining is valid only for this node's name, and expires after two hours.",
+  step: { seconds: 2400, probe: "node_has_joined", action: "join_cluster" },
+  library: ["steps/join"],
+  files: (definition, node) => joinAndUpgradeFiles("join", definition, node),
+  otherPaths: kubernetesPaths,
+  services: [{ name: "kubelet" }],
+  ports: kubernetesPorts,
+};
+
+export const nodeCertificate: NodePart = {
+  name: "node-certificate",
+  does: "Installs the certificate with which the kubelet identifies itself to the API servers, " +
+    "if it is missing or expires soon.",
+  step: { seconds: 60, probe: "node_certificate_is_valid", action: "install_node_certificate" },
+  library: ["steps/node_certificate"],
+};
+
+export const fileModes: NodePart = {
+  name: "file-modes",
+  does: "Makes the kubelet's unit and configuration readable only by root.",
+  step: { seconds: 30, probe: "kubelet_files_are_private", action: "make_kubelet_files_private" },
+  library: ["steps/file_modes"],
+};
+
+export const ready: NodePart = {
+  name: "ready",
+  does: "Waits until the kubelet reports that the node can run pods.",
+  appliesTo: hasNetwork,
+  step: { seconds: 600, wait: "wait_for_node" },
+};
+
+/** Plans the documents for `kubeadm join`, which this step writes, and for `kubeadm upgrade`. */
+export function joinAndUpgradeFiles(
+  step: string,
+  definition: ClusterDefinition,
+  node: NodeDefinition,
+): PlannedFile[] {
+  const release = getRelease(definition);
+  return [
+    plannedFile(
+      step,
+      nodePaths.kubeadmJoin,
+      () => toYaml(joinDocuments(definition, release, node)),
+    ),
+    plannedFile(
+      "upgrade",
+      nodePaths.kubeadmUpgrade,
+      () => toYaml(upgradeDocuments(definition, release, node)),
+    ),
+  ];
+}
+
+/**
+ * Lists the ports of every node that has joined: those of kubernetes.io/docs/reference/networking/ports-and-protocols,
+ * the health checks on the loopback interface, and those of the pod network.
+ */
+export function kubernetesPorts(definition: ClusterDefinition): NodePort[] {
+  const { ports = [], localPorts = [] } = findNetworkProvider(definition) ?? {};
+  return [
+    { port: "tcp/10248", process: "kubelet" },
+    { port: "tcp/10249", process: "kube-proxy" },
+    // Workers connect too, because metrics-server can run there.
+    { port: "tcp/10250", process: "kubelet", isForNodes: true },
+    { port: "tcp/10256", process: "kube-proxy" },
+    ...ports.map((port) => ({ ...port, isForNodes: true })),
+    ...localPorts,
+  ];
+}
