@@ -11,8 +11,13 @@ import { quoteForShell } from "../quote_for_shell.ts";
 import { addonFiles } from "./scripts/addon_files.ts";
 import { groupsText } from "./scripts/assignments.ts";
 import { bootParts, libraryDigest } from "./scripts/library.ts";
-import { columns, inFileOrder } from "./scripts/script_order.ts";
-import { nodeValues, operationValues, sharedValues } from "./scripts/script_values.ts";
+import { listName } from "./scripts/list_names.ts";
+import {
+  nodeValues,
+  operationValues,
+  removalValues,
+  sharedValues,
+} from "./scripts/script_values.ts";
 import { stepLines } from "./scripts/step_lines.ts";
 import type { Templates } from "./templates.ts";
 
@@ -47,7 +52,7 @@ export function scriptRenderer(
       const { role, packageManager, joinsItself } = node;
       const steps = partsOf(plan.definition, node).map(({ name }) => name);
       const kind = [role, packageManager, ...steps].join();
-      const shared = kinds.get(kind) ?? kindData(plan, node, templates);
+      const shared = kinds.get(kind) ?? kindData(plan, nodePlan, templates);
       kinds.set(kind, shared);
       const own = groupsText(nodeValues(plan, nodePlan, loginPublicKey), !joinsItself);
       const installed = secrets.filter(({ installAs }) => installAs !== undefined);
@@ -56,7 +61,7 @@ export function scriptRenderer(
         node,
         joinsItself,
         values: `${own}\n${shared.values}`,
-        fileLists: Map.groupBy(inFileOrder(files), ({ step }) => listName(step, "files")),
+        fileLists: Map.groupBy(files, ({ step }) => listName(step, "files")),
         secretLists: Map.groupBy(
           installed,
           ({ installAs }) => listName(installAs?.step, "secrets"),
@@ -95,18 +100,19 @@ interface KindData {
 
 function kindData(
   plan: ClusterPlan,
-  node: NodeDefinition,
+  nodePlan: NodePlan,
   { library }: Templates,
 ): KindData {
   const { definition } = plan;
+  const { node } = nodePlan;
   const { joinsItself } = node;
   const hooks = userHooks(definition, node.role);
   const parts = bootParts(definition, node);
   const others: ValueGroup = {
-    comment: ["The functions below that run a script of the cluster definition"],
+    comment: ["The hooks and the lists below, and all services that hakube can install"],
     values: {
       own_hooks: hooks.map(({ name }) => name),
-      ...(joinsItself && { autoscaling_signer: autoscalingSigner }),
+      ...(joinsItself ? { autoscaling_signer: autoscalingSigner } : removalValues(plan, nodePlan)),
     },
   };
   const values = { library_parts: parts, library_sha256: libraryDigest(library, parts) };
@@ -115,21 +121,9 @@ function kindData(
     library: groupsText([{ comment: [], values }]),
     hooks,
     labels: node.role === "master" ? nodeLabels(plan) : [],
-    nodeSteps: stepLines(partsOf(definition, node), definition, node, columns[node.role]),
-    clusterSteps: stepLines(clusterPartsOf(definition, node), definition, node, columns.cluster),
+    nodeSteps: stepLines(partsOf(definition, node), definition, node),
+    clusterSteps: stepLines(clusterPartsOf(definition, node), definition, node),
   };
-}
-
-/** Lists whose name is not that of their step. */
-const listNames: Readonly<Record<string, string>> = {
-  trust: "ca",
-  packages: "package",
-  snapshots: "snapshot",
-};
-
-/** The function that lists the files or the secrets of a step. */
-function listName(step: string | undefined, of: "files" | "secrets"): string {
-  return `${listNames[step ?? ""] ?? step?.replaceAll("-", "_")}_${of}`;
 }
 
 /** A function in the boot script that runs a script of the user. */

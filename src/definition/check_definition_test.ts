@@ -50,7 +50,7 @@ Deno.test("checkDefinition() applies every default", () => {
     etcdClientCommonName: "etcd-client",
     etcdCACertExpiryHours: 87600,
     podNetworkCIDR: "10.32.0.0/12",
-    podNetworkMTU: undefined,
+    recipients: [],
     podNetwork: undefined,
     apiServerFiles: [],
     serviceCIDR: "10.96.0.0/12",

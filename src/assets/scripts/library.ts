@@ -3,7 +3,6 @@ import { clusterPartsOf, listOf, partsOf } from "../../plan/parts/node_parts.ts"
 import type { Files } from "../../ports.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
-import { inLibraryOrder } from "./script_order.ts";
 
 /**
  * This folder puts the scripts for nodes together, from the shared library and the values of one cluster.
@@ -109,7 +108,5 @@ export function bootParts(definition: ClusterDefinition, node: NodeDefinition): 
     `shared/download${definition.pack ? "_from_pack" : ""} shared/hooks shared/kubectl steps/ready`,
     ...listOf("library", definition, node, parts),
   ];
-  return inLibraryOrder(
-    [...new Set(names.flatMap((line) => line.split(" ")))].map((name) => `${name}.sh`),
-  );
+  return [...new Set(names.flatMap((line) => line.split(" ")))].map((name) => `${name}.sh`);
 }

@@ -15,13 +15,13 @@ import {
   needsKubeProxy,
 } from "../../plan/network/network_providers.ts";
 import { keepsSwap } from "../../plan/node_settings.ts";
-import { listOf } from "../../plan/parts/node_parts.ts";
+import { listOf, partsByRole } from "../../plan/parts/node_parts.ts";
 import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { removedNodeMessage } from "../../plan/removed_nodes.ts";
 import { group, type ValueGroup, yesOrNo } from "../../plan/value_group.ts";
 import { verifyBytes, verifyNamespace, verifyPort } from "../../plan/verify_documents.ts";
-import { inValueOrder } from "./script_order.ts";
+import { listName } from "./list_names.ts";
 
 /** The variables that the library reads. A script has only those that its node needs, so that it changes less often. */
 
@@ -46,7 +46,7 @@ export function nodeValues(
       login_key: loginPublicKey,
       transient_secrets: transient.map(({ bundlePath }) => bundlePath),
     }),
-    ...inValueOrder(listOf("values", definition, node)),
+    ...listOf("values", definition, node),
   ];
 }
 
@@ -67,7 +67,7 @@ export function sharedValues(plan: ClusterPlan, node: NodeDefinition): ValueGrou
     ...(isMaster ? [{ comment: [], values: { etcd_version: etcdVersion }, isReadonly: true }] : []),
     { comment: [], values: endpoint, isReadonly: true },
     clusterValues(definition, node),
-    ...inValueOrder(listOf("sharedValues", definition, node)),
+    ...listOf("sharedValues", definition, node),
   ];
 }
 
@@ -90,6 +90,21 @@ function clusterValues(definition: ClusterDefinition, node: NodeDefinition): Val
   });
 }
 
+/** Tells a node what to remove if an earlier definition has left it, or if the node is reset. */
+export function removalValues(
+  { definition }: ClusterPlan,
+  { node, files, secrets }: NodePlan,
+): ValueGroup["values"] {
+  const installed = secrets.flatMap(({ installAs }) => installAs ?? []);
+  return {
+    file_lists: [...new Set(files.map(({ step }) => listName(step, "files")))],
+    secret_lists: [...new Set(installed.map(({ step }) => listName(step, "secrets")))],
+    hakube_services: listOf("services", definition, node, partsByRole.master)
+      .filter(({ name }) => name.startsWith("hakube-"))
+      .map(({ name }) => name.includes(".") ? name : `${name}.service`),
+  };
+}
+
 /** The values that only operations need. In a boot script, a new node would change the scripts of all others. */
 export function operationValues({ definition }: ClusterPlan): ValueGroup[] {
   const { masters, kubeadm, dnsDomain } = definition;
@@ -102,6 +117,9 @@ export function operationValues({ definition }: ClusterPlan): ValueGroup[] {
       has_own_patches: yesOrNo(Boolean(kubeadm.initConfiguration["patches"])),
       external_etcd_patch: JSON.stringify({ etcd: { local: null, external: externalEtcd } }),
       removed_node_message: removedNodeMessage,
+      kept_file_lists: partsByRole.master.filter(({ keepsFilesAtReset }) => keepsFilesAtReset).map((
+        { name },
+      ) => listName(name, "files")),
     }),
     group("hakube verify", {
       verify_namespace: verifyNamespace,

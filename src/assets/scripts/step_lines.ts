@@ -1,12 +1,14 @@
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type NodePart, resolve } from "../../plan/parts/node_part.ts";
 
+const secondsEnd = 25;
+const probeWidth = 30;
+
 /** Writes the steps of these parts as a table that bash can run. */
 export function stepLines(
   parts: readonly NodePart[],
   definition: ClusterDefinition,
   node: NodeDefinition,
-  [secondsEnd, probeWidth]: readonly [number, number],
 ): string {
   return parts.map((part) => {
     const step = resolve(part.step, definition, node);

@@ -15,6 +15,7 @@ export const containerd: NodePart = {
     probe: "containerd_is_configured",
     action: joinsItself ? "configure_containerd" : "update_containerd",
   }),
+  keepsFilesAtReset: true,
   library: (_, { joinsItself }) => [
     "steps/containerd",
     !joinsItself && "steps/containerd_update shared/watch shared/host_process",

@@ -25,6 +25,8 @@ export interface NodePart extends StepDescription, Partial<PartLists> {
   /** Without it, every node of the role has the part. */
   readonly appliesTo?: (definition: ClusterDefinition, node: NodeDefinition) => boolean;
   readonly step: ForNode<Step>;
+  /** `hakube reset` does not delete its files, for example because they belong to a package that stays. */
+  readonly keepsFilesAtReset?: true;
 }
 
 /** The time limit and the functions of a step. `lib/run.sh` explains the three kinds. */

@@ -15,6 +15,7 @@ export const packages: NodePart = {
     "their signing keys. Installs exactly the versions in the cluster definition, and holds the " +
     "packages so that updates do not change them.",
   step: { seconds: 900, probe: "packages_are_installed", action: "install_packages" },
+  keepsFilesAtReset: true,
   library: (definition, { packageManager }) => [
     `steps/packages steps/${packageManager} steps/signing_keys`,
     acceptedExpiredKeys(definition, packageManager).length > 0 &&

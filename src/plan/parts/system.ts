@@ -32,6 +32,7 @@ export const trust: NodePart = {
   does: "Adds your site's CAs to the CAs that the operating system trusts.",
   appliesTo: ({ trustedCAs }) => trustedCAs.length > 0,
   step: { seconds: 120, probe: "cas_are_trusted", action: "trust_cas" },
+  keepsFilesAtReset: true,
   library: ["steps/trust"],
   sharedFiles: (definition, { packageManager }) => trustedCAFiles(definition, packageManager),
 };

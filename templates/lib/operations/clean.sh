@@ -81,14 +81,10 @@ remove_load_balancer() {
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# etcd: removes the service, its data and its certificates
-
-readonly autoscaling_service=/etc/systemd/system/hakube-autoscaling.service
-readonly snapshot_timer=/etc/systemd/system/hakube-snapshot.timer snapshot_service=/etc/systemd/system/hakube-snapshot.service
+# etcd: removes the service, its data and its certificates. hakube's own services go first, because some use etcd.
 
 etcd_is_gone() {
-  [ ! -e $autoscaling_service ] || die 'this master still lets machines join'
-  [ ! -e $snapshot_timer ] || die 'snapshots are still scheduled'
+  [ -z "$(installed_services)" ] || die "these services still exist: $(installed_services)"
   [ ! -e /etc/systemd/system/etcd.service ] || die 'the etcd service still exists'
   [ -z "$(etcd_data)" ] || die "etcd data still exists: $(etcd_data)"
   [ -z "$(deletable <<</etc/etcd)" ] || die '/etc/etcd still exists'
@@ -100,16 +96,17 @@ etcd_data() {
   if [ -d /var/lib/etcd ]; then find /var/lib/etcd -mindepth 1 -maxdepth 1 '(' -name member -o -name 'restoring-*' -o -name 'before-*' ')' | deletable; fi
 }
 
+installed_services() {
+  local unit
+  for unit in "${hakube_services[@]}"; do
+    if [ -e "/etc/systemd/system/$unit" ]; then echo "$unit"; fi
+  done
+}
+
 remove_etcd() {
+  local unit
   require_removed_member
-  if [ -e $autoscaling_service ]; then
-    systemctl disable --quiet --now hakube-autoscaling
-    rm -f $autoscaling_service
-  fi
-  if [ -e $snapshot_timer ]; then
-    systemctl disable --quiet --now hakube-snapshot.timer
-    rm -f $snapshot_timer $snapshot_service
-  fi
+  for unit in $(installed_services); do remove_service "$unit"; done
   if [ -e /etc/systemd/system/etcd.service ]; then
     systemctl disable --quiet --now etcd
     rm /etc/systemd/system/etcd.service
@@ -134,22 +131,16 @@ require_removed_member() {
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# mirror: removes the packs and their web server, and the logins with which containerd pulls from the masters
-
-readonly mirror_unit=/etc/systemd/system/hakube-mirror.service
+# mirror: removes the packs, and the logins with which containerd pulls from the masters
 
 mirror_parts() {
-  printf '%s\n' $mirror_unit /var/lib/hakube-mirror | deletable
+  deletable <<</var/lib/hakube-mirror
   grep --files-with-matches --no-messages /etc/hakube/pack/ /etc/containerd/certs.d/*/hosts.toml || true
 }
 
 mirror_is_gone() { [ -z "$(mirror_parts)" ] || die "these files still exist: $(mirror_parts)"; }
 
-remove_mirror() {
-  if [ -e $mirror_unit ]; then systemctl disable --quiet --now hakube-mirror; fi
-  mirror_parts | delete_paths
-  systemctl daemon-reload
-}
+remove_mirror() { mirror_parts | delete_paths; }
 
 # ---------------------------------------------------------------------------------------------------------
 # firewall: removes the rules that `hakube install --open-firewall` has added to ufw or firewalld
@@ -173,15 +164,14 @@ close_firewall() {
 # The files of installed packages stay, because the packages do too.
 cluster_files() { # FUNCTION
   local list
-  for list in {host,load_balancer,etcd,control_plane,join,upgrade,snapshot,autoscaling,network,cloud}_files; do
-    if_listed "$list" "$1"
+  for list in "${file_lists[@]}"; do
+    if [[ " ${kept_file_lists[*]} " != *" $list "* ]]; then "$list" "$1"; fi
   done
   # After an interrupted change of settings, it would put a manifest back at the next boot.
   "$1" /etc/tmpfiles.d/hakube-manifest.conf
   # The node may have these from an earlier definition.
   "$1" /etc/systemd/system/kubelet.service.d/30-hakube-node.conf
   "$1" /etc/systemd/logind.conf.d/zz-hakube.conf
-  "$1" /etc/systemd/system/hakube-routes.service
 }
 
 files_are_gone() {
@@ -194,7 +184,6 @@ files_are_gone() {
 
 remove_files() {
   local home
-  if [ -e /etc/systemd/system/hakube-routes.service ]; then systemctl disable --quiet --now hakube-routes; fi
   cluster_files remove_file
   hakube_files | delete_paths
   hakube_state | delete_paths

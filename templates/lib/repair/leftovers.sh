@@ -9,7 +9,7 @@ leftovers() {
   for file in /etc/apt/apt.conf.d/80hakube /etc/apt/auth.conf.d/hakube-*.conf /etc/hakube/mirrors/*.crt \
     "$trusted_cas"/hakube-*.crt /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
     /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
-    /etc/systemd/system/hakube-{{api-proxy,api-failover,mirror,routes,snapshot,autoscaling}.service,snapshot.timer}; do
+    "${hakube_services[@]/#//etc/systemd/system/}"; do
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
   done
@@ -19,22 +19,21 @@ leftovers() {
 
 listed_paths() {
   local list
-  for list in {ca,mirror,package,containerd,load_balancer,routes,snapshot,autoscaling}_files; do if_listed "$list" print_file_path; done
-  for list in {mirror,package,containerd,snapshot}_secrets; do if_listed "$list" print_secret_path; done
+  for list in "${file_lists[@]}"; do "$list" print_file_path; done
+  for list in "${secret_lists[@]}"; do "$list" print_secret_path; done
 }
 
 is_from_hakube() { grep --quiet --no-messages --line-regexp '# Written by hakube.' "$1"; } # FILE
 
 remove_leftovers() {
-  local files
+  local files unit
   files=$(leftovers)
   if [ -z "$files" ]; then return 0; fi
-  if [[ $files == */hakube-api-proxy* ]]; then remove_service hakube-api-proxy /etc/hakube/api-failover.sh; fi
-  if [[ $files == */hakube-routes* ]]; then remove_service hakube-routes /etc/hakube/routes.sh; fi
-  if [[ $files == */hakube-snapshot.timer* ]]; then remove_service hakube-snapshot.timer /etc/hakube/snapshot.sh; fi
-  if [[ $files == */hakube-autoscaling* ]]; then remove_service hakube-autoscaling /etc/hakube/autoscaling.sh; fi
-  if [[ $files == */hakube-mirror* ]]; then remove_service hakube-mirror /var/lib/hakube-mirror; fi
-  xargs --delimiter='\n' rm <<<"$files"
+  for unit in "${hakube_services[@]}"; do
+    if [[ $files == */"$unit"* ]]; then remove_service "$unit"; fi
+  done
+  xargs --delimiter='\n' rm -f <<<"$files"
+  if [[ $files == */hakube-mirror* ]]; then rm -rf /var/lib/hakube-mirror; fi
   if [[ $files == */pack/* ]]; then rm -r /etc/hakube/pack; fi
   # keepalived would keep the virtual IP that is already in its memory.
   if [[ $files == */keepalived/* ]]; then systemctl disable --quiet --now keepalived; fi
@@ -46,7 +45,9 @@ remove_leftovers() {
   fi
 }
 
-remove_service() { # UNIT ITS-FILES
+# remove_service UNIT: also removes its script, and the service that a timer starts
+remove_service() {
+  local name=${1%.*}
   systemctl disable --quiet --now "$1"
-  rm -rf "$2"
+  rm -f "/etc/hakube/${name#hakube-}.sh" "/etc/systemd/system/$name".{service,timer}
 }

@@ -39,10 +39,10 @@ node_steps() {
 
 # Runs on one master after all nodes are done.
 cluster_steps() {
-  wait_step api-server 300 wait_for_api_server
-  step dns-rules        60 dns_has_rules             add_dns_rules
-  step dns             900 dns_is_spread             spread_dns
-  step join-tokens      60 join_tokens_are_disabled  disable_join_tokens
+  wait_step api-server  300 wait_for_api_server
+  step dns-rules         60 dns_has_rules                  add_dns_rules
+  step dns              900 dns_is_spread                  spread_dns
+  step join-tokens       60 join_tokens_are_disabled       disable_join_tokens
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -122,6 +122,17 @@ network_policy=hakube-flannel
 network_policy_file=node-policy.yaml
 network_proof=10.32.0.0/12
 helm_version=''
+
+# The lists of files below, and each service that hakube can install, with its script
+file_lists=(
+  host_files containerd_files load_balancer_files etcd_files control_plane_files upgrade_files network_files
+)
+secret_lists=(pki_secrets)
+declare -A hakube_services=(
+  [hakube-mirror.service]='' [hakube-api-proxy.service]='' [hakube-api-failover.service]=/etc/hakube/api-failover.sh
+  [hakube-routes.service]=/etc/hakube/routes.sh [hakube-snapshot.timer]=/etc/hakube/snapshot.sh
+  [hakube-autoscaling.service]=/etc/hakube/autoscaling.sh
+)
 
 # The functions below that run a script of the cluster definition
 own_hooks=()
@@ -674,14 +685,14 @@ readonly script=${BASH_SOURCE[0]}
 here=$(dirname "$script")
 library_parts=(
   load.sh environment.sh run.sh shared/wait.sh shared/files.sh shared/download.sh shared/hooks.sh shared/kubectl.sh
-  steps/host.sh steps/swap.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh steps/images.sh
-  steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/haproxy.sh services/api_failover.sh
-  steps/known_masters.sh shared/etcd_client.sh shared/members.sh shared/kubeadm_certificates.sh
-  shared/cluster_configuration.sh steps/pki.sh steps/etcd.sh steps/quorum.sh steps/control_plane.sh
-  steps/control_plane_join.sh steps/api_certificate.sh steps/administrator.sh steps/network.sh
-  steps/network_bundled.sh steps/dns_rules.sh steps/dns.sh steps/join_tokens.sh steps/node_certificate.sh
-  steps/file_modes.sh steps/access.sh shared/authorized_keys.sh shared/user_home.sh steps/ready.sh repair/leftovers.sh
-  repair/etcd_join.sh repair/etcd_quorum.sh repair/etcd_old_data.sh repair/kubeadm.sh repair/api_certificate.sh
+  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh
+  steps/containerd.sh steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/pki.sh
+  steps/haproxy.sh services/api_failover.sh shared/etcd_client.sh shared/members.sh steps/etcd.sh repair/etcd_join.sh
+  repair/etcd_quorum.sh repair/etcd_old_data.sh steps/quorum.sh steps/node_certificate.sh
+  shared/kubeadm_certificates.sh shared/cluster_configuration.sh steps/control_plane.sh steps/control_plane_join.sh
+  repair/kubeadm.sh steps/api_certificate.sh repair/api_certificate.sh steps/network.sh steps/network_bundled.sh
+  steps/file_modes.sh steps/administrator.sh steps/known_masters.sh steps/access.sh shared/authorized_keys.sh
+  shared/user_home.sh steps/dns_rules.sh steps/dns.sh steps/join_tokens.sh
 )
 library_sha256=CHECKSUM
 library=$here/lib operation_values=$here/cluster/operations.sh

@@ -16,16 +16,16 @@ set -euo pipefail
 # hook NAME SECONDS FUNCTION: runs a script from the cluster definition, every time
 # wait_step NAME SECONDS FUNCTION: only waits
 node_steps() {
-  step host             900 host_is_prepared          prepare_host
-  step packages         900 packages_are_installed    install_packages
-  step containerd       240 containerd_is_configured  update_containerd
-  step images           300 pause_image_is_present    pull_images
-  step load-balancer    300 load_balancer_runs        start_load_balancer
-  step join            2400 node_has_joined           join_cluster
-  step node-certificate  60 node_certificate_is_valid install_node_certificate
-  step known-masters    120 known_masters_are_reported report_known_masters
-  step file-modes        30 kubelet_files_are_private make_kubelet_files_private
-  step access           120 login_user_has_access     give_login_user_access
+  step host             900 host_is_prepared               prepare_host
+  step packages         900 packages_are_installed         install_packages
+  step containerd       240 containerd_is_configured       update_containerd
+  step images           300 pause_image_is_present         pull_images
+  step load-balancer    300 load_balancer_runs             start_load_balancer
+  step join            2400 node_has_joined                join_cluster
+  step node-certificate  60 node_certificate_is_valid      install_node_certificate
+  step known-masters    120 known_masters_are_reported     report_known_masters
+  step file-modes        30 kubelet_files_are_private      make_kubelet_files_private
+  step access           120 login_user_has_access          give_login_user_access
   wait_step ready       600 wait_for_node
 }
 
@@ -72,6 +72,15 @@ accepted_expired_keys=()
 pause_image=registry.k8s.io/pause:3.10.2
 master_images=()
 other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
+
+# The lists of files below, and each service that hakube can install, with its script
+file_lists=(host_files containerd_files load_balancer_files join_files upgrade_files)
+secret_lists=()
+declare -A hakube_services=(
+  [hakube-mirror.service]='' [hakube-api-proxy.service]='' [hakube-api-failover.service]=/etc/hakube/api-failover.sh
+  [hakube-routes.service]=/etc/hakube/routes.sh [hakube-snapshot.timer]=/etc/hakube/snapshot.sh
+  [hakube-autoscaling.service]=/etc/hakube/autoscaling.sh
+)
 
 # The functions below that run a script of the cluster definition
 own_hooks=()
@@ -272,10 +281,10 @@ readonly script=${BASH_SOURCE[0]}
 here=$(dirname "$script")
 library_parts=(
   load.sh environment.sh run.sh shared/wait.sh shared/files.sh shared/download.sh shared/hooks.sh shared/kubectl.sh
-  steps/host.sh steps/swap.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh steps/images.sh
-  steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/haproxy.sh services/api_failover.sh
-  steps/known_masters.sh steps/join.sh steps/node_certificate.sh steps/file_modes.sh steps/access.sh
-  shared/authorized_keys.sh shared/user_home.sh steps/ready.sh repair/leftovers.sh
+  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh
+  steps/containerd.sh steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh
+  steps/haproxy.sh services/api_failover.sh steps/join.sh steps/node_certificate.sh steps/known_masters.sh
+  steps/file_modes.sh steps/access.sh shared/authorized_keys.sh shared/user_home.sh
 )
 library_sha256=CHECKSUM
 library=$here/lib operation_values=$here/cluster/operations.sh

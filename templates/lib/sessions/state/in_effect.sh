@@ -80,8 +80,9 @@ expected_keepalived() {
 
 # Prints the checksums that the scripts of hakube's services should have.
 expected_services() {
-  local script=/var/lib/hakube/script.sh name text
-  for name in api-failover routes snapshot autoscaling; do
-    if [ -e /etc/hakube/$name.sh ] && text=$(bash $script "${name#api-}_script"); then sha256sum <<<"$text"; fi
+  local script=/var/lib/hakube/script.sh file name text
+  for file in /etc/hakube/*.sh; do
+    name=${file##*[/-]}
+    if [ -e "$file" ] && text=$(bash $script "${name%.sh}_script"); then sha256sum <<<"$text"; fi
   done
 }
