@@ -4,7 +4,7 @@ import type { Files } from "../../../ports.ts";
 
 const heading = "# Files with secrets, from hakube init. assets/ has its own .gitignore.";
 
-/** The names that the guides give to keys, logins, kubeconfigs and snapshots. Encrypted files (`*.age`) belong in Git. */
+/** The names that the guides give to keys, logins and other secrets. Encrypted files (`*.age`) belong in Git. */
 export const secretPatterns: readonly string[] = [
   "*.key",
   "keys.txt",
@@ -13,6 +13,10 @@ export const secretPatterns: readonly string[] = [
   "*.kubeconfig",
   "*.hakube-backup",
   "*.db",
+  "*.secret.yaml",
+  "cloud.conf",
+  "user-data",
+  "user-data.gz",
 ];
 
 /** Creates a `.gitignore`, or adds what it lacks. All bytes of the user stay. */
