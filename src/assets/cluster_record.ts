@@ -60,7 +60,7 @@ const clusterRecordSchema = z.looseObject({
   repairs: z.array(z.string()).optional(),
   /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
   hasHadAddons: z.literal(true).optional(),
-  /** The step with which `hakube assets recover` continues. Until its end, masters may not trust the CAs in the assets. */
+  /** The step with which `hakube assets recover` continues. */
   recovery: z.enum(recoverySteps).optional(),
   /** SHA-256 of the Kubernetes CAs at each recovery. They identify snapshots that have the ID of the lost assets. */
   recoveredCAs: z.array(z.string()).optional(),
@@ -278,6 +278,24 @@ export async function recordAddons(
     ports,
     directory,
     ({ hasHadAddons }) => hasHadAddons ? undefined : { hasHadAddons: true },
+  );
+}
+
+/** Whether a recovery has put CAs into the assets that some masters may not trust yet. */
+export function hasUntrustedCAs(record: ClusterRecord | undefined): boolean {
+  return record?.recovery !== undefined &&
+    recoverySteps.indexOf(record.recovery) <= recoverySteps.indexOf("trust");
+}
+
+/** Records that all masters have restarted with the CAs of the assets, which an unfinished recovery waits for. */
+export async function recordTrustedCAs(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+): Promise<void> {
+  await amendRecord(
+    ports,
+    directory,
+    (record) => hasUntrustedCAs(record) ? { recovery: "certificates" } : undefined,
   );
 }
 

@@ -64,6 +64,7 @@ const columns: Readonly<Record<string, Column>> = {
 const withoutColumn: Readonly<Record<string, string>> = {
   "addons images": "renders on any machine, without a cluster",
   "adopt": "takes a cluster of kubeadm; see adopt_test.ts",
+  "assets recover": "needs a cluster without assets; assets_recover_test.ts shows it all rows",
   "cancel": "only speaks to the launcher",
   "logs": "only speaks to the launcher",
   "ssh": "only logs in",

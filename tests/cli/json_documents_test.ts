@@ -54,6 +54,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   AddonsPinned: "tests/cli/addon_lookup_test.ts",
   AddonsAdded: "tests/cli/addons_test.ts",
   AdoptionPlan: "tests/cli/adopt_test.ts",
+  AssetsRecoveryPlan: "tests/cli/assets_recover_test.ts",
   ApplyPlan: "tests/integration/operations_json_test.ts",
   Cancellation: "tests/integration/cancel_test.ts",
   Pack: "tests/cli/pack_test.ts",

@@ -4,6 +4,7 @@ import { assetsErrors } from "./provoke_assets.ts";
 import { connectionErrors } from "./provoke_connection.ts";
 import { definitionErrors } from "./provoke_definition.ts";
 import { initErrors } from "./provoke_init.ts";
+import { lostAssetsErrors } from "./provoke_lost_assets.ts";
 import { machineErrors } from "./provoke_machines.ts";
 import { operationErrors } from "./provoke_operations.ts";
 import { packErrors } from "./provoke_pack.ts";
@@ -26,6 +27,7 @@ const groups: Readonly<Record<string, readonly Provocation[]>> = {
   definition: definitionErrors,
   init: initErrors,
   installation: installationErrors,
+  lost_assets: lostAssetsErrors,
   machines: machineErrors,
   operations: operationErrors,
   pack: packErrors,

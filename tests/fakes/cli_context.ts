@@ -48,6 +48,8 @@ export interface ProgramEnvironment {
   readonly ssh?: Ssh;
   /** Default: no server can be reached. */
   readonly http?: Http;
+  /** Default: the same bytes in each command. */
+  readonly random?: Ports["random"];
 }
 
 /** Runs hakube in this process, without a terminal and without a network. */
@@ -62,11 +64,12 @@ export async function runInProcess(
     now,
     ssh = noNetwork,
     http = { get: rejectConnection },
+    random = new SeededRandom(),
   }: ProgramEnvironment,
 ): Promise<ProgramResult> {
   const terminal = new FakeTerminal();
   const context: CliContext = {
-    ports: { ...offlinePorts(files, now), ssh, http, prompter },
+    ports: { ...offlinePorts(files, now), ssh, http, prompter, random },
     openTerminal: () => terminal,
     readInput,
     startedBy: () => "me@here",

@@ -10,17 +10,15 @@ function seal(data: Uint8Array): Uint8Array {
   return new Uint8Array([...data, ...createHash("sha256").update(data).digest()]);
 }
 
-/** Creates a snapshot with one short key, in pages of 512 bytes. Only hakube can read it, because it has no checksums inside. */
-export function snapshotWith(key: string, value: string): Uint8Array {
-  const file = Buffer.alloc(3 * 512);
-  for (const [index, number] of [0xed0cdaed, 2, 512, 0, 2].entries()) {
+/** Creates a snapshot with one key, which must fit into a page. Only hakube can read it, because it has no checksums inside. */
+export function snapshotWith(key: string, value: string | Buffer, pageSize = 512): Uint8Array {
+  const file = Buffer.alloc(3 * pageSize);
+  for (const [index, number] of [0xed0cdaed, 2, pageSize, 0, 2].entries()) {
     file.writeUInt32LE(number, 16 + 4 * index);
   }
-  const change = Buffer.from(
-    `\x0a${String.fromCharCode(key.length)}${key}\x2a${String.fromCharCode(value.length)}${value}`,
-  );
+  const change = Buffer.concat([protobufField(1, key), protobufField(5, value)]);
   const bucket = Buffer.concat([Buffer.alloc(16), leafPage(Buffer.alloc(17), change)]);
-  leafPage(Buffer.from("key"), bucket).copy(file, 2 * 512);
+  leafPage(Buffer.from("key"), bucket).copy(file, 2 * pageSize);
   return seal(file);
 }
 
@@ -32,4 +30,11 @@ function leafPage(key: Buffer, value: Buffer): Buffer {
     start.writeUInt32LE(number, 20 + 4 * index);
   }
   return Buffer.concat([start, key, value]);
+}
+
+/** A field of a protobuf message, with less than 16 KiB of text or other fields. */
+export function protobufField(number: number, ...parts: readonly (string | Buffer)[]): Buffer {
+  const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
+  const length = body.length < 128 ? [body.length] : [body.length & 127 | 128, body.length >> 7];
+  return Buffer.concat([Buffer.of(number << 3 | 2, ...length), body]);
 }

@@ -110,12 +110,17 @@ export class SimulatedCluster {
   readonly cordoned = new Set<string>();
   /** The run that fails. */
   failing: string | undefined;
+  /** Gets the bundle of each run. @returns whether the run succeeds */
+  onRun: (bundle: ReadonlyMap<string, string>) => boolean = () => true;
   /** What a run prints. */
   output: (bundle: ReadonlyMap<string, string>) => string = () => "";
   /** What all machines report to the preflight checks. */
   machines: Partial<MachineFacts> = {};
   /** Other answers to requests about the state of the cluster. */
   answers: Readonly<Record<string, object | null>> = {};
+  /** What one node reports in place of the usual facts and answers. */
+  ownState: (name: string) => { facts?: Partial<NodeFacts>; answers?: Record<string, object> } =
+    () => ({});
   /** The snapshots in S3, by name. */
   readonly bucket = new Map<string, Uint8Array>();
   /** What people have changed by hand. */
@@ -357,7 +362,7 @@ export class SimulatedCluster {
     const { startedBy } = JSON.parse(bundle.get("run.json") ?? "");
     const lastChange = { startedBy, startedAt: this.clock.now().toISOString() };
     this.kept.set(name, { ...this.kept.get(name), lastChange });
-    if (this.runs.at(-1) === this.failing) return false;
+    if (this.runs.at(-1) === this.failing || !this.onRun(bundle)) return false;
     const secretHistory = bundle.get("secret-history")?.trim();
     if (secretHistory) this.kept.set(name, { lastChange, secretHistory });
     // The command itself may have rendered it.
@@ -452,12 +457,14 @@ export class SimulatedCluster {
       ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
       ...this.kept.get(name),
       joined: true,
-      caSha256: sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
+      caSha256: this.ownState(name).facts?.caSha256 ??
+        sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
       kubeadmVersion: kubernetesVersion,
       kubeletVersion: kubernetesVersion,
       containerdVersion: definition.containerdVersion,
       scriptSha256: sha256(script),
       clock: this.clock.monotonicSeconds(),
+      ...this.ownState(name).facts,
     });
   }
 
@@ -604,6 +611,7 @@ export class SimulatedCluster {
       },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
       workloads: { nodes: "complete", pods: "complete", budgets: "complete", volumes: "complete" },
+      ...this.ownState(name).answers,
       ...this.answers,
     };
     const answer = (bytes: Uint8Array) => {

@@ -4,6 +4,7 @@ import { temporaryNamePrefix } from "../../src/ports.ts";
 import { secretFile } from "../errors/provocation.ts";
 import { allCommands } from "../fakes/all_commands.ts";
 import { adoptableCluster } from "../fakes/adoptable_cluster.ts";
+import { KeysOnNodes } from "../fakes/keys_on_nodes.ts";
 import { Packing, smallPack } from "../fakes/packing.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
@@ -22,6 +23,7 @@ const lines: Readonly<Record<string, string>> = {
   "apply": "/site/changed.json --render --yes",
   "assets export": `copy.age --recipient ${recipient}`,
   "assets import": "export.age --identity-file identity --assets-dir imported",
+  "assets recover": "--yes --assets-dir imported",
   "certs renew": "--force --yes",
   "etcd defrag": "--yes",
   "etcd restore": "lab.db.age --identity-file identity --dry-run",
@@ -106,6 +108,7 @@ async function prepare(name: string, packing: Packing): Promise<SimulatedCluster
     recipient,
   ];
   if (name === "assets import") assert.equal((await cluster.run(exported, {})).code, 0);
+  if (name === "assets recover") await KeysOnNodes.of(cluster, { keepsChanges: false });
   if (name === "upgrade") await cluster.edit({ kubernetesVersion: "1.36.3" });
   if (name === "rotate ca") {
     const command = [

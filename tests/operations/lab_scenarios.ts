@@ -11,6 +11,7 @@ import { intruderScenarios } from "./intruder_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
+import { lostAssetsScenarios } from "./lost_assets_scenarios.ts";
 import { networkScenarios } from "./network_scenarios.ts";
 import { oldSnapshotScenarios } from "./old_snapshot_scenarios.ts";
 import { packScenarios } from "./pack_scenarios.ts";
@@ -61,6 +62,7 @@ const all: readonly Scenario[] = [
   ...taintScenarios,
   ...renewalScenarios,
   ...rotationScenarios,
+  ...lostAssetsScenarios,
   ...drillScenarios,
   ...rebootScenarios,
   ...drainScenarios,

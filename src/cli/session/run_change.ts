@@ -1,5 +1,6 @@
 import { NoAssetsError, unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { changeableAssets } from "../../assets/change_assets.ts";
+import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
   findLastChange,
@@ -116,7 +117,7 @@ function withRenderHint(error: unknown, { runsBootScripts }: Operation): unknown
 /** A restore gives new certificates to all masters at once, so it does not depend on the CAs that they trust. */
 function assertNoRecovery({ assets }: LoadedCluster, operation: Operation): void {
   const { installsKeys, rescues, knowsRecovery } = operation;
-  if (assets.clusterRecord?.recovery && installsKeys && !rescues && !knowsRecovery) {
+  if (hasUntrustedCAs(assets.clusterRecord) && installsKeys && !rescues && !knowsRecovery) {
     throw unfinishedRecoveryError(assets.directory);
   }
 }

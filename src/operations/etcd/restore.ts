@@ -1,3 +1,4 @@
+import { recordTrustedCAs } from "../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
   type LiveCluster,
@@ -127,6 +128,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
     // Without any control plane, `hakube install` does it.
     const repair = inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare);
     isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
+    if (isComplete) await recordTrustedCAs(cluster.ports, cluster.assets.directory);
   };
   const scripts = [...restoreScripts(inputs), ...inputs.bare === "yes" ? [] : repairScripts()];
   return {

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
+import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
 import { renewLeaves } from "../../assets/renew_leaves.ts";
 import {
   expiringSoon,
@@ -78,7 +79,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
       );
       const { document, nodes } = renewal;
       // If the certificates have expired, all masters get the new CAs at once.
-      if (cluster.assets.clusterRecord?.recovery && renewal.order !== "together") {
+      if (hasUntrustedCAs(cluster.assets.clusterRecord) && renewal.order !== "together") {
         throw unfinishedRecoveryError(cluster.assets.directory);
       }
       return {

@@ -1,3 +1,4 @@
+import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
 import type {
   RotationStage,
@@ -105,6 +106,7 @@ export function rotate<Key extends SharedKeyAssets>(rotation: Rotation<Key>): Op
     prepare(cluster) {
       const { definition } = cluster.plan;
       const record = assertClusterInstalled(cluster);
+      if (record.recovery !== undefined) throw unfinishedRecoveryError(cluster.assets.directory);
       if (rotation.name === "encryption-key") assertEncrypted(definition, record);
       return rotation.nodes(definition);
     },

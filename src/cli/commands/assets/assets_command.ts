@@ -3,7 +3,8 @@ import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { AssetsError, UsageError } from "../../../errors.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe } from "../../../safe_text.ts";
-import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
+import type { CommandContext, GlobalOptions, ParentCommand, Program } from "../../cli_context.ts";
+import { operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { fileExistsError, writeOutput } from "../../output/write_output.ts";
@@ -21,12 +22,12 @@ const exportExample = [
 ];
 const importExample = "hakube assets import cluster.age --assets-dir assets";
 
-/** `hakube assets export` and `hakube assets import` */
+/** `hakube assets export`, `import` and `recover` */
 export function addAssetsCommand(program: Program, context: CommandContext): void {
   const assets = program
     .command("assets")
-    .summary("back up all assets to an encrypted file, or restore them")
-    .description("Back up all assets to an encrypted file, or restore them.")
+    .summary("back up all assets to an encrypted file, restore or rebuild them")
+    .description("Back up all assets to an encrypted file, restore them, or rebuild lost ones.")
     .addHelpText("after", example(...exportExample, importExample));
   assets
     .command("export")
@@ -61,6 +62,28 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .addHelpText("after", example(importExample))
     .action(async (file, _options, command) => {
       await runImport(file, command.optsWithGlobals(), context);
+    });
+  addRecoverCommand(assets, context);
+}
+
+function addRecoverCommand(assets: ParentCommand, context: CommandContext): void {
+  operationCommand(assets, "recover", "cluster definition")
+    .summary("rebuild lost assets from the running cluster")
+    .description(
+      "Rebuild lost assets from the running cluster. You need the definition, and your own SSH login.\n\n" +
+        "Takes the keys that the masters have. Replaces the cluster's SSH keys, and the CAs of etcd and " +
+        "the front proxy, because their keys are on no node. With three or more masters there is no " +
+        "downtime. If the command is interrupted, run it again to continue.",
+    )
+    .option("--keys-only", "only write the assets, to repair a broken cluster with them first")
+    .option(
+      "--allow-outside-files",
+      "allow hooks and secrets that are not in the definition's directory",
+    )
+    .addHelpText("after", example("hakube assets recover --dry-run", "hakube assets recover"))
+    .action(async (path, _options, command) => {
+      const { runRecover } = await import("./run_recover.ts");
+      context.setExitCode(await runRecover(path, command.optsWithGlobals(), context));
     });
 }
 

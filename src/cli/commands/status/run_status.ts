@@ -38,6 +38,11 @@ const notRendered = note(
   "the definition has changed since the last render; to see how: hakube diff DEFINITION",
 );
 
+const unfinishedRecovery = note(
+  "unfinished-recovery",
+  "the masters still trust the CAs of the lost assets; to finish: hakube assets recover DEFINITION",
+);
+
 /**
  * Runs `hakube status`.
  * @returns the exit code
@@ -81,6 +86,7 @@ export async function runStatus(
     ...checkDifferences(await compareCluster(plan, observed, assets)),
     ...addons ? checkAddons(definition, addons.installed, addons.edits) : [],
     ...assets && !isRenderedFrom(assets.manifest, definition) ? [notRendered] : [],
+    ...record?.recovery === undefined ? [] : [unfinishedRecovery],
   ];
   const status = withDefinitionPath(
     checkCluster(observed, background, findings),
