@@ -110,6 +110,8 @@ function isChangeable(
   if (name === `apiServer.extraArgs.${encryptionFlag}` && hasUserKeys(settings)) {
     return hasUserKeys(clusterSettings(plan));
   }
+  // CoreDNS keeps running until the user replaces it. Only an installation could bring it back.
+  if (name === "kubeadm.clusterConfiguration.dns.disabled") return to === true;
   // A network that replaces kube-proxy is the user's own, even if hakube has one with its name.
   if (name === "hooks.networkProvider") return to === "none" && !usesKubeProxy(plan.definition);
   return name === apiAddress || changeable.some((path) => name.startsWith(`${path}.`));

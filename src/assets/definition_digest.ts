@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import type {
-  AddonSource,
-  ClusterDefinition,
-  NodeDefinition,
+import {
+  type AddonSource,
+  allNodes,
+  type ClusterDefinition,
+  type NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { completeDefinition } from "../definition/complete_definition.ts";
 import type { DefinitionInput, NodeInput } from "../definition/definition_schema.ts";
@@ -75,9 +76,8 @@ function difference(value: unknown, standard: unknown): unknown {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-function fileTexts(
-  { hooks, trustedCAs, mirrors, snapshots, addons, apiServerFiles }: ClusterDefinition,
-): object {
+function fileTexts(definition: ClusterDefinition): object {
+  const { hooks, trustedCAs, mirrors, snapshots, addons, apiServerFiles } = definition;
   const { manifests, images, ...single } = mirrors;
   const mirrorCAs = [single, manifests, images].flatMap((group) => Object.entries(group))
     .map(([name, mirror]) => [`mirrors.${name}`, mirror?.ca]);
@@ -86,6 +86,9 @@ function fileTexts(
     ...trustedCAs.map(({ pem }, index) => [`trustedCAs.${index}`, pem]),
     ...mirrorCAs,
     ...apiServerFiles.map(({ flag, text }) => [`apiServerFiles.${flag}`, text]),
+    ...allNodes(definition).flatMap(({ host }) => host?.files ?? []).map((
+      { reference, text },
+    ) => [`host.${reference}`, text]),
     ["snapshots", snapshots?.s3.ca],
     ...addons.flatMap(({ name, source, access, valuesFiles }) => [
       [`addons.${name}`, localContent(source)],

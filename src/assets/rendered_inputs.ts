@@ -7,7 +7,7 @@ import { isInside, type Manifest, readManifest, sharedScripts } from "./manifest
 import { addonFileNames } from "./scripts/addon_files.ts";
 
 /**
- * The assets have a copy of each hook and of each add-on. With these copies, a backup or a login does not depend on
+ * The assets have a copy of each hook, add-on and file of `host`. With these copies, a backup or a login does not depend on
  * the user's own files, which other people edit.
  */
 export class RenderedInputs {
@@ -22,13 +22,13 @@ export class RenderedInputs {
     return new RenderedInputs(files, directory, await readManifest(files, directory));
   }
 
-  /** Finds a hook in the boot scripts. The text always ends with a line feed. */
-  async hook(reference: string): Promise<string | undefined> {
+  /** Finds a hook or a file of `host` in the boot scripts, which add a missing line feed at its end. */
+  async copyOf(reference: string): Promise<string | undefined> {
     const shared = new Set(sharedScripts(this.manifest ?? { files: {} }));
     const scripts = Object.keys(this.manifest?.files ?? {})
       .filter((path) => path.endsWith(".sh") && !shared.has(path) && isInside(path));
     for (const path of scripts) {
-      const text = findHook(await this.#text(path) ?? "", reference);
+      const text = findCopy(await this.#text(path) ?? "", reference);
       if (text !== undefined) return text;
     }
     return undefined;
@@ -85,7 +85,9 @@ export class RenderedInputs {
 }
 
 /** See `templates/script/body.sh.eta`. */
-function findHook(script: string, reference: string): string | undefined {
-  const hooks = script.matchAll(/^# (.*)\n\w+\(\) \(\n {2}run_hook <<'(\w+)'\n([^]*?\n)\2\n/gm);
-  return hooks.find(([, written]) => written === reference)?.[3];
+function findCopy(script: string, reference: string): string | undefined {
+  const copies = script.matchAll(
+    /^ *# (.*)\n(?:\w+\(\) \(\n {2}run_hook| {2}with_file .*) <<'(\w+)'\n([^]*?)^\2\n/gm,
+  );
+  return copies.find(([, written]) => written === reference)?.[3];
 }

@@ -6,7 +6,9 @@ import { checkCertificates } from "./checks/check_certificates.ts";
 import { checkCloud } from "./checks/check_cloud.ts";
 import { checkDirectories } from "./checks/check_directories.ts";
 import { checkEncoding } from "./checks/check_encoding.ts";
+import { checkEtcdSettings } from "./checks/check_etcd.ts";
 import { checkHooks } from "./checks/check_hooks.ts";
+import { checkHostFiles } from "./checks/check_host_files.ts";
 import { checkKubeadm } from "./checks/check_kubeadm.ts";
 import { checkLoadBalancer } from "./checks/check_load_balancer.ts";
 import { checkLogin } from "./checks/check_login.ts";
@@ -112,6 +114,7 @@ function checkSettings(
   const findings = [
     ...checkNames(draft, facts),
     ...checkOverrides(draft),
+    ...checkEtcdSettings(draft),
     ...(definition === undefined ? [] : facts.checkMergedSettings(definition)),
   ];
   if (facts.changesSettings) return findings;
@@ -182,6 +185,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkPackageManager(draft),
     ...checkKubeadm(draft, facts),
     ...checkApiServerFiles(draft, facts),
+    ...checkHostFiles(draft, facts),
     ...checkPreflight(draft, facts),
   ];
 }

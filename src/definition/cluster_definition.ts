@@ -1,5 +1,6 @@
 import type { PlainKeys } from "./definition_defaults.ts";
 import type { DefinitionInput } from "./definition_schema.ts";
+import type { HostSettings } from "./host_settings.ts";
 import type { ComponentVersions } from "./known_releases.ts";
 
 /**
@@ -34,6 +35,8 @@ interface CompletedKeys {
   /** In the definition's order. Never empty. */
   readonly masters: readonly NodeDefinition[];
   readonly workers: readonly NodeDefinition[];
+  /** What all nodes share. Each node has it too, together with its own. */
+  readonly host?: HostSettings;
   readonly hooks: Hooks;
   /** In the order in which they are installed. */
   readonly addons: readonly Addon[];
@@ -145,6 +148,7 @@ export interface NodeDefinition {
   readonly schedulable: boolean;
   /** Overrides the settings that all kubelets share. */
   readonly kubeletConfiguration?: JsonObject;
+  readonly host?: HostSettings;
   /** It stands for the machines that join with the output of `hakube user-data`. */
   readonly joinsItself?: true;
 }

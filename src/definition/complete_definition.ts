@@ -31,6 +31,7 @@ import { normalizeDirectory } from "./directory.ts";
 import { durationHours } from "./duration.ts";
 import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
+import { completeHost } from "./host_settings.ts";
 import { defaultsOf } from "./keys/key.ts";
 import { snapshotsSchema } from "./keys/nested_keys.ts";
 import { minorVersion } from "./version.ts";
@@ -45,7 +46,7 @@ export function completeDefinition(
   input: DefinitionInput,
   facts: CompletionFacts,
 ): ClusterDefinition {
-  const { pack, ...plain } = plainKeys(input);
+  const { pack, host, ...plain } = plainKeys(input);
   const address = input.masters[0]?.privateIP;
   const mirrors = completeMirrors(input.mirrors ?? {}, facts);
   return {
@@ -63,6 +64,7 @@ export function completeDefinition(
     serviceCIDR: input.serviceCIDR ?? defaultRange("serviceCIDR", address),
     masters: input.masters.map((node) => completeNode("master", node, input, facts)),
     workers: (input.workers ?? []).map((node) => completeNode("worker", node, input, facts)),
+    ...completeHost(facts, host),
     hooks: completeHooks(input, facts),
     addons: (input.addons ?? []).map((addon) => completeAddon(addon, facts)),
     loadBalancer: completeLoadBalancer(input),
@@ -194,6 +196,7 @@ function completeNode(
       hostKey: node.sshHostKey?.split(" ").slice(0, 2).join(" "),
     },
     packageManager: node.packageManager ?? cluster.packageManager ?? defaults.packageManager,
+    ...completeHost(facts, cluster.host, node.host),
     labels: node.labels ?? {},
     taints: (node.taints ?? []).map(({ key, value = "", effect, onlyAtJoin }) => (
       { key, value, effect, ...(onlyAtJoin && { onlyAtJoin }) }

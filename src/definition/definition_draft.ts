@@ -91,3 +91,15 @@ export function draftRemotes({ addons = [] }: DefinitionDraft): LocatedRemote[] 
     })
   );
 }
+
+/** `host` of a draft or of one of its nodes, and its path. */
+export interface LocatedHost {
+  readonly path: JsonPath;
+  readonly host: NonNullable<DefinitionDraft["host"]>;
+}
+
+/** Returns `host` of the cluster, and that of each node. */
+export function draftHosts(draft: DefinitionDraft): LocatedHost[] {
+  return [{ path: [], node: draft }, ...draftNodes(draft)]
+    .flatMap(({ path, node: { host } }) => host ? [{ path: [...path, "host"], host }] : []);
+}

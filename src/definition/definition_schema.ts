@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { addonSchema } from "./keys/addon_keys.ts";
 import { apiServerFilesSchema } from "./keys/api_server_keys.ts";
+import { etcdSchema } from "./keys/etcd_keys.ts";
 import { object, optional, required } from "./keys/key.ts";
 import { mirrorsSchema, packExample, packSchema } from "./keys/mirror_keys.ts";
 import * as nested from "./keys/nested_keys.ts";
@@ -166,6 +167,11 @@ const directoryKeys = {
   }),
 };
 
+const etcd = optional(etcdSchema, {
+  meaning: "Settings of etcd. See [etcd.md](../etcd.md).",
+  example: { quotaBytes: "8Gi", metrics: true },
+});
+
 const snapshots = optional(nested.snapshotsSchema, {
   meaning:
     "Back up etcd to S3. The masters take turns. See [backup.md](../backup.md#back-up-etcd-to-s3).",
@@ -259,6 +265,7 @@ export const sections = {
   "Operating system": systemKeys,
   "Security": securityKeys,
   "Add-ons": { addons },
+  "etcd": { etcd },
   "Backup": { snapshots },
   "Autoscaling": { autoscaling },
   "Directories in the assets": directoryKeys,

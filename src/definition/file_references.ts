@@ -1,10 +1,11 @@
 import type { ParsedDefinition } from "./parse_definition.ts";
 
 /**
- * Lists the CAs, manifests, values and files for API servers whose text {@link DefinitionFacts} must provide. Accepts any input and skips
+ * Lists the CAs, manifests, values and files for nodes whose text {@link DefinitionFacts} must provide. Accepts any input and skips
  * invalid references, which `checkDefinition` reports.
  */
-export function fileReferences({ value }: ParsedDefinition): string[] {
+export function fileReferences(parsed: ParsedDefinition): string[] {
+  const { value } = parsed;
   const trusted = record(value)["trustedCAs"];
   return [
     ...(Array.isArray(trusted) ? trusted : []),
@@ -13,7 +14,16 @@ export function fileReferences({ value }: ParsedDefinition): string[] {
     ...addonsIn(value).map((addon) => addon["manifest"]),
     ...addonsIn(value).flatMap((addon) => addon["values"]),
     ...Object.values(record(record(value)["apiServerFiles"])),
+    ...hostFileReferences(parsed),
   ].filter(isReference);
+}
+
+/** Lists the files in `host`, of the cluster and of its nodes. */
+export function hostFileReferences({ value }: ParsedDefinition): string[] {
+  const { masters, workers } = record(value);
+  return [value, masters, workers].flat()
+    .flatMap((owner) => Object.values(record(record(record(owner)["host"])["files"])))
+    .map((file) => record(file)["source"] ?? file).filter(isReference);
 }
 
 /** Lists the paths of charts. */

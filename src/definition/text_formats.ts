@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ipv4Source, ipv6Source, normalizeAddresses } from "./address.ts";
+import { machineTextFormats } from "./machine_text_formats.ts";
 
 /**
  * The format of a string in the definition. Every string that can reach a shell, a path, a configuration file
@@ -441,6 +442,7 @@ export const textFormats = {
   },
   ...siteTextFormats,
   ...addonTextFormats,
+  ...machineTextFormats,
   "preflight-check": {
     pattern: /^[A-Za-z0-9][A-Za-z0-9_-]{0,199}$/,
     expected: 'a kubeadm preflight check such as "NumCPU"',

@@ -108,7 +108,7 @@ export function hasJoinedItself({ autoscaling }: ClusterDefinition, nodeName: st
  * @param definition whose masters have as many addresses as this machine
  */
 export function newWorker(
-  { masters: [master], autoscaling }: ClusterDefinition,
+  { masters: [master], autoscaling, host }: ClusterDefinition,
 ): NodeDefinition {
   if (master === undefined) throw new Error("the definition has no master");
   const privateIPs = ["THIS_ADDRESS", "THIS_IPV6_ADDRESS"].slice(0, master.privateIPs.length);
@@ -121,6 +121,7 @@ export function newWorker(
     privateIP: "THIS_ADDRESS",
     privateIPs,
     packageManager: autoscaling?.packageManager ?? master.packageManager,
+    ...(host && { host }),
     labels: {},
     taints: [],
     schedulable: true,

@@ -7,6 +7,7 @@ import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import { quote } from "../text.ts";
 import { hasApiServerFile } from "./api_server_files.ts";
 import { checkExpiredKeys } from "./check_expired_keys.ts";
+import { checkHost } from "./check_host.ts";
 import { checkKubeletSettings } from "./check_kubelet_settings.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { checkKubeletCertificate } from "./kubelet_certificates.ts";
@@ -39,6 +40,7 @@ export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
     ...checkValidity(definition),
     ...checkExpiredKeys(definition),
     ...checkHelm(definition),
+    ...checkHost(definition),
   ];
 }
 

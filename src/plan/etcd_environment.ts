@@ -1,10 +1,11 @@
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { urlHost } from "../definition/endpoint.ts";
+import { type EtcdInput, etcdSettings } from "../definition/keys/etcd_keys.ts";
 import { tlsCiphers } from "./cluster_configuration.ts";
 import { nodePaths } from "./node_paths.ts";
 
 /**
- * `/etc/etcd/etcd.env`: the settings of a master's etcd member that never change. Settings that depend on the run
+ * `/etc/etcd/etcd.env`: the settings of a master's etcd member. Settings that depend on the run
  * (`ETCD_INITIAL_CLUSTER`, `_STATE`, `_TOKEN`) are in a separate file, which the boot script writes.
  */
 export function etcdEnvironment(definition: ClusterDefinition, node: NodeDefinition): string {
@@ -18,12 +19,50 @@ export function etcdEnvironment(definition: ClusterDefinition, node: NodeDefinit
     `ETCD_ADVERTISE_CLIENT_URLS=${client}`,
     `ETCD_LISTEN_PEER_URLS=${peer}`,
     `ETCD_INITIAL_ADVERTISE_PEER_URLS=${peer}`,
-    "# /metrics and /health without TLS, only on this machine.",
-    "ETCD_LISTEN_METRICS_URLS=http://127.0.0.1:2381",
+    ...metricsSettings(definition, node),
     "# The same settings as in kubeadm's own etcd.",
     "ETCD_SNAPSHOT_COUNT=10000",
     ...kubeadmSettings(definition.etcdVersion),
+    ...userSettings(definition),
   ]);
+}
+
+/** The port on which etcd serves /metrics and /health. */
+export const etcdMetricsPort = 2381;
+
+function metricsSettings({ etcd }: ClusterDefinition, { privateIP }: NodeDefinition): string[] {
+  const hosts = ["127.0.0.1", ...etcd?.metrics ? [urlHost(privateIP)] : []];
+  return [
+    `# /metrics and /health without TLS${etcd?.metrics ? "" : ", only on this machine"}.`,
+    `ETCD_LISTEN_METRICS_URLS=${hosts.map((host) => `http://${host}:${etcdMetricsPort}`).join()}`,
+  ];
+}
+
+const variables = [
+  ["quotaBytes", "ETCD_QUOTA_BACKEND_BYTES"],
+  ["heartbeatInterval", "ETCD_HEARTBEAT_INTERVAL"],
+  ["electionTimeout", "ETCD_ELECTION_TIMEOUT"],
+] as const;
+
+/** A default is not written, because it would override a drop-in of the user. */
+function userSettings({ etcd = {} }: ClusterDefinition): string[] {
+  const settings = etcdSettings(etcd);
+  return variables.filter(([key]) => etcd[key] !== undefined).map(([key, name]) =>
+    `${name}=${settings[key]}`
+  );
+}
+
+/** Reads the key `etcd` back from the file of a master. */
+export function parseEtcdEnvironment(text: string): EtcdInput {
+  const [quota, heartbeat, election] = variables.map(([, name]) =>
+    new RegExp(`^${name}=(\\d{1,15})$`, "m").exec(text)?.[1]
+  );
+  return {
+    ...(quota && { quotaBytes: Number(quota) }),
+    ...(heartbeat && { heartbeatInterval: `${heartbeat}ms` }),
+    ...(election && { electionTimeout: `${election}ms` }),
+    metrics: /^ETCD_LISTEN_METRICS_URLS=.*,/m.test(text),
+  };
 }
 
 /**

@@ -70,6 +70,12 @@ export const nodePaths = {
   shutdownDelay: "/etc/systemd/logind.conf.d/zz-hakube.conf",
   sysctls: "/etc/sysctl.d/90-hakube.conf",
   limits: "/etc/sysctl.d/10-hakube-limits.conf",
+  hostList: "/etc/hakube/host.list",
+  hostModules: "/etc/modules-load.d/hakube-host.conf",
+  // The last file wins, and distributions have 99-sysctl.conf.
+  hostSysctls: "/etc/sysctl.d/zz-hakube-host.conf",
+  /** The text of each hook with which the node has last worked. */
+  lastHooks: "/var/lib/hakube/hooks",
   // systemd-networkd uses the first file that matches an interface.
   podInterfaces: "/etc/systemd/network/05-hakube.network",
   networkManager: "/etc/NetworkManager/conf.d/hakube.conf",

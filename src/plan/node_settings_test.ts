@@ -2,7 +2,8 @@ import assert, { equal, match } from "node:assert/strict";
 import { parse } from "yaml";
 import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
 import type { JsonObject } from "../definition/cluster_definition.ts";
-import { auditPolicy, coreDNSPatch, kernelSettings } from "./node_settings.ts";
+import { coreDNSPatch } from "./core_dns.ts";
+import { auditPolicy, kernelSettings } from "./node_settings.ts";
 
 function lines(path: string, kubeletConfiguration: JsonObject = {}): string[] {
   const { kubeadm } = resolvedDefinition();

@@ -33,9 +33,11 @@ export interface PlannedFile {
   readonly step: string;
   /** Absolute, on the node. */
   readonly path: string;
-  readonly mode: "0644" | "0600";
-  /** Ends with a line feed. */
+  readonly mode: `0${number}`;
+  /** Ends with a line feed, unless it is empty. */
   readonly content: string;
+  /** The file of the user that it is a copy of, as written in the definition. */
+  readonly reference?: string;
 }
 
 /** A file that is sent to one node in the bundle, next to the script but never as part of it. */

@@ -4,6 +4,7 @@ import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
 import { packedSystem, type PackFacts } from "./check_pack.ts";
 import { completeFirewall } from "./firewall.ts";
+import { measureHost } from "./host_needs.ts";
 import { measureImages } from "./measure_images.ts";
 import { measureRepositories, type RepositoryOptions } from "./measure_repositories.ts";
 import {
@@ -46,6 +47,7 @@ export async function measureNode(
   const downloads = ignored.has("sources") || definition.pack !== undefined
     ? { sources: [], repositories: [], imageProblems: [], chartProblems: [] }
     : await measureDownloads(node, session, facts, options);
+  const packed = options.pack && packedSystem(options.pack, facts)?.packages;
   const { host } = definition.masterLoadBalancerAddress;
   return {
     node,
@@ -54,6 +56,7 @@ export async function measureNode(
     etcdDisk,
     ...downloads,
     absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, facts, options),
+    hostNeeds: node.host && await measureHost(node.host, session, definition, packed),
     firewall: ignored.has("firewall")
       ? { name: "", commands: [] }
       : await completeFirewall("show", session, node, definition),

@@ -10,6 +10,7 @@ import { mirrorPort } from "../plan/site/pack_server.ts";
 import { downloads } from "../plan/sources/planned_sources.ts";
 import type { PackFacts } from "./check_pack.ts";
 import type { FirewallState } from "./firewall.ts";
+import type { HostNeeds } from "./host_needs.ts";
 import type { ImageProblem } from "./measure_images.ts";
 import type { RepositoryMeasurement } from "./measure_repositories.ts";
 import type { DownloadTarget } from "./node_downloads.ts";
@@ -48,6 +49,8 @@ export interface NodeMeasurement {
   readonly chartProblems: readonly DownloadError[];
   /** Packages of the distribution that are not installed. Only measured if the definition has a mirror for packages. */
   readonly absentPackages: readonly string[];
+  /** undefined: the node has no entries in `host`. */
+  readonly hostNeeds?: HostNeeds | undefined;
   readonly firewall: FirewallState;
   /** The load balancer's address, as this node resolves it; empty when it cannot. */
   readonly loadBalancerAddress: string;

@@ -28,6 +28,7 @@ import {
 } from "./check_network.ts";
 import { checkPack } from "./check_pack.ts";
 import { checkRepositories } from "./check_repositories.ts";
+import { checkHostKernel, checkHostPackages } from "./host_needs.ts";
 import {
   type MeasuredNode,
   measureNetwork,
@@ -176,7 +177,7 @@ export function checkMeasurements(
     })
   );
   for (const measurement of nodes) {
-    const { nodeName } = measurement.node;
+    const { nodeName, host } = measurement.node;
     const own = findingsOn(measurement, context);
     checkSystem(measurement, context, own);
     checkResources(measurement, context, own);
@@ -196,6 +197,10 @@ export function checkMeasurements(
     const always = new NodeFindings(nodeName);
     checkVersions(measurement, context, always);
     checkRepositories(measurement.repositories, context.definition, always);
+    if (host && measurement.hostNeeds) {
+      checkHostPackages(host, measurement.hostNeeds, context.pack !== undefined, always);
+      checkHostKernel(host, measurement.hostNeeds, always);
+    }
     if (context.pack) checkPack(measurement.facts, context.definition, context.pack, always);
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");
     findings.push(...own.found, ...always.found);

@@ -48,6 +48,14 @@ export const preflightChecks = {
     "install the package with extra kernel modules, for example " +
       "linux-modules-extra-$(uname -r) on Ubuntu",
   ),
+  "host-packages": error(
+    "the packages of host.packages, in the node's sources or in the pack",
+    "check the name: it can differ between distributions",
+  ),
+  "host-kernel": error(
+    "the modules of host.modules, and the settings of host.sysctl",
+    "check the name, or add the package with this module to host.packages",
+  ),
   "cgroup": error(
     "cgroup v2 with the controllers cpu, cpuset, memory and pids",
     "remove systemd.unified_cgroup_hierarchy=0 from the kernel command line; to keep cgroup v1, " +

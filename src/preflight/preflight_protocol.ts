@@ -148,6 +148,9 @@ export const answers = {
   keys: machineFacts.pick({ osId: true, osVersion: true, osCodename: true, architecture: true })
     .extend({ kubernetesPackages: z.string(), containerdPackages: z.string() }),
   absent: z.object({ packages: z.array(shortText).max(100) }),
+  /** `answered`: whether the node could ask all its sources. */
+  offered: z.object({ packages: z.array(shortText).max(100), answered: z.boolean() }),
+  kernel: z.object({ missing: z.array(shortText).max(100) }),
   resolve: z.object({ address: z.string().regex(/^[0-9a-f.:]{0,45}$/) }),
   listen: z.object({ listen: z.array(shortText).max(100) }),
   /** null: the node could not open connections. */

@@ -7,6 +7,7 @@ import { programNames } from "../../src/cluster/facts/control_plane_flags.ts";
 import type { StateAnswer } from "../../src/cluster/facts/state_protocol.ts";
 import { initDocuments } from "../../src/plan/kubeadm_documents.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
+import { hostEntries } from "../../src/plan/parts/host_settings.ts";
 import { type ClusterPlan, getNodePlan } from "../../src/plan/plan.ts";
 import { controlPlaneManifests } from "./observed_masters.ts";
 import { certificateEnding } from "./node_certificate.ts";
@@ -99,6 +100,10 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     controlPlane: onMaster(controlPlaneManifests(wanted, history.kubernetesVersion)),
     manifests: onMaster("compared\n"),
     wrongKeys: "",
+    host: hostEntries(nodePlan.node.host).map(({ kind, name, value }) =>
+      `${kind} ${name} ${value}\n`
+    ).join(""),
+    etcd: nodePlan.files.find(({ path }) => path === nodePaths.etcdEnvironment)?.content ?? "",
     given: "",
     network: "",
   };

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
+import { completeHost } from "../../src/definition/host_settings.ts";
 import { resolvedDefinition, resolvedNode } from "./resolved_definition.ts";
 
 const [master] = resolvedDefinition().masters;
@@ -60,6 +61,24 @@ export const otherDefinitions: Readonly<Record<string, Partial<ClusterDefinition
     }],
     workers: [
       resolvedNode("worker", "w0", "10.88.0.20", { kubeletConfiguration: { maxPods: 50 } }),
+    ],
+  },
+  "settings of a machine and of etcd, and another DNS server": {
+    etcd: { quotaBytes: "8Gi", metrics: true },
+    kubeadm: { ...resolvedDefinition().kubeadm, clusterConfiguration: { dns: { disabled: true } } },
+    workers: [
+      resolvedNode(
+        "worker",
+        "w0",
+        "10.88.0.20",
+        completeHost({ fileText: () => "defaults {}" }, {
+          packages: ["open-iscsi"],
+          services: ["iscsid"],
+          modules: ["iscsi_tcp"],
+          sysctl: { "vm.swappiness": 1 },
+          files: { "/etc/multipath.conf": "./multipath.conf" },
+        }),
+      ),
     ],
   },
   "direct routes": { podNetwork: { values: { Backend: { DirectRouting: true } } } },

@@ -46,7 +46,7 @@ export function libraryDigest(library: Library, parts: readonly string[]): strin
 /** Programs that hakube starts as the command of an SSH session, with their parts in the order in which bash reads them. */
 export const programParts = {
   launcher: ["sessions/shared_keys.sh", "launcher/facts.sh", "launcher/run.sh", "launcher/main.sh"],
-  preflight: ["json", "facts", "disk", "sources", "reach", "firewall", "main"]
+  preflight: ["json", "facts", "host", "disk", "sources", "reach", "firewall", "main"]
     .map((name) => `preflight/${name}.sh`),
   state: [
     "sessions/shared_keys.sh",

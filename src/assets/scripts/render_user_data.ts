@@ -57,9 +57,9 @@ export function renderUserData(
   });
 }
 
-/** YAML stays as it is, because it can contain any text of the user. */
+/** YAML and the files of the user stay as they are, because a `#` in them can be part of a text. */
 function withShortComment(file: PlannedFile): PlannedFile {
-  if (file.path.endsWith(".yaml")) return file;
+  if (file.path.endsWith(".yaml") || file.reference !== undefined) return file;
   const content = withoutComments(file.content).replace(/^(# Written by hakube\.).*/, "$1");
   return { ...file, content };
 }

@@ -1,6 +1,7 @@
 import { RenderedInputs } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
 import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
+import { hostFileReferences } from "../../definition/file_references.ts";
 import { hookKinds, hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";
@@ -34,7 +35,7 @@ const unknownHook = "false\n";
 const unknownManifest = "kind: Unknown\n";
 const unknownChart: LocalChart = { files: new Map([[archivePath, Uint8Array.of(0x1f, 0x8b)]]) };
 
-/** Reads the rendered copies of all hooks, manifests and charts that a definition names by their path. */
+/** Reads the rendered copies of all hooks, files for nodes, manifests and charts that a definition names by their path. */
 export async function readFallbackFiles(
   parsed: ParsedDefinition,
   { assetsDir, trimmedHooks }: Fallback,
@@ -42,9 +43,12 @@ export async function readFallbackFiles(
 ): Promise<FallbackFiles> {
   const rendered = await RenderedInputs.open(files, assetsDir);
   const found: FallbackFiles = { texts: new Map(), charts: new Map(), directories: new Map() };
+  for (const reference of new Set(hostFileReferences(parsed))) {
+    found.texts.set(reference, await rendered.copyOf(reference) ?? "");
+  }
   const hooks = hookReferences(parsed).filter(({ reference }) => isHookPath(reference));
   for (const [index, { reference }] of hooks.entries()) {
-    const text = await rendered.hook(reference) ?? unknownHook;
+    const text = await rendered.copyOf(reference) ?? unknownHook;
     found.texts.set(reference, trimmedHooks >> index & 1 ? text.slice(0, -1) : text);
   }
   const addons = valueAt(parsed.value, ["addons"]);

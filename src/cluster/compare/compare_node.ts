@@ -3,7 +3,9 @@ import { sha256 } from "../../assets/digest.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { type ClusterPlan, type NodePlan, scriptPath } from "../../plan/plan.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
+import { compareEtcd } from "./compare_etcd.ts";
 import { compareFiles, compareSecrets } from "./compare_files.ts";
+import { compareHost } from "./compare_host.ts";
 import { compareServices } from "./compare_services.ts";
 import type { Difference } from "./difference.ts";
 
@@ -23,7 +25,11 @@ export async function compareNode(
   const isCurrent = script !== undefined &&
     sha256(script) === found.files.get(nodePaths.lastScript)?.sha256;
   const differences = compareServices(definition, nodePlan, found, isCurrent ? script : "");
-  differences.push(...found.wrongKeys.map(damagedKey));
+  differences.push(
+    ...found.wrongKeys.map(damagedKey),
+    ...compareHost(nodePlan, found),
+    ...compareEtcd(definition, found),
+  );
   if (isCurrent && assets !== undefined) {
     differences.push(
       ...compareFiles(definition, nodePlan, found, script),

@@ -1,6 +1,7 @@
 import { kubeletPaths } from "../../plan/kubelet_settings.ts";
 import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
+import type { HostEntry } from "../../plan/parts/host_settings.ts";
 import { listOf } from "../../plan/parts/node_parts.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { certificateEnd, parsePairs } from "./master_state.ts";
@@ -28,6 +29,10 @@ export interface NodeInEffect {
   readonly servicesSha256: readonly string[];
   /** Paths of keys that are missing or damaged, or do not belong to their certificates. */
   readonly wrongKeys: readonly string[];
+  /** The entries of `host` that the last boot script has set, each with its present state. */
+  readonly host: readonly HostEntry[];
+  /** The text of `etcd.env`; empty on a worker. */
+  readonly etcd: string;
   /** Empty texts on a worker. */
   readonly controlPlane: Pick<
     StateAnswer<"in_effect">,
@@ -103,8 +108,18 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
         0,
         3,
       ) ?? [],
+    host: parseHostEntries(answer.host),
+    etcd: answer.etcd,
     controlPlane: { manifests, controlPlane, given, network, running },
   };
+}
+
+function parseHostEntries(text: string): HostEntry[] {
+  return text.matchAll(
+    /^(package|file|module|sysctl|service) ([\w./@:+-]{1,200}) ?([ -~]{0,200})/gm,
+  ).take(1000)
+    .map(([, kind, name = "", value = ""]) => ({ kind: kind as HostEntry["kind"], name, value }))
+    .toArray();
 }
 
 function parsePolicies(text: string): Map<string, KubeletPolicy> {

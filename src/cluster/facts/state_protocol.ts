@@ -106,6 +106,10 @@ export const stateAnswers = {
     services: shortOutput,
     /** See `wrong_keys`. */
     wrongKeys: masterOutput,
+    /** See `host_entries`. The library of an earlier release leaves it out. */
+    host: shortOutput.prefault(""),
+    /** `/etc/etcd/etcd.env`. */
+    etcd: masterOutput,
   }),
   stored: z.object({
     /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */

@@ -4,13 +4,11 @@ import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 import type { ApiServerFlag } from "../keys/api_server_keys.ts";
-import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
-import { quote, unprintable } from "../../text.ts";
+import { quote } from "../../text.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { compareVersions } from "../version.ts";
 import { checkCA } from "./check_ca.ts";
-import { secretProblem } from "./check_hooks.ts";
-import { pathHint } from "./path_hint.ts";
+import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks the files in `apiServerFiles`. With a wrong one, the API servers of a new cluster would never start. */
@@ -21,13 +19,9 @@ export function checkApiServerFiles(draft: DefinitionDraft, facts: DefinitionFac
     const path = ["apiServerFiles", flag];
     const report = (message: string, hint?: string) =>
       errorAt(path, "api-server-file", message, hint);
-    const text = facts.fileText(reference);
-    if (facts.isTooLarge(reference) || isLargerThan(text ?? "", maxHookSize)) {
-      return [report(`${quote(reference)} is larger than ${formatLimit(maxHookSize)}`)];
-    }
-    if (text === undefined) return [report(`cannot read ${quote(reference)}`, pathHint(reference))];
-    const unusable = secretProblem(text) ?? textProblem(text);
-    if (unusable !== undefined) return [report(`${quote(reference)} ${unusable}`)];
+    const unusable = checkCopiedFile(path, "api-server-file", reference, facts);
+    if (unusable !== undefined) return [unusable];
+    const text = facts.fileText(reference) ?? "";
     const problem = documentProblem(flag as ApiServerFlag, text, version);
     return [
       ...(flag === "oidc-ca-file" ? checkCA(path, reference, facts) : []),
@@ -43,11 +37,6 @@ export function checkApiServerFiles(draft: DefinitionDraft, facts: DefinitionFac
       ),
     ];
   });
-}
-
-function textProblem(text: string): string | undefined {
-  const isText = !text.includes("\ufffd") && !unprintable.test(text.replaceAll(/\r?\n|\t/g, ""));
-  return isText ? undefined : "is not UTF-8, or contains invisible characters";
 }
 
 /** The kind of each file, and the release of Kubernetes that introduced its `v1`. */

@@ -36,7 +36,7 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
         : checkOwnKubelet(path, kubeletConfiguration, { release, facts })
     ),
     ...checkIgnored(draft),
-    ...[...checkSkipped(draft), ...checkDns(draft)].map((one) => whenApplied(one, facts)),
+    ...checkSkipped(draft).map((one) => whenApplied(one, facts)),
     ...checkKubeletCertificates(draft),
   ];
 }
@@ -278,15 +278,11 @@ function checkSkipped(draft: DefinitionDraft): Finding[] {
       return [warningAt(path, "reserved-setting", message)];
     }
     const message = `hakube needs the phase ${quote(phase)}`;
-    return [errorAt(path, "reserved-setting", message, `only ${kubeProxyPhase} can be skipped`)];
+    const hint = phase === "addon/coredns"
+      ? "to run another DNS server, set dns.disabled in clusterConfiguration"
+      : `only ${kubeProxyPhase} can be skipped`;
+    return [errorAt(path, "reserved-setting", message, hint)];
   });
-}
-
-function checkDns({ kubeadm }: DefinitionDraft): Finding[] {
-  const setting = ["clusterConfiguration", "dns", "disabled"];
-  if (valueAt(kubeadm, setting) !== true) return [];
-  const message = `${setting.join(".")} cannot be true: hakube always installs CoreDNS`;
-  return [errorAt(["kubeadm", ...setting], "reserved-setting", message, "remove it")];
 }
 
 /**
@@ -328,7 +324,7 @@ const documentPages: Readonly<Record<KubeadmDocument, string>> = {
 const removedSettings: Readonly<Record<string, string>> = {
   "apiServer.timeoutForControlPlane":
     "use timeouts.controlPlaneComponentHealthCheck in initConfiguration and joinConfiguration",
-  "dns.type": "remove it: kubeadm always installs CoreDNS",
+  "dns.type": "remove it; to run another DNS server, set dns.disabled",
 };
 
 const fixedType = "hakube sets it";
@@ -345,7 +341,7 @@ export const reservedSettings: Readonly<Record<KubeadmDocument, Readonly<Record<
     clusterConfiguration: {
       apiVersion: fixedType,
       kind: fixedType,
-      etcd: "hakube runs etcd without kubeadm",
+      etcd: "use etcd at the top level of the definition",
       controlPlaneEndpoint: "use masterLoadBalancerAddress",
       kubernetesVersion: "use kubernetesVersion at the top level of the definition",
       clusterName: "use clusterName at the top level of the definition",

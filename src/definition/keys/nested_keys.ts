@@ -148,7 +148,7 @@ export const kubeadmSchema = object({
   clusterConfiguration: optional(document, {
     meaning: "Merged into `ClusterConfiguration`.",
     example: { apiServer: { extraArgs: [{ name: "event-ttl", value: "24h0m0s" }] } },
-    fixed: "except for `apiServer`, `controllerManager` and `scheduler`",
+    fixed: "except for `apiServer`, `controllerManager`, `scheduler` and `dns.disabled: true`",
   }),
   initConfiguration: optional(document, {
     meaning: "Merged into `InitConfiguration`, which all masters of a new cluster use.",

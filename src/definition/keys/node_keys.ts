@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { text } from "../text_formats.ts";
+import { hostSchema } from "./host_keys.ts";
 import { type Key, object, optional, required } from "./key.ts";
 
 /** SSH settings of the cluster. A node can override them. */
@@ -38,6 +39,11 @@ export const systemKeys = {
       "See [requirements.md](../requirements.md#red-hat-enterprise-linux).",
     default: "apt",
     example: "dnf",
+  }),
+  host: optional(hostSchema, {
+    meaning:
+      "Packages, services, kernel settings and files for all nodes. See [host.md](../host.md).",
+    example: { packages: ["nfs-common"] },
   }),
 };
 
@@ -105,6 +111,10 @@ export const nodeSchema = object({
   sshLoginUser: override("sshLoginUser", loginKeys.sshLoginUser),
   sshLoginKey: override("sshLoginKey", loginKeys.sshLoginKey),
   packageManager: override("packageManager", systemKeys.packageManager),
+  host: optional(hostSchema, {
+    meaning: "Adds to `host` of the cluster. For the same kernel setting or file, this value wins.",
+    example: { packages: ["nfs-common"] },
+  }),
   labels: optional(z.record(text("label-key"), text("label-value")), {
     meaning: "Labels of the node. They are set after the node has joined.",
     example: { "topology.kubernetes.io/zone": "a" },

@@ -5,10 +5,10 @@ import { controlPlanePrograms } from "../../cluster/facts/control_plane_flags.ts
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { formatEndpoint } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { coreDNSPatch } from "../../plan/core_dns.ts";
 import { linesIf } from "../../text.ts";
 import { usesKubeProxy } from "../../plan/kubeadm_documents.ts";
 import { apiServerSettings } from "../../plan/merged_settings.ts";
-import { coreDNSPatch } from "../../plan/node_settings.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { KubeadmCluster, Review } from "./review.ts";
 

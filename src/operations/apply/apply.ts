@@ -48,7 +48,7 @@ import { assertAllInEffect } from "./assert_in_effect.ts";
 import { servicesStage } from "./start_services.ts";
 import { networkStage } from "./network_stage.ts";
 import { taintsStage } from "./taints_stage.ts";
-import { changesCluster, namesIn, orderTasks, type Task } from "./order_tasks.ts";
+import { changesCluster, changesVersions, namesIn, orderTasks, type Task } from "./order_tasks.ts";
 
 /**
  * This folder makes a cluster match its definition. It finds the differences, orders the tasks, and borrows the stages
@@ -132,7 +132,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
   const tasks = orderTasks(differences, request.removesNodes);
   const later = namesIn(tasks.slice(tasks.findIndex(changesCluster) + 1), "install");
   // A worker that misses a new address of the API could not return.
-  const canWait = isEmpty(differences.upgrade) && !differences.changesAddress;
+  const canWait = !changesVersions(differences) && !differences.changesAddress;
   const present = allNodes(plan.definition).filter((node) =>
     !later.includes(node.nodeName) && !(canWait && isOff(cluster, node))
   );
@@ -190,7 +190,7 @@ function isOff({ runs }: LiveCluster, { role, nodeName }: NodeDefinition): boole
 }
 
 async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
-  const { cluster, request, settings, inEffect, differences, present } = situation;
+  const { cluster, request, settings, inEffect, present } = situation;
   const { plan } = cluster;
   switch (task.kind) {
     case "start":
@@ -229,7 +229,7 @@ async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
         nodes: present,
       })];
     case "upgrade":
-      return [upgradeStage(cluster, differences.upgrade, present, request)];
+      return [upgradeOrTuning(situation)];
     case "renew":
       return [
         renewalStage(cluster, allNodes(plan.definition).filter((node) => !isOff(cluster, node))),
@@ -237,6 +237,12 @@ async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
     case "renew-workers":
       return [renewalStage(cluster, selectNodes(plan, task.names))];
   }
+}
+
+function upgradeOrTuning({ cluster, request, differences, present }: Situation): Stage {
+  const stage = upgradeStage(cluster, differences.upgrade, present, request);
+  if (changesVersions(differences)) return stage;
+  return { ...stage, title: "change the settings of etcd, one member after another" };
 }
 
 function onPresentNodes({ inEffect, differences: { missing } }: Situation): Difference[] {
@@ -312,7 +318,7 @@ function describeApply(
     update: [...differences.damaged, ...changedScripts],
     remove: extra,
     unreachable: [...runs.failures.keys()],
-    renewsCertificates: !isEmpty(upgrade) || differences.isRenewalDue ||
+    renewsCertificates: changesVersions(differences) || differences.isRenewalDue ||
       differences.dueWorkers.length > 0,
   };
   return {

@@ -28,7 +28,7 @@ import {
   type NodeVersions,
   targetVersions,
 } from "../upgrade/installed_versions.ts";
-import { isEmpty, planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
+import { isEmpty, onlyTunesEtcd, planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
 
 /** What differs between a running cluster and its definition. All lists have the names of nodes. */
 export interface Differences {
@@ -54,6 +54,8 @@ export interface Differences {
   readonly changesNetwork: boolean;
   readonly changesTaints: boolean;
   readonly upgrade: UpgradePlan;
+  /** Whether that upgrade changes only the key `etcd`. */
+  readonly onlyTunesEtcd?: boolean;
   /** Whether all nodes need new certificates. */
   readonly isRenewalDue: boolean;
   /** Workers that need new certificates, even if the other nodes do not. */
@@ -101,6 +103,7 @@ export async function findDifferences(
     changesNetwork: own.some(({ repair }) => repair === "network"),
     changesTaints: own.some(({ repair }) => repair === "taints"),
     upgrade,
+    onlyTunesEtcd: onlyTunesEtcd(upgrade, versions, targetVersions(definition)),
     ...await findRenewals(cluster, observed),
   };
 }

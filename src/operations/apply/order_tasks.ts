@@ -16,7 +16,7 @@ type ClusterTask = "start" | "repair" | "settings" | "network" | "taints" | "upg
  */
 export function orderTasks(differences: Differences, removesNodes: boolean): Task[] {
   const { missing, replaced, changedScripts } = differences;
-  const upgrades = !isEmpty(differences.upgrade);
+  const upgrades = changesVersions(differences);
   // New nodes must not be newer than the masters, and use the new address and files of the API. Otherwise they come
   // first, because a lost master weakens etcd.
   const installsLast = upgrades || differences.changesAddress || differences.changesApiFiles;
@@ -38,7 +38,7 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
     ...(installsLast ? [] : install),
     ...onlyIf("repair", differences.needsRepairs),
     ...onlyIf("settings", differences.changesSettings),
-    ...onlyIf("upgrade", upgrades),
+    ...onlyIf("upgrade", !isEmpty(differences.upgrade)),
     ...(renewsEarly ? renew : []),
     // After the upgrade, because a version of the network may need it. Before the boot scripts, which remove an old
     // address of the API. And before the taints, which the network may have to tolerate.
@@ -50,6 +50,11 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
     ...(renewsEarly ? [] : renew),
     ...forNodes("renew-workers", renew.length > 0 ? [] : differences.dueWorkers),
   ];
+}
+
+/** Whether there is an upgrade that needs all nodes, and that ends with new certificates. */
+export function changesVersions({ upgrade, onlyTunesEtcd }: Differences): boolean {
+  return !isEmpty(upgrade) && !onlyTunesEtcd;
 }
 
 function forNodes(

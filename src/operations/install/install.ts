@@ -31,7 +31,7 @@ import {
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
-import { describeRestarts, orderContainerdRestarts } from "./restarts.ts";
+import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
 
 /** This folder runs the boot scripts, and decides which master creates a new cluster. */
 
@@ -137,7 +137,7 @@ export function bootScriptStage(
   const current = async () => planned ??= await planInstallation(cluster, nodes, false);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const installation = await current();
-    sequence.add(...await installation.run(await orderContainerdRestarts(cluster, nodes)));
+    sequence.add(...await installation.run(await orderRiskyRuns(cluster, nodes)));
     await recordTaints(cluster.ports, cluster.assets, plan.definition);
     if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
     throw new InterruptedError("stopped before the final steps, which configure the cluster", [

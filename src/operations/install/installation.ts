@@ -118,7 +118,7 @@ export class Installation {
       ? await this.#runPhase(node, "node")
       : skippedOutcome(
         node,
-        "not started: it would restart containerd, and another node has failed",
+        "not started: another node has tried the change first, and has failed",
       );
     this.#options.onEvent({ kind: "run-ended", node, outcome });
     return outcome;

@@ -16,16 +16,19 @@ import {
 } from "../../definition/cluster_definition.ts";
 import type { Service } from "../../plan/parts/node_part.ts";
 import { listOf } from "../../plan/parts/node_parts.ts";
-import { listNames } from "../../text.ts";
+import { linesIf, listNames } from "../../text.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { getNodePlan, type NodePlan, sharedScriptPath } from "../../plan/plan.ts";
 import { splitIntoBatches } from "../sequence.ts";
+import { hostChanges } from "./host_changes.ts";
 
-/** Each node that has joined, and what it reports; undefined if it did not answer. */
+/** A node that has joined, and what it reports; undefined if it did not answer. */
+type JoinedNode = readonly [NodePlan, NodeInEffect | undefined];
+
 async function observeJoined(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
-): Promise<(readonly [NodePlan, NodeInEffect | undefined])[]> {
+): Promise<JoinedNode[]> {
   const { plan, runs } = cluster;
   const joined = nodes.flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
     .filter(({ facts }) => facts.joined && facts.run === null);
@@ -36,6 +39,7 @@ async function observeJoined(
     "--node-only",
     ...observedPaths(plan, nodeName),
     `${lastLibrary}/services/*.sh`,
+    `${nodePaths.lastHooks}/*`,
   ];
   const { answers } = await observe(
     cluster,
@@ -48,7 +52,7 @@ async function observeJoined(
   });
 }
 
-/** Lines for a plan: which running services the boot scripts of these nodes will restart. */
+/** Lines for a plan: what the boot scripts of these nodes change on their machines, and which services they restart. */
 export async function describeRestarts(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
@@ -56,15 +60,32 @@ export async function describeRestarts(
   const { plan: { definition }, assets: { manifest } } = cluster;
   const digestOf = (part: string): string | undefined =>
     manifest.files[sharedScriptPath(definition, `lib/${part}`)];
-  const restarts = (await observeJoined(cluster, nodes)).flatMap(([nodePlan, found]) =>
+  const joined = await observeJoined(cluster, nodes);
+  const changes = joined.flatMap(([nodePlan, found]) =>
+    (found ? hostChanges(definition, nodePlan, found) : []).map((text) => ({
+      text,
+      name: nodePlan.node.nodeName,
+    }))
+  );
+  const restarts = joined.flatMap(([nodePlan, found]) =>
     (found ? restartedUnits(definition, nodePlan, found, digestOf) : []).map((unit) => ({
       unit,
       name: nodePlan.node.nodeName,
     }))
   );
-  return [...Map.groupBy(restarts, ({ unit }) => unit)].map(([unit, all]) =>
-    describeRestart(unit, all.map(({ name }) => name))
-  );
+  const [[first] = [], ...later] = turnsOf(definition, joined);
+  return [
+    ...[...Map.groupBy(changes, ({ text }) => text)].map(([text, all]) =>
+      `${listNames(all.map(({ name }) => name), 5)}: ${text}`
+    ),
+    ...[...Map.groupBy(restarts, ({ unit }) => unit)].map(([unit, all]) =>
+      describeRestart(unit, all.map(({ name }) => name))
+    ),
+    ...linesIf([
+      changes.length > 0 && later.length > 0,
+      `${first} goes first; the others follow only if it keeps working`,
+    ]),
+  ];
 }
 
 /** One line for a plan. */
@@ -100,23 +121,33 @@ function restartedUnits(
 }
 
 /**
- * Finds the nodes with pods whose boot script will restart containerd.
+ * Finds the nodes with pods whose boot script will restart containerd, change the key `host`, or run a changed hook.
  * @returns their names in the order in which they run: one worker, each master, then a tenth of the others at a time
  */
-export async function orderContainerdRestarts(
+export async function orderRiskyRuns(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[][]> {
+  return turnsOf(cluster.plan.definition, await observeJoined(cluster, nodes));
+}
+
+function turnsOf(definition: ClusterDefinition, joined: readonly JoinedNode[]): string[][] {
+  const risky = joined.filter(([nodePlan, found]) =>
+    !found || restartsContainerd(nodePlan, found) ||
+    hostChanges(definition, nodePlan, found).length > 0
+  );
   const { master = [], worker = [] } = Object.groupBy(
-    (await observeJoined(cluster, nodes))
-      .filter(([nodePlan, found]) => !found || restartsContainerd(nodePlan, found))
-      .map(([{ node }]) => node),
+    risky.map(([{ node }]) => node),
     ({ role }) => role,
   );
-  const workers = namesOf(worker);
+  // Workers with other settings, such as those with a GPU, need a trial of their own.
+  const groups = [...Map.groupBy(worker, ({ host }) => JSON.stringify(host)).values()].map(namesOf);
   return [
-    ...[...workers.slice(0, 1), ...namesOf(master)].map((name) => [name]),
-    ...splitIntoBatches(workers.slice(1), Math.ceil(workers.length / 10) || 1),
+    ...[...groups.flatMap((names) => names.slice(0, 1)), ...namesOf(master)].map((name) => [name]),
+    ...splitIntoBatches(
+      groups.flatMap((names) => names.slice(1)),
+      Math.ceil(worker.length / 10) || 1,
+    ),
   ];
 }
 

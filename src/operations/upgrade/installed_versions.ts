@@ -7,6 +7,7 @@ import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { type EtcdTuning, etcdTuning } from "./etcd_tuning.ts";
 
 /** What the plan of an upgrade is made from. */
 export interface InstalledVersions {
@@ -37,6 +38,8 @@ export interface EtcdVersions {
   readonly running: string;
   /** Whether its configuration matches the definition. */
   readonly hasSettings: boolean;
+  /** undefined: the master did not answer. */
+  readonly tuning?: EtcdTuning | undefined;
 }
 
 /** The versions that all nodes should have. */
@@ -71,6 +74,7 @@ export function installedVersions(
           installed: facts?.etcdVersion ?? "",
           running: member?.status?.version ?? "",
           hasSettings: hasEtcdSettings(plan, nodeName, (path) => found?.files.get(path)?.sha256),
+          tuning: found && etcdTuning(plan.definition, node, found, member?.status?.dbSize ?? 0),
         },
         inCluster: listed.get(nodeName),
       };

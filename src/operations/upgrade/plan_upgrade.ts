@@ -68,8 +68,23 @@ export function isEmpty({ etcd, masters, workers }: UpgradePlan): boolean {
 function etcdChanges({ etcd }: NodeVersions, target: TargetVersions): string[] {
   if (etcd === undefined) return [];
   const from = [etcd.running, etcd.installed].find((version) => version !== target.etcd);
-  if (from !== undefined) return [`etcd ${from === "" ? "" : `${from} `}→ ${target.etcd}`];
-  return etcd.hasSettings ? [] : [`etcd ${target.etcd}: new settings`];
+  const tuned = etcd.hasSettings ? [] : [...etcd.tuning?.changes ?? []];
+  if (from !== undefined) {
+    return [`etcd ${from === "" ? "" : `${from} `}→ ${target.etcd}`, ...tuned];
+  }
+  return etcd.hasSettings || tuned.length > 0 ? tuned : [`etcd ${target.etcd}: new settings`];
+}
+
+/** Whether the plan changes nothing but the key `etcd`. That needs neither the workers nor new certificates. */
+export function onlyTunesEtcd(
+  plan: UpgradePlan,
+  { nodes }: InstalledVersions,
+  target: TargetVersions,
+): boolean {
+  return plan.etcd.length > 0 && isEmpty({ ...plan, etcd: [] }) &&
+    nodes.every(({ etcd }) =>
+      !etcd || etcd.tuning?.isAll && etcd.installed === target.etcd && etcd.running === target.etcd
+    );
 }
 
 function nodeChanges(
@@ -132,6 +147,7 @@ function checkVersions(
     checkKubeletSkew(inCluster?.version ?? "", target.kubernetes),
     checkSkippedMinor("etcd", etcd?.running ?? "", target.etcd),
     checkEtcdPatch(etcd?.running ?? "", target.etcd),
+    ...etcd?.tuning?.violations ?? [],
   ];
   return violations.flatMap((violation) =>
     violation === undefined ? [] : [`${node.nodeName}: ${violation}`]

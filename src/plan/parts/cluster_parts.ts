@@ -1,5 +1,5 @@
 import { allNodes } from "../../definition/cluster_definition.ts";
-import { coreDNSPatch } from "../node_settings.ts";
+import { coreDNSPatch, usesCoreDNS } from "../core_dns.ts";
 import type { NodePart } from "./node_part.ts";
 
 /** The steps that one master runs after all nodes are done, in their order. */
@@ -22,6 +22,7 @@ export const clusterParts: readonly NodePart[] = [
     does: "Waits until the cloud-controller-manager has initialized every node.",
     appliesTo: ({ hooks }) => hooks.cloudControllerManager !== undefined,
     step: { seconds: 300, wait: "wait_for_cloud" },
+    library: ["steps/dns"],
   },
   {
     name: "dns-rules",
@@ -33,6 +34,7 @@ export const clusterParts: readonly NodePart[] = [
   {
     name: "dns",
     does: "Spreads CoreDNS over several nodes, so that DNS survives the loss of one.",
+    appliesTo: usesCoreDNS,
     step: { seconds: 900, probe: "dns_is_spread", action: "spread_dns" },
     library: ["steps/dns"],
   },

@@ -3,10 +3,11 @@ import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster
 import { apiServerPort } from "../../definition/endpoint.ts";
 import { apiServerFiles } from "../api_server_files.ts";
 import { apiServerNames, certificateNames } from "../cluster_configuration.ts";
+import { coreDNSPatch, usesCoreDNS } from "../core_dns.ts";
 import { clientUrl, initialCluster } from "../etcd_environment.ts";
 import { initDocuments, usesKubeProxy } from "../kubeadm_documents.ts";
 import { nodePaths } from "../node_paths.ts";
-import { auditPolicy, coreDNSPatch, staticPodPatches } from "../node_settings.ts";
+import { auditPolicy, staticPodPatches } from "../node_settings.ts";
 import { etcdDownload } from "../package_sources.ts";
 import type { PlannedFile } from "../plan.ts";
 import { getRelease } from "../release_catalog.ts";
@@ -98,6 +99,7 @@ function controlPlaneValues(definition: ClusterDefinition): ValueGroup[] {
     etcd_sha256: new Map(Object.entries(sha256)),
     etcd_curl: curlOptions(definition, "etcdReleases"),
     uses_kube_proxy: yesOrNo(usesKubeProxy(definition)),
+    uses_coredns: yesOrNo(usesCoreDNS(definition)),
     spreads_dns: yesOrNo(coreDNSPatch(definition) !== undefined),
     has_cloud_provider: yesOrNo(definition.hooks.cloudProvider !== undefined),
   })];

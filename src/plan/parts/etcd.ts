@@ -1,4 +1,4 @@
-import { etcdEnvironment, etcdUnit } from "../etcd_environment.ts";
+import { etcdEnvironment, etcdMetricsPort, etcdUnit } from "../etcd_environment.ts";
 import { nodePaths } from "../node_paths.ts";
 import { type NodePart, plannedFile } from "./node_part.ts";
 
@@ -33,10 +33,14 @@ export const etcd: NodePart = {
     ...["etcd", "etcdctl", "etcdutl"].map((name) => `/usr/local/bin/${name}`),
   ],
   services: [{ name: "etcd" }],
-  ports: [
+  ports: (definition) => [
     { port: "tcp/2379", process: "etcd" },
     { port: "tcp/2380", process: "etcd" },
-    { port: "tcp/2381", process: "etcd" },
+    {
+      port: `tcp/${etcdMetricsPort}`,
+      process: "etcd",
+      isForNodes: definition.etcd?.metrics ?? false,
+    },
   ],
 };
 

@@ -5,9 +5,9 @@ export const preinstall: NodePart = {
   does: "Runs the preinstall hook every time, even if it ran before.",
   appliesTo: ({ hooks }) => hooks.preinstall !== undefined,
   step: { seconds: 900, hook: "preinstall_hook" },
-  library: (
-    { hooks: { preinstall: hook } },
-  ) => [hook?.source === "bundled" && `steps/${hook.reference}`],
+  library: ({ hooks: { preinstall: hook } }, { joinsItself }) => [
+    hook?.source === "bundled" ? `steps/${hook.reference}` : !joinsItself && "repair/hook_trial",
+  ],
   otherPaths: ({ hooks }) =>
     hooks.preinstall?.reference === "aws"
       ? ["/etc/hostname", "/etc/hosts", "/etc/cloud/cloud.cfg.d/"]
@@ -19,4 +19,5 @@ export const postinstall: NodePart = {
   does: "Runs the postinstall hook every time, even if it ran before.",
   appliesTo: ({ hooks }) => hooks.postinstall !== undefined,
   step: { seconds: 900, hook: "postinstall_hook" },
+  library: (_, { joinsItself }) => [!joinsItself && "repair/hook_trial"],
 };

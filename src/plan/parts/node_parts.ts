@@ -12,6 +12,7 @@ import { containerd, images } from "./containerd.ts";
 import { administrator, apiCertificate, controlPlane } from "./control_plane.ts";
 import { etcd, pki, quorum } from "./etcd.ts";
 import { postinstall, preinstall } from "./hooks.ts";
+import { hostSettings } from "./host_settings.ts";
 import { fileModes, identity, join, nodeCertificate, ownKubelet, ready } from "./kubelet.ts";
 import { haproxy, keepalived, knownMasters } from "./load_balancer.ts";
 import { mirrorClient, mirrorServer, oldPacks } from "./mirror.ts";
@@ -26,7 +27,7 @@ import { access, host, trust } from "./system.ts";
  * read these records, so none of them has to know a part by its name.
  */
 
-const runtime = [trust, packages, containerd, images, ownKubelet];
+const runtime = [trust, packages, hostSettings, containerd, images, ownKubelet];
 
 /** All parts that a node of each role can have, in the order of their steps. */
 export const partsByRole: Readonly<Record<NodeDefinition["role"], readonly NodePart[]>> = {

@@ -16,7 +16,7 @@ export const host: NodePart = {
     "steps/host",
     !keepsSwap(definition) && "steps/swap",
     // A new machine has no earlier definition, and clouds accept little user data.
-    !joinsItself && "repair/leftovers",
+    !joinsItself && "repair/leftovers steps/host_settings shared/saved_paths repair/host_trial",
   ],
   sharedFiles: (definition, { packageManager }) => [
     ...kernelSettings(definition),

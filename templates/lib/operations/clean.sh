@@ -184,6 +184,7 @@ files_are_gone() {
 
 remove_files() {
   local home
+  remove_host_settings
   cluster_files remove_file
   hakube_files | delete_paths
   hakube_state | delete_paths

@@ -3,6 +3,7 @@
 
 is_master || die "$hakube_operation is only for masters"
 
+use shared/saved_paths.sh
 use operations/parts/running.sh
 use operations/parts/restart.sh
 
@@ -28,8 +29,12 @@ upgrade_etcd() {
   if [ "$(installed_etcd)" != "$etcd_version" ]; then
     mkdir -p "$fetched_etcd"
     fetch_etcd "$fetched_etcd"
+    # A new version may have changed the data, so there is no way back.
+    restart_etcd put_etcd_in_place
+  else
+    etcd_files save_etcd_file
+    restart_etcd put_etcd_in_place put_old_files_back
   fi
-  restart_etcd put_etcd_in_place
   rm -rf "$fetched_etcd"
 }
 
@@ -38,3 +43,8 @@ put_etcd_in_place() {
   if [ -d "$fetched_etcd" ]; then install_etcd_from "$fetched_etcd"; fi
   etcd_files write
 }
+
+save_etcd_file() { save_path "$bundle/etcd-before" "$1"; }       # FILE MODE
+restore_etcd_file() { restore_path "$bundle/etcd-before" "$1"; } # FILE MODE
+
+put_old_files_back() { etcd_files restore_etcd_file; }

@@ -5,6 +5,7 @@
 use operations/parts/running.sh
 use operations/parts/restart.sh
 use operations/parts/cordon.sh
+use operations/parts/corefile.sh
 
 upgrade_node_steps() {
   if is_master && [ "$has_own_patches" = no ]; then # kubeadm would also list the patches
@@ -93,6 +94,7 @@ control_plane_is_current() {
 }
 
 upgrade_control_plane() {
+  if [ "$uses_coredns" = yes ]; then protect_corefile; fi
   upgrade_files write
   # While `hakube rotate ca` replaces the CA, ca.crt has several certificates. kubeadm would renew the API
   # server's certificate without those that old clients need.
@@ -119,7 +121,7 @@ upgrade_cluster() {
   local code
   for _ in 1 2 3; do
     code=0
-    run_kubeadm_upgrade apply --yes || code=$?
+    run_kubeadm_upgrade apply --yes --ignore-preflight-errors="$(ignored_dns_checks)" || code=$?
     if [ $code != $job_was_late ]; then break; fi
   done
   return $code
@@ -128,7 +130,7 @@ upgrade_cluster() {
 readonly job_was_late=75
 
 # If the new programs start too late, for example because the disk is slow, kubeadm returns to the old version.
-run_kubeadm_upgrade() { # apply|node [OPTION]
+run_kubeadm_upgrade() { # apply|node [OPTION...]
   kubeadm upgrade "$@" --config=/etc/hakube/kubeadm-upgrade.yaml 2>&1 |
     awk -v job_was_late=$job_was_late '{ print; fflush() } /did not change after/ { late = 1 } /ERROR CreateJob/ { job = 1 }
       END { if (job) exit job_was_late

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Part of the step host: removes what an earlier definition has installed, and this one no longer has. That can be
-# a proxy, CAs, mirrors, a pack, a load balancer, direct routes, snapshots or autoscaling.
+# a proxy, CAs, mirrors, a pack, a load balancer, direct routes, snapshots, autoscaling, or the key host.
 
 # Prints the files that hakube may have written, and that this script does not list.
 leftovers() {
@@ -8,7 +8,7 @@ leftovers() {
   listed=$'\n'$(listed_paths)$'\n'
   for file in /etc/apt/apt.conf.d/80hakube /etc/apt/auth.conf.d/hakube-*.conf /etc/hakube/mirrors/*.crt \
     "$trusted_cas"/hakube-*.crt /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
-    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
+    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{host.list,api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
     "${hakube_services[@]/#//etc/systemd/system/}"; do
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
@@ -29,6 +29,7 @@ remove_leftovers() {
   local files unit
   files=$(leftovers)
   if [ -z "$files" ]; then return 0; fi
+  if [[ $files == */host.list* ]]; then apply_host_settings; fi
   for unit in "${hakube_services[@]}"; do
     if [[ $files == */"$unit"* ]]; then remove_service "$unit"; fi
   done

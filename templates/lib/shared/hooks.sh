@@ -12,11 +12,19 @@ run_hook() {
     exit 2
   fi
   if [ -n "${check_only-}" ]; then return 0; fi
+  if [[ ${FUNCNAME[1]} == *install_hook ]] && declare -F try_hook >/dev/null; then
+    try_hook "${FUNCNAME[1]%_hook}" "$text"
+  else
+    run_hook_text "$text"
+  fi
+}
+
+run_hook_text() ( # TEXT
   if [ ${#through_proxy[@]} -gt 0 ]; then export "${through_proxy[@]:1}"; fi
   # A hook may use any name for its own variables, but bash cannot make a read-only one writable. So a new bash loads
   # this script with an alias that turns `readonly` off.
-  /bin/bash -O expand_aliases -c 'alias readonly="declare -g"; . "$0" eval_hook' "$script" <<<"$text"
-}
+  /bin/bash -O expand_aliases -c 'alias readonly="declare -g"; . "$0" eval_hook' "$script" <<<"$1"
+)
 
 eval_hook() {
   unalias readonly

@@ -25,6 +25,17 @@ watch_node() {
   echo "finished waiting for $1 to work for $2 seconds" >&2
 }
 
+runs_pods() {
+  [ -e /etc/kubernetes/kubelet.conf ] && systemctl is-active --quiet containerd && systemctl is-active --quiet kubelet
+}
+
+# Watches the node after a change that need not restart any program. The kubelet reports on it every 10 seconds.
+watch_machine() {
+  echo 'watching whether this node keeps working' >&2
+  sleep 15
+  watch_node containerd 15 && watch_node kubelet 12
+}
+
 # Before Kubernetes 1.35, a new kubelet takes pods for not ready until it has probed them, which it does after a random
 # part of their period. The watch waits for them, because the next node may have their other replicas. Pods whose probes
 # can take longer than this need not be ready.

@@ -59,7 +59,9 @@ initialize_cluster() {
   if [ "$uses_kube_proxy" = yes ]; then
     kubeadm init phase addon kube-proxy --config=/etc/hakube/kubeadm-init.yaml
   fi
-  kubeadm init phase addon coredns --config=/etc/hakube/kubeadm-init.yaml
+  if [ "$uses_coredns" = yes ]; then
+    kubeadm init phase addon coredns --config=/etc/hakube/kubeadm-init.yaml
+  fi
   if [ "$spreads_dns" = yes ]; then
     kubectl_admin --namespace=kube-system patch deployment coredns --patch-file=/etc/hakube/coredns-patch.yaml
   fi

@@ -10,6 +10,7 @@ import {
   kubernetesDependencies,
   kubernetesPackages,
 } from "../../../plan/sources/packages.ts";
+import { listNames } from "../../../text.ts";
 
 /** The kinds of changes, in the order in which they are shown. */
 export const changeKinds = ["packages", "services", "ports", "kernel", "files"] as const;
@@ -28,7 +29,7 @@ export function machineChanges(definition: ClusterDefinition, nodePlan: NodePlan
     .map((path) => basename(path, ".service"));
   return {
     packages: packages(definition, node),
-    services: [...new Set([...services, ...units])],
+    services: [...new Set([...services, ...units, ...node.host?.services ?? []])],
     ports: [
       ...listOf("ports", definition, node).map(({ port, process }) =>
         `${port} ${process || "pod network"}`
@@ -57,10 +58,12 @@ function kernelSettings(definition: ClusterDefinition, { files }: NodePlan): str
     files.filter(({ path }) => paths.includes(path))
       .flatMap(({ content }) => content.match(/^[^#\n].*/gm) ?? []);
   return [
-    ...linesOf(nodePaths.kernelModules).map((name) => `module ${name}`),
+    ...linesOf(nodePaths.kernelModules, nodePaths.hostModules).map((name) => `module ${name}`),
     ...keepsSwap(definition) ? [] : ["swap off"],
     ...definition.loadBalancer.type === "local" ? ["nftables rules while a master is down"] : [],
-    ...linesOf(nodePaths.sysctls, nodePaths.limits).map((line) => line.replaceAll(/^-| /g, "")),
+    ...linesOf(nodePaths.sysctls, nodePaths.limits, nodePaths.hostSysctls).map((line) =>
+      line.replace(/^-/, "").replace(" = ", "=")
+    ),
   ];
 }
 
@@ -76,8 +79,18 @@ export function changeRows(definition: ClusterDefinition, nodes: readonly NodePl
   const isMixed = new Set(nodes.map(({ node }) => node.packageManager)).size > 1;
   const labelOf = ({ node }: NodePlan): string =>
     `${node.role}s${isMixed ? ` with ${node.packageManager}` : ""}`;
-  const groups = [...new Map(nodes.map((one) => [labelOf(one), one]))]
-    .map(([label, one]) => ({ label, changes: machineChanges(definition, one) }));
+  const kinds = Map.groupBy(nodes, labelOf);
+  const groups = [
+    ...Map.groupBy(nodes, (one) => JSON.stringify([labelOf(one), one.node.host])).values(),
+  ]
+    .flatMap((same) =>
+      same.slice(-1).map((one) => ({
+        label: same.length === kinds.get(labelOf(one))?.length
+          ? labelOf(one)
+          : listNames(same.map(({ node }) => node.nodeName), 3),
+        changes: machineChanges(definition, one),
+      }))
+    );
   return changeKinds.map((kind) => {
     const isCommon = (item: string): boolean =>
       groups.every(({ changes }) => changes[kind].includes(item));

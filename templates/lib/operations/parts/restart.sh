@@ -35,24 +35,34 @@ has_new_process() { # PROGRAM PID
 
 process_has_exited() { ! kill -s 0 "$1" 2>/dev/null; } # PID
 
-# restart_etcd FUNCTION: restarts this node's member and calls the function while the restart is permitted
-# (`true` for nothing). The lock is held through other members, because this one goes down.
+# restart_etcd FUNCTION [UNDO]: restarts this node's member and calls the function while the restart is permitted
+# (`true` for nothing). If the member does not return, UNDO puts its old files back. The lock is held through other
+# members, because this one goes down.
 restart_etcd() {
   if [ -n "$other_endpoints" ]; then
-    with_etcd_lock "$other_endpoints" restart_member "$1"
+    with_etcd_lock "$other_endpoints" restart_member "$@"
   else
-    restart_member "$1"
+    restart_member "$@"
   fi
 }
 
 # Called while holding the lock.
-restart_member() { # FUNCTION
+restart_member() { # FUNCTION [UNDO]
   require_quorum restart "$peer_url" "${other_endpoints:-$etcd_endpoint}"
   stop_api_server
   "$1"
-  systemctl daemon-reload
-  systemctl restart etcd # returns when etcd has quorum
-  wait_for 60 'the etcd member on this machine' members_are_healthy "$etcd_endpoint"
+  if start_member_again; then return 0; fi
+  journalctl --unit=etcd --lines=5 --output=cat >&2 || true
+  [ -n "${2-}" ] || die 'etcd did not return after its restart'
+  "$2"
+  start_member_again || die 'etcd did not return, neither with its new settings nor with the old ones'
+  die 'etcd did not return with its new settings, so it has the old ones again'
+}
+
+# systemctl returns when etcd has quorum.
+start_member_again() {
+  systemctl daemon-reload && timeout 300 systemctl restart etcd &&
+    wait_for 60 'the etcd member on this machine' members_are_healthy "$etcd_endpoint"
 }
 
 # Without its etcd, the API server would return errors until the load balancer notices. So it is stopped

@@ -7,11 +7,12 @@ in_effect() { # [--node-only] PATTERN...
     shift
   elif [ -e /etc/kubernetes/admin.conf ]; then
     on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
-      -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys)
+      -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys
+      -- etcd cat /etc/etcd/etcd.env)
   fi
   answer units unit_states "$@" -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
     -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
-    -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services "${on_master[@]}"
+    -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services -- host host_entries "${on_master[@]}"
 }
 
 # Asks about the units of packages, and those among these files. One that does not exist would take systemd just as long.
@@ -51,6 +52,9 @@ wrong_sysctls() {
     if [ "$value" != "$wanted" ]; then echo "$key $value"; fi
   done </etc/sysctl.d/90-hakube.conf
 }
+
+# Prints the state of each package, module, kernel setting and service of the key host.
+host_entries() { if [ -e /etc/hakube/host.list ]; then bash /var/lib/hakube/script.sh host_state; fi; }
 
 # Prints the command line of each program, after the character 0x1e. Other pods may run the same programs, but not in
 # the network of this machine.

@@ -1,0 +1,68 @@
+import { sortKeys } from "../json.ts";
+import type { DefinitionFacts } from "./definition_facts.ts";
+import { hostFileSchema, type HostInput } from "./keys/host_keys.ts";
+import { defaultsOf } from "./keys/key.ts";
+
+/** What `host` asks of one machine. */
+export interface HostSettings {
+  readonly packages: readonly string[];
+  /** Without `.service`, in the order in which they start. */
+  readonly services: readonly string[];
+  readonly modules: readonly string[];
+  readonly sysctl: Readonly<Record<string, string | number>>;
+  /** Sorted by path. */
+  readonly files: readonly HostFile[];
+}
+
+export interface HostFile {
+  readonly path: string;
+  /** The user's file, as written in the definition. */
+  readonly reference: string;
+  /** Is empty, or ends with a line feed. */
+  readonly text: string;
+  readonly mode: `0${number}`;
+  readonly restart: string | undefined;
+}
+
+/** Merges `host` of the cluster and of a node. The result has no key if they ask for nothing. */
+export function completeHost(
+  { fileText }: Pick<DefinitionFacts, "fileText">,
+  shared: HostInput = {},
+  own: HostInput = {},
+): { readonly host?: HostSettings } {
+  const both = (
+    key: "packages" | "services" | "modules",
+  ): string[] => [...shared[key] ?? [], ...own[key] ?? []];
+  const host: HostSettings = {
+    packages: [...new Set(both("packages"))],
+    services: [...new Set(both("services").map(shortUnitName))],
+    // The kernel makes no difference between the two characters.
+    modules: [...new Set(both("modules").map((name) => name.replaceAll("-", "_")))],
+    sysctl: sortKeys({ ...shared.sysctl, ...own.sysctl }),
+    files: Object.entries(sortKeys({ ...shared.files, ...own.files })).map(([path, written]) => {
+      const { source, mode, restart } = typeof written === "string" ? { source: written } : written;
+      return {
+        path,
+        reference: source,
+        // Git may change line ends, and most programs on a node do not accept those of Windows.
+        text: (fileText(source) ?? "").replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n"),
+        mode: mode ?? defaultsOf(hostFileSchema).mode,
+        restart: restart
+          ? shortUnitName(restart)
+          : isForContainerd(path)
+          ? "containerd"
+          : undefined,
+      };
+    }),
+  };
+  return Object.values(host).some((part) => Object.keys(part).length > 0) ? { host } : {};
+}
+
+/** Leaves out `.service`, which systemd adds by itself. */
+export function shortUnitName(unit: string): string {
+  return unit.replace(/\.service$/, "");
+}
+
+function isForContainerd(path: string): boolean {
+  return /^\/etc\/(?:containerd\/conf|systemd\/system\/containerd\.service)\.d\//.test(path);
+}

@@ -1,0 +1,49 @@
+import { z } from "zod";
+import { text } from "../text_formats.ts";
+import { object, optional, required } from "./key.ts";
+
+/** The long form of an entry in `host.files`. */
+export const hostFileSchema = object({
+  source: required(text("key-path"), {
+    meaning: "Your file, relative to the definition.",
+    example: "./multipath.conf",
+  }),
+  mode: optional(z.enum(["0644", "0600", "0440", "0755", "0700"]), {
+    meaning: "Permissions of the file, which belongs to root.",
+    default: "0644",
+    example: "0755",
+  }),
+  restart: optional(text("unit"), {
+    meaning: "A service that restarts when the file changes, if it runs.",
+    otherwise: "`containerd` for its own files, otherwise none",
+    example: "multipathd",
+  }),
+});
+
+/** The keys of `host`, for the cluster and for one node. */
+export const hostSchema = object({
+  packages: optional(z.array(text("package")).max(50), {
+    meaning: "Packages of the distribution. One that you remove from the list stays installed.",
+    example: ["open-iscsi", "nfs-common"],
+  }),
+  services: optional(z.array(text("unit")).max(50), {
+    meaning: "systemd units that have to run, also after a boot.",
+    example: ["iscsid"],
+  }),
+  modules: optional(z.array(text("module")).max(50), {
+    meaning: "Kernel modules that have to be loaded, also after a boot.",
+    example: ["iscsi_tcp"],
+  }),
+  sysctl: optional(z.record(text("sysctl"), z.union([text("sysctl-value"), z.int()])), {
+    meaning: "Kernel settings. One that you remove gets the value that it had before.",
+    example: { "vm.max_map_count": 262144 },
+  }),
+  files: optional(z.record(text("path"), z.union([text("key-path"), hostFileSchema])), {
+    meaning: "Text files, by their path on the node. They become part of the boot scripts, so " +
+      "they must not contain secrets.",
+    example: { "/etc/multipath.conf": "./multipath.conf" },
+  }),
+});
+
+/** `host` as written, after the schema has accepted it. */
+export type HostInput = z.infer<typeof hostSchema>;

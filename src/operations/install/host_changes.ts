@@ -1,0 +1,70 @@
+import { sha256 } from "../../assets/digest.ts";
+import { findEntry } from "../../cluster/compare/compare_host.ts";
+import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { nodePaths } from "../../plan/node_paths.ts";
+import { hostEntries, type HostEntry } from "../../plan/parts/host_settings.ts";
+import type { NodePlan } from "../../plan/plan.ts";
+
+/** Describes what the key `host` and the hooks will change on a node that has joined. One node tries these first. */
+export function hostChanges(
+  definition: ClusterDefinition,
+  { node: { host } }: NodePlan,
+  found: NodeInEffect,
+): string[] {
+  const wanted = hostEntries(host);
+  const isDone = (entry: HostEntry): boolean => {
+    const last = findEntry(found.host, entry);
+    const file = host?.files.find(({ path }) => path === entry.name);
+    if (file === undefined) return last?.value === entry.value;
+    const { sha256: digest, mode } = found.files.get(file.path) ?? {};
+    return last !== undefined && digest === sha256(file.text) && mode === file.mode;
+  };
+  return [
+    ...wanted.filter((entry) => !isDone(entry)).map(describeNew),
+    ...found.host.filter((entry) => !findEntry(wanted, entry)).map((entry) =>
+      describeDropped(entry, found.host, wanted)
+    ),
+    ...changedHooks(definition, found).map((kind) => `tries the changed hook ${kind}`),
+  ];
+}
+
+function describeNew({ kind, name, value }: HostEntry): string {
+  return {
+    package: `installs the package ${name}`,
+    file: `writes ${name}${value && `, and restarts ${value}`}`,
+    module: `loads the module ${name}`,
+    sysctl: `sets ${name} to ${value}`,
+    service: `starts the service ${name}`,
+  }[kind];
+}
+
+function describeDropped(
+  { kind, name, value }: HostEntry,
+  last: readonly HostEntry[],
+  wanted: readonly HostEntry[],
+): string {
+  const isUnit = (entry: HostEntry): boolean =>
+    entry.name.replace(/\.service$/, "") === `/etc/systemd/system/${name}`;
+  return {
+    package: `the package ${name} is no longer listed, but stays installed`,
+    file: `removes ${name}, or puts back the file that it replaced${
+      value && `, and restarts ${value}`
+    }`,
+    module: `the module ${name} is no longer listed, but stays loaded until the next boot`,
+    sysctl: `sets ${name} back to the value that it had before`,
+    service: last.some(isUnit) && !wanted.some(isUnit)
+      ? `turns off the service ${name}`
+      : `the service ${name} is no longer listed, but keeps running`,
+  }[kind];
+}
+
+/** bash keeps the text of a hook with exactly one line feed at its end. */
+function changedHooks({ hooks }: ClusterDefinition, { files }: NodeInEffect): string[] {
+  return (["preinstall", "postinstall"] as const).filter((kind) => {
+    const hook = hooks[kind];
+    return hook?.source === "file" &&
+      files.get(`${nodePaths.lastHooks}/${kind}`)?.sha256 !==
+        sha256(hook.text.replace(/(?<!\n)\n*$/, "\n"));
+  });
+}

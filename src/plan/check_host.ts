@@ -1,0 +1,168 @@
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
+import { errorAt, errorAtKey, type Finding } from "../definition/finding.ts";
+import { type HostFile, shortUnitName } from "../definition/host_settings.ts";
+import { quote } from "../text.ts";
+import { containerdImportProblem } from "./containerd_imports.ts";
+import { usesKubeProxy } from "./kubeadm_documents.ts";
+import { nodePaths } from "./node_paths.ts";
+import { hostSettings } from "./parts/host_settings.ts";
+import { listOf, writtenPaths } from "./parts/node_parts.ts";
+import type { NodePlan } from "./plan.ts";
+import { planCluster } from "./plan_cluster.ts";
+
+/** Finds entries of `host` that belong to hakube. The two would undo each other in every run. */
+export function checkHost(definition: ClusterDefinition): Finding[] {
+  const hosts = draftHosts(definition.input);
+  if (hosts.length === 0) return [];
+  const { nodes } = planCluster(definition);
+  return hosts.flatMap((located) => {
+    const [role, index] = located.path;
+    const position = Number(index) + (role === "workers" ? definition.masters.length : 0);
+    const affected = role === "host" ? nodes : nodes.slice(position, position + 1);
+    return [
+      ...checkPackages(located),
+      ...checkServices(located, definition, affected),
+      ...checkSysctls(located, definition, affected),
+      ...checkFiles(located, definition, affected),
+    ];
+  });
+}
+
+const rule = "reserved-on-host";
+
+/** A pattern, and the reason or what to do instead. */
+type Reserved = readonly (readonly [RegExp, string])[];
+
+function hintFor(name: string, reserved: Reserved): string | undefined {
+  return reserved.find(([pattern]) => pattern.test(name))?.[1];
+}
+
+const reservedPackages: Reserved = [
+  [
+    /^(?:kube(?:let|adm|ctl)|kubernetes-(?:cni|client)|cri-tools)$/,
+    "it comes with kubernetesVersion",
+  ],
+  [
+    /^(?:containerd(?:\.io)?|runc|docker(?:\.io|-ce)|cri-o)$/,
+    "hakube installs containerd.io, with containerdVersion",
+  ],
+  [/^etcd(?:-server)?$/, "hakube installs etcd itself, with etcdVersion"],
+];
+
+function checkPackages({ path, host }: LocatedHost): Finding[] {
+  return (host.packages ?? []).flatMap((name = "", index) => {
+    const hint = hintFor(name, reservedPackages);
+    const message = `host cannot install the package ${quote(name)}`;
+    return hint ? [errorAt([...path, "packages", index], rule, message, hint)] : [];
+  });
+}
+
+function checkServices(
+  { path, host }: LocatedHost,
+  definition: ClusterDefinition,
+  nodes: readonly NodePlan[],
+): Finding[] {
+  const planned = new Set(
+    nodes.flatMap(({ node }) => listOf("services", definition, node)).map(({ name }) => name),
+  );
+  const isHakubes = (unit: string): boolean => unit.startsWith("hakube-") || planned.has(unit);
+  const started = (host.services ?? []).flatMap((unit = "", index) =>
+    isHakubes(shortUnitName(unit))
+      ? [
+        errorAt(
+          [...path, "services", index],
+          rule,
+          `hakube manages the service ${quote(unit)} itself`,
+          "remove it",
+        ),
+      ]
+      : []
+  );
+  const restarted = Object.entries(host.files ?? {}).flatMap(([target, file]) => {
+    const unit = shortUnitName(typeof file === "object" ? file.restart ?? "" : "");
+    // systemd would also restart all that depends on a mount or a target, and that can be etcd.
+    const isHarmful = isHakubes(unit) && unit !== "containerd" || /\.(?:mount|target)$/.test(unit);
+    const message = `a file cannot restart ${quote(unit)}`;
+    const hint = "remove this key, and after hakube apply run: hakube reboot DEFINITION";
+    return isHarmful ? [errorAt([...path, "files", target, "restart"], rule, message, hint)] : [];
+  });
+  return [...started, ...restarted];
+}
+
+function checkSysctls(
+  { path, host }: LocatedHost,
+  definition: ClusterDefinition,
+  [first]: readonly NodePlan[],
+): Finding[] {
+  const needed = first?.files.find((file) => file.path === nodePaths.sysctls)?.content ?? "";
+  // The last one is another name for `net.ipv4.ip_forward`.
+  const names = [...needed.match(/(?<=^-?)\w\S+(?= =)/gm) ?? [], "net.ipv4.conf.all.forwarding"];
+  const ofKubeProxy = /\.nf_conntrack_(?:max|tcp_timeout_(?:established|close_wait))$/;
+  return Object.keys(host.sysctl ?? {}).flatMap((name) => {
+    const report = (
+      message: string,
+      hint: string,
+    ): Finding[] => [errorAtKey([...path, "sysctl", name], rule, message, hint)];
+    if (names.includes(name)) {
+      return report(`hakube sets ${name}, because Kubernetes needs it`, "remove it");
+    }
+    if (!ofKubeProxy.test(name) || !usesKubeProxy(definition)) return [];
+    return report(`kube-proxy sets ${name}`, "use conntrack in kubeadm.kubeProxyConfiguration");
+  });
+}
+
+const reservedPaths: Reserved = [
+  [/^\/etc\/containerd\/config\.toml$/, "add a file to /etc/containerd/conf.d"],
+  [/^\/etc\/sysctl\.|^\/proc\/sys\//, "use host.sysctl"],
+  [/^\/etc\/fstab$/, "write a mount unit for systemd, and list it in host.services"],
+  [/^\/etc\/etcd\/|\/etcd\.service/, "use the key etcd"],
+  [/^\/etc\/(?:default|sysconfig)\/kubelet$|\/kubelet\.service/, "use kubeletConfiguration"],
+  [/^\/(?:proc|sys|dev|run|tmp|var\/run)\//, "a file in this directory does not survive a boot"],
+  [/^\/etc\/(?:passwd|group|g?shadow|sudoers)$|\/authorized_keys$/, "hakube could lose its login"],
+  [
+    /bin\/(?:kube(?:let|adm|ctl)|containerd|ctr|runc)$|\/containerd\.service$/,
+    "hakube installs this file",
+  ],
+  [/hakube/, 'names with "hakube" belong to hakube'],
+];
+
+function checkFiles(
+  { path, host }: LocatedHost,
+  definition: ClusterDefinition,
+  nodes: readonly NodePlan[],
+): Finding[] {
+  const written = [
+    ...new Set(nodes.flatMap((plan) =>
+      writtenPaths(definition, {
+        ...plan,
+        files: plan.files.filter(({ step }) => step !== hostSettings.name),
+      })
+    )),
+  ];
+  const files = nodes.flatMap(({ node }) => node.host?.files ?? []);
+  return Object.entries(host.files ?? {}).flatMap(([target, entry]) => {
+    const place = [...path, "files", target];
+    const hint = hintFor(target, reservedPaths) ?? overlap(target, written, files);
+    if (hint !== undefined) return [errorAtKey(place, rule, `host cannot write ${target}`, hint)];
+    const source = typeof entry === "object" ? entry.source : entry;
+    const file = files.find((one) => one.path === target && one.reference === source);
+    const problem = file && containerdImportProblem(target, file.text);
+    return problem ? [errorAt(place, "host-file", `${quote(file.reference)} ${problem}`)] : [];
+  });
+}
+
+function overlap(
+  target: string,
+  written: readonly string[],
+  files: readonly HostFile[],
+): string | undefined {
+  const owner = written.find((path) =>
+    path === target || target.startsWith(path.replace(/\/?$/, "/"))
+  );
+  if (owner !== undefined) return `hakube manages ${owner}`;
+  const inside = [...written, ...files.map(({ path }) => path)].find((path) =>
+    path.startsWith(`${target}/`)
+  );
+  return inside && `it is a directory, which contains ${inside}`;
+}

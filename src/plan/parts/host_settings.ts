@@ -1,0 +1,69 @@
+import type { HostSettings } from "../../definition/host_settings.ts";
+import { nodePaths } from "../node_paths.ts";
+import type { PlannedFile } from "../plan.ts";
+import { type NodePart, plannedFile } from "./node_part.ts";
+
+export const hostSettings: NodePart = {
+  name: "host-settings",
+  does: "Gives the machine the packages, files, kernel modules, sysctls and services of the key " +
+    "host. If a node that has joined does not work afterwards, it undoes the change.",
+  decides: "In a running cluster, hakube lets one node try a change before the others get it.",
+  appliesTo: (_, { host }) => host !== undefined,
+  step: { seconds: 1800, probe: "host_has_settings", action: "apply_host_settings" },
+  // The node puts back the files that it had before.
+  keepsFilesAtReset: true,
+  library: ["steps/host_settings shared/saved_paths"],
+  files: (_, { host }) => host ? hostFiles(host) : [],
+  packages: (_, { host }) => host?.packages ?? [],
+};
+
+/** One line of the list that a node follows, and that `status` compares it with. */
+export interface HostEntry {
+  readonly kind: "package" | "file" | "module" | "sysctl" | "service";
+  readonly name: string;
+  /** Its state, as `entry_state` in the library prints it. For a file, the service that it restarts. */
+  readonly value: string;
+}
+
+/** Lists what a node has to have. */
+export function hostEntries(host: HostSettings | undefined): HostEntry[] {
+  if (host === undefined) return [];
+  const entry = (kind: HostEntry["kind"], name: string, value = ""): HostEntry => ({
+    kind,
+    name,
+    value,
+  });
+  return [
+    ...host.packages.map((name) => entry("package", name, "installed")),
+    ...host.files.map(({ path, restart }) => entry("file", path, restart)),
+    ...host.modules.map((name) => entry("module", name, "loaded")),
+    ...Object.entries(host.sysctl).map(([name, value]) => entry("sysctl", name, `${value}`)),
+    ...host.services.map((name) => entry("service", name, "active and enabled")),
+  ];
+}
+
+function hostFiles(host: HostSettings): PlannedFile[] {
+  const step = hostSettings.name;
+  const list = (path: string, lines: readonly string[]): PlannedFile[] =>
+    lines.length === 0
+      ? []
+      : [plannedFile(step, path, ["# Written by hakube.", ...lines, ""].join("\n"))];
+  return [
+    ...list(
+      nodePaths.hostList,
+      hostEntries(host).map(({ kind, name, value }) => `${kind} ${name} ${value}`.trim()),
+    ),
+    ...list(nodePaths.hostModules, host.modules),
+    ...list(
+      nodePaths.hostSysctls,
+      Object.entries(host.sysctl).map((setting) => setting.join(" = ")),
+    ),
+    ...host.files.map(({ path, mode, text, reference }) => ({
+      step,
+      path,
+      mode,
+      content: text,
+      reference,
+    })),
+  ];
+}

@@ -1,0 +1,207 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# host-settings: the packages, files, kernel modules, sysctls and services of the key `host`
+#
+# The node's script has them as the text of $host_list, one per line: KIND NAME STATE. That file is written last, so it
+# says what the last successful run has set. $originals has what the machine had before hakube changed it.
+
+readonly host_list=/etc/hakube/host.list originals=/var/lib/hakube/originals
+
+host_has_settings() {
+  local path unit
+  host_settings_files file_matches
+  assert_entries_are_in_effect
+  [ -z "$(dropped_paths)" ] || die "no longer in the definition: $(dropped_paths)"
+  while read -r path unit; do
+    if needs_restart "$unit" "$path"; then die "$unit has not loaded $path since it changed"; fi
+  done < <(wanted_entries file)
+}
+
+apply_host_settings() {
+  if declare -F try_host_change >/dev/null; then try_host_change; else change_host; fi
+  keep_host_change
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# What the node should have, and what it has
+
+wanted_text() { wanted_path=$1 if_listed host_settings_files print_if_wanted; } # FILE
+print_if_wanted() { if [ "$1" = "$wanted_path" ]; then cat; fi; }               # FILE MODE
+
+wanted_entries() { wanted_text $host_list | sed -n "s/^$1 //p"; }               # KIND
+last_entries() { if [ -f $host_list ]; then sed -n "s/^$1 //p" $host_list; fi; } # KIND
+only_names() { cut --delimiter=' ' --fields=1; }
+
+wanted_paths() {
+  local name
+  if_listed host_settings_files print_file_path
+  for name in $(wanted_entries sysctl | only_names); do sysctl_path "$name"; done
+}
+
+dropped_paths() { comm -23 <(saved_paths $originals | sort) <(wanted_paths | sort); }
+
+sysctl_path() { echo "/proc/sys/$(tr ./ /. <<<"$1")"; } # NAME
+
+entry_state() { # KIND NAME
+  case $1 in
+    package) if [ -n "$(installed_version "$2")" ]; then echo installed; else echo 'not installed'; fi ;;
+    module) if module_is_loaded "$2"; then echo loaded; else echo 'not loaded'; fi ;;
+    sysctl) if [ -f "$(sysctl_path "$2")" ]; then awk '{ $1 = $1; print }' "$(sysctl_path "$2")"; else echo missing; fi ;;
+    service)
+      case $(systemctl is-enabled "$2" 2>/dev/null) in
+        '' | not-found) echo missing ;;
+        disabled | masked* | *-runtime) echo "$(systemctl is-active "$2") and disabled" ;;
+        *) echo "$(systemctl is-active "$2") and enabled" ;;
+      esac
+      ;;
+  esac
+}
+
+# A module that is part of the kernel may have no directory. With --first-time, modprobe fails for such a module.
+module_is_loaded() { # NAME
+  [ -d "/sys/module/$1" ] || { modprobe --dry-run --quiet "$1" && ! modprobe --dry-run --quiet --first-time "$1"; }
+}
+
+assert_entries_are_in_effect() {
+  local kind name state found
+  for kind in package module sysctl service; do
+    while read -r name state; do
+      found=$(entry_state $kind "$name")
+      [ "$found" = "$state" ] || die "the $kind $name is $found, but should be $state"
+    done < <(wanted_entries $kind)
+  done
+}
+
+# `hakube status` calls this. It prints the list of the last run, with the present states.
+host_state() {
+  local kind name value
+  while read -r kind name value; do
+    if [ "$kind" != file ]; then value=$(entry_state "$kind" "$name"); fi
+    if [ "$kind" != '#' ]; then echo "$kind $name $value"; fi
+  done <$host_list
+}
+
+needs_restart() { # UNIT FILE
+  [ -n "$1" ] && systemctl is-active --quiet "$1" && ! (has_loaded "$1" "$2" 2>/dev/null)
+}
+
+# ---------------------------------------------------------------------------------------------------------
+# Changing the machine
+
+# What this run has changed, for an undo: the old files and settings, and the services that have to read them again.
+readonly before_run=$bundle/host-before changed_units=$bundle/host-units
+
+change_host() {
+  local name value packages
+  : >"$changed_units"
+  for name in $(dropped_paths); do drop_path "$name"; done
+  if_listed host_settings_files write_package_source
+  mapfile -t packages < <(wanted_entries package | only_names)
+  install_from_distribution "${packages[@]}"
+  if_listed host_settings_files write_user_file
+  for name in $(wanted_entries module | only_names); do module_is_loaded "$name" || modprobe "$name"; done
+  while read -r name value; do set_sysctl "$name" "$value"; done < <(wanted_entries sysctl)
+  restart_changed_units
+  for name in $(wanted_entries service | only_names); do start_host_service "$name"; done
+  assert_entries_are_in_effect
+}
+
+# The files that set modules and sysctls at each boot come last. Until then, a reboot undoes a harmful setting.
+keep_host_change() {
+  local path
+  if_listed host_settings_files write_hakube_file
+  for path in $(dropped_paths); do
+    restore_path $originals "$path"
+    forget_path $originals "$path"
+  done
+}
+
+# Sources have to be there before the packages. Other files come after them, because they may replace a package's file.
+write_package_source() { # FILE MODE
+  if [[ $1 =~ ^/etc/(apt|yum\.repos\.d|pki/rpm-gpg)/|^/usr/share/keyrings/ ]]; then write_user_file "$@"; fi
+}
+
+write_user_file() { # FILE MODE
+  local unit
+  if [[ $1 == *hakube* ]]; then return 0; fi
+  [ ! -d "$1" ] || die "$1 is a directory"
+  unit=$(wanted_entries file | unit_of "$1")
+  save_path $originals "$1"
+  if ! (wanted_text "$1" | file_matches "$@") 2>/dev/null || needs_restart "$unit" "$1"; then
+    save_path "$before_run" "$1"
+    echo "$unit" >>"$changed_units"
+    write "$@"
+  fi
+}
+
+write_hakube_file() { # FILE MODE
+  if [[ $1 != *hakube* ]]; then return 0; fi
+  save_path $originals "$1"
+  write "$@"
+}
+
+unit_of() { awk -v path="$1" '$1 == path { print $2 }'; } # FILE
+
+drop_path() { # PATH
+  if [[ $1 == *hakube* ]]; then return 0; fi
+  save_path "$before_run" "$1"
+  last_entries file | unit_of "$1" >>"$changed_units"
+  disable_unit_in "$1"
+  restore_path $originals "$1"
+}
+
+# A service from `host` cannot stay without its file. A disk stays mounted until the next boot, because it may be in use.
+disable_unit_in() { # FILE
+  local unit=${1#/etc/systemd/system/}
+  if [ ! -f "$1" ] || ! grep --quiet --fixed-strings --line-regexp "${unit%.service}" <(last_entries service | only_names); then
+    return 0
+  fi
+  systemctl disable --quiet "$unit"
+  if [[ $unit != *.mount ]]; then systemctl stop "$unit"; fi
+}
+
+set_sysctl() { # NAME VALUE
+  local path
+  path=$(sysctl_path "$1")
+  [ -f "$path" ] || die "this kernel has no setting $1; if a module adds it, list that in host.modules"
+  save_path $originals "$path"
+  if [ "$(entry_state sysctl "$1")" = "$2" ]; then return 0; fi
+  save_path "$before_run" "$path"
+  printf '%s\n' "$2" >"$path" || die "the kernel does not accept $2 for $1"
+}
+
+restart_changed_units() {
+  local unit
+  systemctl daemon-reload
+  while read -r unit; do
+    if [ -n "$unit" ] && systemctl is-active --quiet "$unit"; then
+      echo "$unit" >>"$changed_units.restarted"
+      control_unit restart "$unit"
+    fi
+  done < <(sort --unique "$changed_units")
+}
+
+start_host_service() { # UNIT
+  local had_data=no
+  case $(entry_state service "$1") in
+    missing) die "this machine has no service $1; add its package to host.packages" ;;
+    *disabled) systemctl unmask --quiet "$1" && systemctl enable --quiet "$1" ;;
+  esac
+  if [ -d /var/lib/etcd/member ]; then had_data=yes; fi
+  control_unit start "$1"
+  # hakube has decided how etcd starts before it could see this disk.
+  if [ $had_data = no ] && [ -d /var/lib/etcd/member ]; then die "$1 has data of etcd; run hakube again, so that it checks them"; fi
+}
+
+control_unit() { # start|restart UNIT
+  if timeout 180 systemctl "$@"; then return 0; fi
+  journalctl --unit="$2" --lines=5 --output=cat >&2 || true
+  die "$2 does not $1"
+}
+
+# For `hakube reset`. Packages stay, and so do their services.
+remove_host_settings() {
+  local path
+  for path in $(saved_paths $originals); do disable_unit_in "$path"; done
+  for path in $(saved_paths $originals); do restore_path $originals "$path"; done
+  rm -rf $originals
+}
