@@ -18,6 +18,23 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
     accepts: ["https://a.example/charts/", "oci://a.example:5000/team/charts"],
     rejects: ["stable", "oci://a.example/shop:1.0.0", "oci://team/charts", "https://a.example?b"],
   },
+  "package": { accepts: ["open-iscsi", "g++"], rejects: ["curl-", "-y", "a=1", "a b", "lib*"] },
+  "unit": {
+    accepts: ["iscsid", "wg-quick@wg0", "a.mount"],
+    rejects: ["--now", "a@.service", "a*"],
+  },
+  "module": { accepts: ["iscsi_tcp", "dm-crypt"], rejects: ["-r", "a b=1", "a.ko"] },
+  "sysctl": {
+    accepts: ["vm.swappiness", "net.ipv4.conf.eth0/7.rp_filter"],
+    rejects: ["vm", "net.//.a", "net.*.a"],
+  },
+  "sysctl-value": { accepts: ["1", "4096 87380", "|/bin/false"], rejects: ["", "1  2", "$(a)"] },
+  "path": {
+    accepts: ["/etc/a.conf", "/root/.vimrc"],
+    rejects: ["/etc", "etc/a", "/etc/../a", "/etc//a", "/etc/a%b", "/etc/*"],
+  },
+  "size": { accepts: ["8Gi", "512Mi"], rejects: ["8G", "0Gi", "1.5Gi"] },
+  "short-duration": { accepts: ["250ms", "5s"], rejects: ["250", "0ms", "1m"] },
   "chart-name": { accepts: ["cert-manager", "My_chart.2"], rejects: ["a/b", "-a", 'a"b'] },
   "chart-version": {
     accepts: ["v1.2.3", "1.0.0-rc.1+up2"],

@@ -9,6 +9,7 @@ import {
   type DamagedState,
   damagedStates,
   type Group,
+  optionalKeys,
   rulesWithoutRow,
 } from "../fakes/damaged_states.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
@@ -143,7 +144,7 @@ function fits(cell: Cell, { code, output }: Result, healthy: Result, state: Dama
 }
 
 Deno.test("every command reports, refuses, repairs or continues as the table says", async () => {
-  const cluster = await SimulatedCluster.install();
+  const cluster = await SimulatedCluster.install(undefined, optionalKeys);
   const installed = cluster.plan;
   cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
   const run = async (line: string, state: Partial<DamagedState>): Promise<Result> => {

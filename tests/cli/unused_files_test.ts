@@ -24,6 +24,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "base/kustomization.yaml": "resources: [a.yaml]\n",
     "base/a.yaml": object("LimitRange"),
   },
+  files: { "motd": "Windows\r\nwithout a last line feed" },
+  source: { "empty": "" },
   values: { "one.yaml": "a: 1\n", "two.yaml": "a: 2\n" },
   chart: {
     "chart/Chart.yaml": "{ apiVersion: v2, name: shop, version: 1.0.0 }\n",
@@ -53,6 +55,7 @@ const keys = {
     cloudControllerManager: "./cloud.sh",
     cloudProviderConfig: "./cloud.conf",
   },
+  host: { files: { "/etc/motd": "./motd", "/etc/empty": { source: "./empty", mode: "0600" } } },
   mirrors: { kubernetesPackages: server, etcdReleases: server },
   addons: [
     { name: "web", manifest: "./web.yaml" },

@@ -84,6 +84,8 @@ export async function copyOfDistribution(): Promise<string> {
     ...kubernetes,
     ...loadBalancerPackages.local,
     webServerPackages.apt,
+    // For the recipes in docs/host.md.
+    ...["open-iscsi", "nfs-common", "wireguard-go", "wireguard-tools"],
   ];
   const distribution = `${cache}/distribution`;
   await expectSuccess(run(copyDistribution, [distribution, ...packages], { seconds: 900 }));

@@ -75,7 +75,42 @@ function manifestOfM2(...lines: string[]): Damage[] {
   return [{ node: "m2", from: "compared", to: [...lines, "compared"].join("\n") }];
 }
 
+/** The cluster of the table has these keys, so that rows can damage what they set. */
+export const optionalKeys = {
+  host: {
+    packages: ["open-iscsi"],
+    services: ["iscsid"],
+    modules: ["iscsi_tcp"],
+    sysctl: { "vm.swappiness": 1 },
+  },
+  etcd: { quotaBytes: "4Gi" },
+};
+
 const settingStates: readonly DamagedState[] = [
+  {
+    ...repairable,
+    title: "a file, a package, a module, a kernel setting and a service of host are broken",
+    rules: ["host", "file"],
+    words:
+      /open-iscsi is not installed[^]*iscsi_tcp is not loaded[^]*swappiness is 60[^]*iscsid is failed[^]*hakube-host.conf is missing/,
+    damages: [
+      { node: "w0", field: "host", from: /installed|loaded/g, to: "not $&" },
+      { node: "w0", field: "host", from: "swappiness 1", to: "swappiness 60" },
+      { node: "w0", field: "host", from: "active", to: "failed" },
+      { node: "w0", field: "files", from: /zz-hakube-host/g, to: "other" },
+    ],
+  },
+  {
+    ...repairable,
+    title: "a member of etcd has another quota",
+    rules: ["etcd-setting"],
+    words: /m1: (its etcd has quotaBytes 1Gi instead of|etcd.quotaBytes 1Gi →) 4Gi/,
+    damages: [
+      { node: "m1", field: "etcd", from: "4294967296", to: "1073741824" },
+      { node: "m1", field: "files", from: /\w{8}(?= {2}.etc.etcd.etcd.env)/, to: "00000000" },
+    ],
+    except: { ...repairable.except, "upgrade": "repairs" },
+  },
   {
     ...addedByHand,
     title: "a zero was added to kube-proxy's ConfigMap",

@@ -475,10 +475,12 @@ export class SimulatedCluster {
       facts,
       keys: { ...facts, kubernetesPackages: "", containerdPackages: "", ...this.answers["keys"] },
       get: { download: null },
+      kernel: { missing: [], ...this.answers["kernel"] },
+      offered: { packages: [], answered: true, ...this.answers["offered"] },
       resolve: { address: "10.88.0.9" },
       probe: { probe: [{ state: "open", node: "" }] },
       accepted: { firewall: "", rules: [] },
-      absent: { absent: true, packages: [] },
+      absent: { absent: true, packages: [], ...this.answers["absent"] },
       firewall: { commands: [], error: "" },
     };
     const answer = (bytes: Uint8Array) =>

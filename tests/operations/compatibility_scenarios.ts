@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { lab, masters, onMachine, run } from "../e2e/lab.ts";
+import { gateway, lab, masters, onMachine, run } from "../e2e/lab.ts";
 import { condaReleases, labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { outputOf } from "../run_program.ts";
@@ -94,10 +94,12 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
   await assertWorksWithoutRender(admin);
   const received = new ReceivedCode(`${admin.directory}/assets`, inheritedNodes);
   await received.record();
+  await editCorefile(admin);
   await step("apply", () => renderAndApply(admin));
   await received.assertInAssets();
   await assertRecordedFlags(admin);
   await step("upgrade", () => upgrade(admin));
+  assert.ok((await corefileOf(admin)).includes(otherUpstream), "the Corefile must keep its edit");
   await received.assertInAssets();
   await step("key replaced", () => hakube("rotate", "encryption-key", "--yes"));
   await received.assertInAssets();
@@ -120,6 +122,22 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
   await assertWorkloadSurvived(admin);
   await untilVerified(admin);
   await received.assertInAssets();
+}
+
+const otherUpstream = `forward . ${gateway} `;
+const corefile = ["--namespace=kube-system", "configmap", "coredns"];
+
+function corefileOf(admin: Administrator): Promise<string> {
+  return expectSuccess(admin.kubectl("get", ...corefile, "--output=jsonpath={.data.Corefile}"));
+}
+
+/** The result is the Corefile of Kubernetes 1.31 with another upstream server, which kubeadm alone would replace. */
+async function editCorefile(admin: Administrator): Promise<void> {
+  const Corefile = (await corefileOf(admin)).replace("forward . /etc/resolv.conf ", otherUpstream)
+    .replace(/cache 30 \{[^}]*\}/, "cache 30");
+  await expectSuccess(
+    admin.kubectl("patch", ...corefile, "--patch", JSON.stringify({ data: { Corefile } })),
+  );
 }
 
 async function upgrade(admin: Administrator): Promise<void> {

@@ -4,9 +4,12 @@ import { applyScenarios } from "./apply_scenarios.ts";
 import { compatibilityScenarios } from "./compatibility_scenarios.ts";
 import { differenceScenarios } from "./difference_scenarios.ts";
 import { dnfScenarios } from "./dnf_scenarios.ts";
+import { dnsScenarios } from "./dns_scenarios.ts";
 import { drainScenarios } from "./drain_scenarios.ts";
 import { drillScenarios } from "./drill_scenarios.ts";
+import { etcdSettingScenarios } from "./etcd_setting_scenarios.ts";
 import { expiredKeyScenarios } from "./expired_key_scenarios.ts";
+import { hostScenarios } from "./host_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
@@ -48,6 +51,9 @@ const all: readonly Scenario[] = [
   ...addonScenarios,
   ...addonMoveScenarios,
   ...namedChartScenarios,
+  ...hostScenarios,
+  ...etcdSettingScenarios,
+  ...dnsScenarios,
   ...sizeScenarios,
   ...snapshotScenarios,
   ...oldSnapshotScenarios,

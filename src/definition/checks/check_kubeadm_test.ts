@@ -47,7 +47,7 @@ Deno.test("checkKubeadm() warns about unknown keys, with a suggestion", () => {
   const hints = [
     [{ clusterConfiguration: { controllerManger: {} } }, 'did you mean "controllerManager"?'],
     [{ clusterConfiguration: { maxPods: 1 } }, "move it to kubeadm.kubeletConfiguration"],
-    [{ clusterConfiguration: { dns: { type: "CoreDNS" } } }, "remove it: kubeadm always"],
+    [{ clusterConfiguration: { dns: { type: "CoreDNS" } } }, "remove it; to run another"],
     [{ clusterConfiguration: { apiServer: { timeoutForControlPlane: "8m" } } }, "use timeouts."],
     [{ kubeProxyConfiguration: { somethingElse: 1 } }, "all keys: https://kubernetes.io/docs/"],
   ] as const;

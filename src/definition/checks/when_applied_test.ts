@@ -26,7 +26,6 @@ Deno.test("harmless settings that an earlier hakube accepted stop no command", (
     kubelet({ failSwapOn: false, memorySwap: { swapBehavior: "NoSwap" } }),
     kubelet({ tlsCertFile: "/etc/site/kubelet.crt", tlsPrivateKeyFile: "/etc/site/kubelet.key" }),
     kubelet({ maxPod: 1 }),
-    cluster({ dns: { disabled: false, type: "CoreDNS" } }),
     skipping("preflight", "show-join-command"),
     { mirrors: { manifests: { none: "https://mirror.example/none.yaml" } } },
   ];
@@ -37,7 +36,6 @@ Deno.test("harmless settings that an earlier hakube accepted stop no command", (
 
 Deno.test("harmful settings that an earlier hakube accepted stop only commands that apply them", () => {
   const cases: [Overrides, Partial<DefinitionFacts>?][] = [
-    [cluster({ dns: { disabled: true } })],
     [cluster({ apiServer: "none", dns: [] })],
     [skipping("addon/coredns")],
     [argument("apiServer", "anonymous-auth", "false")],

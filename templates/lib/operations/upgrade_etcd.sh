@@ -44,7 +44,7 @@ put_etcd_in_place() {
   etcd_files write
 }
 
-save_etcd_file() { save_path "$bundle/etcd-before" "$1"; }       # FILE MODE
+save_etcd_file() { save_path "$bundle/etcd-before" "$1"; } # FILE MODE
 restore_etcd_file() { restore_path "$bundle/etcd-before" "$1"; } # FILE MODE
 
 put_old_files_back() { etcd_files restore_etcd_file; }

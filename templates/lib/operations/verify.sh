@@ -19,9 +19,7 @@ verify_steps() {
   check kubeconfig    120 kubeconfig_works
   check pods          240 every_node_runs_a_pod
   check pod-network   300 pods_reach_each_other
-  if [ "$uses_coredns" = yes ]; then # the pods above have used any other DNS server
-    check dns          60 dns_is_on_two_nodes
-  fi
+  check dns            60 dns_is_on_two_nodes
   check cleanup       150 remove_all
 }
 

@@ -25,9 +25,9 @@ apply_host_settings() {
 # What the node should have, and what it has
 
 wanted_text() { wanted_path=$1 if_listed host_settings_files print_if_wanted; } # FILE
-print_if_wanted() { if [ "$1" = "$wanted_path" ]; then cat; fi; }               # FILE MODE
+print_if_wanted() { if [ "$1" = "$wanted_path" ]; then cat; fi; } # FILE MODE
 
-wanted_entries() { wanted_text $host_list | sed -n "s/^$1 //p"; }               # KIND
+wanted_entries() { wanted_text $host_list | sed -n "s/^$1 //p"; } # KIND
 last_entries() { if [ -f $host_list ]; then sed -n "s/^$1 //p" $host_list; fi; } # KIND
 only_names() { cut --delimiter=' ' --fields=1; }
 

@@ -37,8 +37,9 @@ function addDefrag(etcd: ParentCommand, context: CommandContext): void {
     .description(
       "Free unused space in etcd, on one master after another. If etcd is full, hakube also " +
         "deletes old revisions, and allows changes again.\n\n" +
-        "If that is not enough, set ETCD_QUOTA_BACKEND_BYTES in a drop-in of the service etcd, and " +
-        "restart etcd on one master after another. Then run this command again.",
+        "To raise the limit, set etcd.quotaBytes in the definition, and run hakube apply. If etcd stays " +
+        "full, first set ETCD_QUOTA_BACKEND_BYTES in /etc/etcd/etcd.env, restart etcd on one master " +
+        "after another, and run this command again.",
     )
     .addHelpText("after", example("hakube etcd defrag"))
     .action((path, _options, command) =>
