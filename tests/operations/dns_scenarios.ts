@@ -2,13 +2,15 @@ import assert from "node:assert/strict";
 import type { JsonObject } from "../../src/definition/cluster_definition.ts";
 import { mergeConfiguration } from "../../src/plan/merge_configuration.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import { addressOf, cache, labManifest, onMachine, run } from "../e2e/lab.ts";
+import { addressOf, cache, labDefinition, labManifest, onMachine, run } from "../e2e/lab.ts";
+import { condaReleases } from "../e2e/lab_versions.ts";
 import { copyOfDistribution } from "../e2e/outside_network.ts";
 import { until } from "../e2e/timeline.ts";
-import { newDefinition, oldDefinition, oldRelease } from "./old_release.ts";
 import { recipe } from "./recipes.ts";
 import { applyDefinition, onEach, untilHealthyStatus } from "./running_cluster.ts";
 import type { Scenario } from "./scenario.ts";
+
+const [installed = "", upgraded = ""] = condaReleases.slice(-2);
 
 export const dnsScenarios: readonly Scenario[] = [{
   id: "other-dns",
@@ -16,7 +18,7 @@ export const dnsScenarios: readonly Scenario[] = [{
   what:
     "In a cluster of one master and one worker, CoreDNS asks the upstream server of the definition. Then an add-on " +
     "replaces CoreDNS, which does not return in an upgrade",
-  build: [oldRelease.kubernetesVersion],
+  build: [installed, upgraded],
   run: replaceCoreDns,
 }, {
   id: "vpn",
@@ -84,13 +86,22 @@ async function replaceCoreDns(): Promise<void> {
   const upstream = await recipe(admin, "dns.md", "Use other upstream", {
     "10.20.0.53": addressOf("m0"),
   });
-  await install(admin, merged(await oldDefinition(admin.key, names), upstream));
+  await install(
+    admin,
+    merged(await labDefinition(admin.key, names, { kubernetesVersion: installed }), upstream),
+  );
   await untilResolved("upstream.example", "192.0.2.1");
 
   await expectSuccess(applyDefinition(admin, await withOtherDns(admin, admin.definition)));
   await kubectl("delete deployment,configmap coredns");
   await expectSuccess(
-    applyDefinition(admin, merged(admin.definition, await newDefinition(admin.key, names))),
+    applyDefinition(
+      admin,
+      merged(
+        admin.definition,
+        await labDefinition(admin.key, names, { kubernetesVersion: upgraded }),
+      ),
+    ),
   );
   await assertHasOnlyOtherDns(admin);
 }

@@ -1,6 +1,6 @@
 import { sha256 } from "../../assets/digest.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import { hostEntries, type HostEntry } from "../../plan/parts/host_settings.ts";
+import { hostEntries, type HostEntry, hostSettings } from "../../plan/parts/host_settings.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
@@ -13,7 +13,7 @@ export function findEntry(
   return entries.find((entry) => entry.kind === kind && entry.name === name);
 }
 
-/** Compares the packages, modules, kernel settings and services of `host`. Its files are compared like all others. */
+/** Compares the packages, modules, kernel settings and services of `host`. */
 export function compareHost({ node, files }: NodePlan, found: NodeInEffect): Difference[] {
   const list = files.find(({ path }) => path === nodePaths.hostList);
   if (list === undefined) return [];
@@ -37,4 +37,27 @@ export function compareHost({ node, files }: NodePlan, found: NodeInEffect): Dif
       repair: "boot-script",
     }];
   });
+}
+
+/**
+ * Compares the files of `host` that the node's last boot script does not have with this content.
+ * @param script that script, if it is the one in the assets; otherwise empty
+ */
+export function compareHostFiles(
+  { files }: NodePlan,
+  found: NodeInEffect,
+  script: string,
+): Difference[] {
+  const own = files.filter(({ step }) => step === hostSettings.name);
+  const differing = own.filter(({ path, content }) =>
+    found.files.get(path)?.sha256 !== sha256(content)
+  );
+  // Without the list, `compareHost` has said all that there is to say.
+  if (differing.some(({ path }) => path === nodePaths.hostList)) return [];
+  return differing.filter(({ content }) => script === "" || !script.includes(content))
+    .map(({ path, reference = "the definition" }): Difference =>
+      found.files.has(path)
+        ? { rule: "file", message: `${path} differs from ${reference}`, repair: "changed-script" }
+        : { rule: "file", message: `${path} is missing`, repair: "boot-script" }
+    );
 }

@@ -5,7 +5,7 @@ import { type ClusterPlan, type NodePlan, scriptPath } from "../../plan/plan.ts"
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import { compareEtcd } from "./compare_etcd.ts";
 import { compareFiles, compareSecrets } from "./compare_files.ts";
-import { compareHost } from "./compare_host.ts";
+import { compareHost, compareHostFiles } from "./compare_host.ts";
 import { compareServices } from "./compare_services.ts";
 import type { Difference } from "./difference.ts";
 
@@ -28,6 +28,7 @@ export async function compareNode(
   differences.push(
     ...found.wrongKeys.map(damagedKey),
     ...compareHost(nodePlan, found),
+    ...compareHostFiles(nodePlan, found, isCurrent ? script : ""),
     ...compareEtcd(definition, found),
   );
   if (isCurrent && assets !== undefined) {

@@ -26,6 +26,7 @@ Deno.test("harmless settings that an earlier hakube accepted stop no command", (
     kubelet({ failSwapOn: false, memorySwap: { swapBehavior: "NoSwap" } }),
     kubelet({ tlsCertFile: "/etc/site/kubelet.crt", tlsPrivateKeyFile: "/etc/site/kubelet.key" }),
     kubelet({ maxPod: 1 }),
+    cluster({ dns: { disabled: false, type: "CoreDNS" } }),
     skipping("preflight", "show-join-command"),
     { mirrors: { manifests: { none: "https://mirror.example/none.yaml" } } },
   ];
