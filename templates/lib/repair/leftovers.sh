@@ -8,11 +8,16 @@ leftovers() {
   listed=$'\n'$(listed_paths)$'\n'
   for file in /etc/apt/apt.conf.d/80hakube /etc/apt/auth.conf.d/hakube-*.conf /etc/hakube/mirrors/*.crt \
     "$trusted_cas"/hakube-*.crt /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
-    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{host.list,api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
+    /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
     "${hakube_services[@]/#//etc/systemd/system/}"; do
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
   done
+  for file in /var/lib/hakube/hooks/{pre,post}install; do
+    if [ -f "$file" ] && [[ ${own_hooks[*]} != *"${file##*/}_hook"* ]]; then echo "$file"; fi
+  done
+  # Also if the list is missing, because the run that has changed the machine did not finish.
+  if [[ $listed != *"$host_list"* ]] && [ -n "$(saved_paths "$originals")" ]; then echo "$host_list"; fi
   if is_master && [ "$load_balancer" = keepalived ]; then return 0; fi
   if is_from_hakube /etc/keepalived/keepalived.conf; then echo /etc/keepalived/keepalived.conf; fi
 }
