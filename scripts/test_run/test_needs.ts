@@ -107,6 +107,7 @@ const apiServer = [
 /** The needs of each test file. Files that are not listed need only Deno. */
 export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/compatibility/tasks_test.ts": ["git"],
+  "tests/integration/host_settings_test.ts": node,
   "tests/integration/addon_charts_test.ts": [...apiServer, "micromamba"],
   "tests/integration/addon_downloads_test.ts": [
     ...node,
