@@ -89,7 +89,7 @@ async function writeSources(
   const inventory = assetInventory(plan);
   const secrets = inventory.filter(({ mode }) => mode === secretMode).map(({ path }) => path);
   const kinds = await Promise.all(secrets.map((path) => writer.kindOf(path)));
-  const hasSecrets = kinds.includes("file") && before.cluster?.recovery !== "assets";
+  const hasSecrets = kinds.includes("file");
   const copy = hasSecrets ? await copyTree(files, directory, timeForName(clock.now())) : undefined;
   // The record keeps other commands from using incomplete assets.
   await replaceRecord(files, directory, record);

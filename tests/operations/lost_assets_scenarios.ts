@@ -38,6 +38,7 @@ async function recoverAndUse(admin: Administrator, addMetric: AddMetric): Promis
   await expectSuccess(admin.hakube("etcd", "snapshot", "old.db"));
   await onEach(["m0"], "cp --recursive /etc/etcd/pki /run/old");
   assert.deepEqual(await mastersThatTrustLostCA(), masters);
+  const lost = await recordedFacts(admin);
   await Deno.remove(`${admin.directory}/assets`, { recursive: true });
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
@@ -52,9 +53,17 @@ async function recoverAndUse(admin: Administrator, addMetric: AddMetric): Promis
   assert.deepEqual(await mastersThatTrustLostCA(), []);
   await assertOnlyNewKeys(admin);
   await untilHealthyStatus(admin, 180);
+  const recovered = await recordedFacts(admin);
   await useAssets(admin, addMetric);
   await assertOnlyNewKeys(admin);
   assert.deepEqual(report.failed, []);
+  assert.deepEqual(recovered, lost);
+}
+
+async function recordedFacts({ directory }: Administrator): Promise<object> {
+  const record = JSON.parse(await Deno.readTextFile(`${directory}/assets/cluster.json`));
+  const { createdWith, etcdClusterId, versions, settings, unfinished, encryption } = record;
+  return { createdWith, etcdClusterId, versions, settings, unfinished, encryption };
 }
 
 async function killInStage(

@@ -26,7 +26,7 @@ const importExample = "hakube assets import cluster.age --assets-dir assets";
 export function addAssetsCommand(program: Program, context: CommandContext): void {
   const assets = program
     .command("assets")
-    .summary("back up all assets to an encrypted file, restore or rebuild them")
+    .summary("back up the assets, restore them, or rebuild lost ones")
     .description("Back up all assets to an encrypted file, restore them, or rebuild lost ones.")
     .addHelpText("after", example(...exportExample, importExample));
   assets
