@@ -79,6 +79,8 @@ export interface Files {
   remove(path: string): Promise<void>;
   /** Takes an exclusive lock on a path. Fails for a symbolic link. @returns undefined if another process holds it */
   tryLock(path: string): Promise<Lock | undefined>;
+  /** Says that a file has a plain secret, so that the command can warn if Git would take it. */
+  noteSecret?(path: string): void;
 }
 
 export interface FileReader extends Disposable {

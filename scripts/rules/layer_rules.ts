@@ -31,7 +31,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
       "version",
     ].map((name) => `src/${name}.ts`),
   },
-  { catalog: ["src/catalog/"], formats: [parsersHome] },
+  { catalog: ["src/catalog/"], formats: [parsersHome], git: ["src/git/"] },
   { definition: ["src/definition/"] },
   { plan: ["src/plan/"] },
   { assets: ["src/assets/"] },

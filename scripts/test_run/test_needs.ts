@@ -334,6 +334,8 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/key_digests_test.ts": [...node, ...sshServer],
   "tests/integration/restore_waits_test.ts": [...node, ...sshServer, "script"],
   "tests/integration/review_workflow_test.ts": ["git"],
+  "tests/integration/team_test.ts": ["git", "age"],
+  "tests/integration/work_trees_test.ts": ["git"],
   "tests/integration/scheduled_snapshot_test.ts": [
     ...node,
     "ip",

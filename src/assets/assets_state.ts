@@ -9,6 +9,7 @@ import { assetsOption } from "./asset_inventory.ts";
 import { walkTree } from "./assets_tree.ts";
 import { type ClusterRecord, readClusterRecord } from "./cluster_record.ts";
 import { type Manifest, readManifest } from "./manifest.ts";
+import { identityHint, sealedPaths } from "./sealed/sealed_paths.ts";
 
 /** The two files that describe an assets directory. */
 export interface AssetsState {
@@ -155,7 +156,11 @@ export async function assertPrivateKeys(
 ): Promise<void> {
   if (!await lacksPrivateKeys(files, directory, state)) return;
   const path = join(directory, assetPaths.kubernetesCAKey);
-  throw new AssetsError(`${path} is missing, like all private keys in ${directory}`, [
+  const message = `${path} is missing, like all private keys in ${directory}`;
+  if (await files.stat(join(directory, sealedPaths.encrypted)) !== undefined) {
+    throw new AssetsError(message, [`they are in ${sealedPaths.encrypted}; ${identityHint}`]);
+  }
+  throw new AssetsError(message, [
     ...missingKeyHints(directory),
     ...(state.cluster === undefined
       ? [

@@ -45,6 +45,7 @@ import { SecretStore } from "./secret_store.ts";
 import { ensureSharedSecrets, ensureSshKey } from "./shared_secrets.ts";
 import { versionsOf } from "./versions.ts";
 import { type KeptScripts, sharedPaths, writeScripts } from "./write_scripts.ts";
+import { sealedPaths } from "./sealed/sealed_paths.ts";
 
 /**
  * This folder writes and reads the assets directory: keys, certificates, scripts and the record of the cluster. A
@@ -278,6 +279,7 @@ function gitignoreText({ definition, cas }: ClusterPlan): string {
     `!/${assetPaths.manifest}`,
     `!/${assetPaths.cluster}`,
     `!/${assetPaths.knownHosts}`,
+    ...(definition.recipients.length === 0 ? [] : [`!/${sealedPaths.encrypted}`]),
     "",
   ].join("\n");
 }

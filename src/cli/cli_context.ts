@@ -20,17 +20,33 @@ export interface CliContext {
   readonly exit: (code: number) => void;
   /** Reads an environment variable. */
   readonly environment: (name: string) => string | undefined;
+  /** The file with the user's age identity. Known once the command line is parsed. */
+  readonly identityFile?: () => string | undefined;
 }
 
 /** What a command runs with. */
 export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
+  readonly secrets: SealedSecrets;
   /** The command as typed, for messages that repeat it. */
   readonly commandLine: string;
   /** Known once the command line is parsed. */
   readonly directories: () => ClusterDirectories;
   /** For results that are neither an error nor a success. */
   readonly setExitCode: (code: number) => void;
+}
+
+/** The encrypted file in which a team keeps its keys. It need not exist. */
+export interface SealedSecrets {
+  readonly file: string;
+  /** Who can read it, and needs no approval. */
+  readonly recipients: readonly string[];
+  /** Whether the command stops unless the file is current. Backups, restores and logins go on. */
+  readonly isStrict: boolean;
+  /** From now on, secrets are sealed for these recipients. Only `approveRecipients()` may call it. */
+  sealFor(recipients: readonly string[]): Promise<void>;
+  /** Seals what no write of this command would: other recipients, and the keys of a command that was killed. */
+  seal(): Promise<void>;
 }
 
 /** The directories of a cluster that have no option. */

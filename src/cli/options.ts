@@ -42,6 +42,7 @@ export function clusterCommand(
 export const configurableOptions: readonly string[] = [
   "--file",
   "--assets-dir",
+  "--identity-file",
   "--log-dir",
   "--no-input",
   "--concurrency",
@@ -87,6 +88,25 @@ export function addFileOptions({ commands }: CommandUnknownOpts): void {
     // `logs -f` means --follow, as in kubectl. In `ssh NODE tail -f FILE`, it belongs to the other program.
     const isFree = command.options.every(({ short }) => short !== "-f") && !runsProgram(command);
     command.option(`${isFree ? "-f, " : ""}--file <definition>`, "cluster definition");
+  }
+}
+
+/** Adds the options for encrypted secrets to each command that needs them, so that a new command cannot lack them. */
+export function addSecretsOptions(parent: CommandUnknownOpts): void {
+  for (const command of parent.commands) {
+    addSecretsOptions(command);
+    const has = (option: string): boolean => command.options.some(({ long }) => long === option);
+    if (!has("--assets-dir") || command.name() === "init") continue;
+    if (!has("--identity-file")) {
+      command.option("--identity-file <file>", "age identity for encrypted secrets");
+    }
+    // Nothing about recipients may stop a restore.
+    if (command.name() !== "render" && (!has("--log-dir") || parent.name() === "etcd")) continue;
+    command.option(
+      "--approve-recipient <key>",
+      "give the secrets to this new recipient (repeatable)",
+      (value: string, before: string[] = []) => [...before, value],
+    );
   }
 }
 

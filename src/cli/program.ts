@@ -41,14 +41,20 @@ import { addRotateCommand } from "./commands/rotate_command.ts";
 import { addStatusCommand } from "./commands/status/status_command.ts";
 import { addUpgradeCommand } from "./commands/upgrade_command.ts";
 import { addVerifyCommand } from "./commands/verify/verify_command.ts";
-import { addFileOptions, ConfigurableCommand, runsProgram } from "./options.ts";
-import { clusterArguments, exitCodeOf, reportError } from "./output/error_report.ts";
+import { addFileOptions, addSecretsOptions, ConfigurableCommand, runsProgram } from "./options.ts";
+import {
+  clusterArguments,
+  type ErrorReportOptions,
+  exitCodeOf,
+  reportError,
+} from "./output/error_report.ts";
 import { example, helpConfiguration } from "./output/help_configuration.ts";
 import { assertJsonNames, selectedJsonNames } from "./output/json_names.ts";
 import { convertDocuments, type Terminal, withJsonNames } from "./output/terminal.ts";
 import { helpTopics } from "./reference/help_topics.ts";
 import { setDefaultDirectories, workingDirectories } from "./session/cluster_directories.ts";
 import { parseWords } from "./commands/about/complete.ts";
+import { CommandSecrets } from "./session/command_secrets.ts";
 
 /**
  * This folder is the command line. It parses arguments, prints and asks, and leaves decisions about a cluster to the
@@ -86,10 +92,14 @@ async function runCommand(
   let definition: string | undefined;
   let directories = workingDirectories;
   let mayAsk = true;
+  const secrets = new CommandSecrets(cliContext, terminal);
+  const prompter = withSwitch(cliContext.ports.prompter, () => mayAsk);
   const context: CommandContext = {
     ...cliContext,
-    ports: { ...cliContext.ports, prompter: withSwitch(cliContext.ports.prompter, () => mayAsk) },
+    ports: { ...cliContext.ports, files: secrets.files, prompter },
     terminal,
+    secrets,
+    identityFile: () => secrets.identityFile,
     commandLine: commandLine(args),
     directories: () => directories,
     setExitCode: (value) => code = value,
@@ -104,22 +114,35 @@ async function runCommand(
       directories = await setDefaultDirectories(command, path, context);
       const assetsDir = command.getOptionValue("assetsDir") as string | undefined;
       definition = clusterArguments(path, assetsDir);
-    });
+    })
+    .hook("preAction", (_, command) => secrets.open(command, definition));
   try {
     if (json) assertJsonNames(context.environment);
     const words = await withDefaultDefinition(program, withVersionValue(program, args), context);
     await program.parseAsync(words, { from: "user" });
     return code;
   } catch (error) {
-    if (!(error instanceof CommanderError)) {
-      reportError(error, terminal, { json, definition });
-      return exitCodeOf(error);
-    }
-    // commander throws for --help and --version too. If a subcommand is missing, it has printed the help, except with --json.
-    if (error.exitCode === 0) return 0;
-    if (json) reportError(new UsageError("no command was given"), terminal, { json });
-    return exitCodes.usage;
+    return reportFailure(error, terminal, { json, definition });
+  } finally {
+    await secrets.close(directories.definition);
   }
+}
+
+/** @returns the exit code */
+function reportFailure(error: unknown, terminal: Terminal, options: ErrorReportOptions): number {
+  const { json } = options;
+  // On a full disk, the seal fails after the write. The first error says more.
+  if (error instanceof Error && "suppressed" in error) {
+    return reportFailure(error.suppressed, terminal, options);
+  }
+  if (!(error instanceof CommanderError)) {
+    reportError(error, terminal, options);
+    return exitCodeOf(error);
+  }
+  // commander throws for --help and --version too. If a subcommand is missing, it has printed the help, except with --json.
+  if (error.exitCode === 0) return 0;
+  if (json) reportError(new UsageError("no command was given"), terminal, { json });
+  return exitCodes.usage;
 }
 
 /** commander takes `--version` for that of hakube wherever it stands, but leaves `--version=V` to the command. */
@@ -225,6 +248,7 @@ export function buildProgram(
     );
   addCommands(program, context);
   addFileOptions(program);
+  addSecretsOptions(program);
   return program;
 }
 

@@ -1,6 +1,7 @@
 import type { AcceptedKeys } from "../assets/accepted_keys.ts";
 import { quoteAll } from "../text.ts";
 import { AssetsError } from "../errors.ts";
+import { pullHint } from "../assets/sealed/sealed_paths.ts";
 
 /** What `lib/sessions/shared_keys.sh` has printed on each master, by name. */
 export type ReportedKeys = ReadonlyMap<string, string>;
@@ -90,7 +91,10 @@ function describeKind(kind: string): string {
 }
 
 /** Says who has the wrong keys, and what to do. @returns undefined if nothing differs */
-export function keyMismatchError(mismatches: readonly AssetsMismatch[]): AssetsError | undefined {
+export function keyMismatchError(
+  mismatches: readonly AssetsMismatch[],
+  recipients: readonly string[] = [],
+): AssetsError | undefined {
   if (mismatches.length === 0) return undefined;
   const keys = mismatches.map(({ key }) => key).join(", ");
   const masters = [...new Set(mismatches.flatMap((mismatch) => mismatch.masters))];
@@ -106,9 +110,16 @@ export function keyMismatchError(mismatches: readonly AssetsMismatch[]): AssetsE
   return new AssetsError(
     `these assets are an old copy; what has been replaced on ${quoteAll(masters)}: ${keys}`,
     [
-      "after hakube rotate, you need a new copy: hakube assets import FILE",
+      newKeysHint(recipients),
       "if the new assets are lost, move these away, then run: hakube assets recover DEFINITION",
       "to see whether the masters agree with each other: hakube status DEFINITION",
     ],
   );
+}
+
+/** Says where an old copy of the assets gets the new keys. @param recipients of the definition */
+export function newKeysHint(recipients: readonly string[]): string {
+  return recipients.length > 0
+    ? pullHint
+    : "after hakube rotate, you need a new copy: hakube assets import FILE";
 }

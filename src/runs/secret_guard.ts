@@ -5,6 +5,7 @@ import { type ClusterPlan, getNodePlan, type PlannedSecret } from "../plan/plan.
 import type { ConnectedNode } from "./connect_nodes.ts";
 import { SecretHistory } from "./secret_history.ts";
 import { type SecretVersion, secretVersions, type VersionSources } from "./secret_versions.ts";
+import { pullHint } from "../assets/sealed/sealed_paths.ts";
 
 type Node = Pick<ConnectedNode, "node" | "facts">;
 
@@ -39,7 +40,10 @@ export class SecretGuard {
       const secrets = [...getNodePlan(plan, nodeName).secrets, ...addonSecrets(plan.definition)];
       return secretVersions(plan, { secrets, sshKeyOf: nodeName }, sources);
     });
-    return oldSecretsError(this.#findOld((await Promise.all(versions)).flat(), this.#masters()));
+    return oldSecretsError(
+      this.#findOld((await Promise.all(versions)).flat(), this.#masters()),
+      this.plan.definition.recipients,
+    );
   }
 
   /**
@@ -59,7 +63,7 @@ export class SecretGuard {
     // What a worker remembers can stop only its own boot script.
     const history = role === "master" ? this.#masters() : new SecretHistory().merge(previous);
     const old = this.#findOld(sent, history);
-    const error = oldSecretsError(old);
+    const error = oldSecretsError(old, this.plan.definition.recipients);
     if (error !== undefined && phase === "node") throw error;
     // A restore also works with old secrets, but that does not make them the current ones.
     for (const version of sent) if (!old.includes(version)) history.add(version);
@@ -83,12 +87,15 @@ export class SecretGuard {
 /** Says which secrets on this computer are old, and what to do. @returns undefined if there are none */
 export function oldSecretsError(
   old: readonly Pick<SecretVersion, "origin">[],
+  recipients: readonly string[] = [],
 ): AssetsError | undefined {
   const origins = [...new Set(old.map(({ origin }) => origin))];
   if (origins.length === 0) return undefined;
   const list = listNames(origins, 4);
   return new AssetsError(`your files are an old copy; what the cluster has replaced: ${list}`, [
-    "get the current files from the person who replaced them; for the assets: hakube assets import FILE",
+    recipients.length > 0
+      ? pullHint
+      : "get the current files from the person who replaced them; for the assets: hakube assets import FILE",
     "only if the cluster must get the old ones back: hakube install --allow-old-secrets DEFINITION",
   ]);
 }

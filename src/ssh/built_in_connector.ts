@@ -36,6 +36,8 @@ export interface BuiltInConnectorOptions {
   readonly timeoutSeconds?: number | undefined;
   /** If nobody can approve an unknown host key, only the login to that host fails, unless no node is known at all. */
   readonly toleratesUnknownHosts?: boolean | undefined;
+  /** Whether the assets also get the host keys from the files of the user. */
+  readonly sharesHostKeys?: boolean;
   /** Shows all unknown host keys, and asks once whether to trust them. */
   readonly approveHostKeys: (unknown: readonly PresentedKey[]) => Promise<boolean>;
   /** Called with warnings about settings in `~/.ssh/config` that hakube ignores. */
@@ -52,12 +54,15 @@ export class BuiltInConnector implements NodeConnector {
   readonly #logIn: LoginStrategy;
   /** By node name. */
   readonly #routes: ReadonlyMap<string, LoginRoute>;
+  readonly #sharedKeys: HostKeys | undefined;
 
   private constructor(
     connectorOptions: ConnectorOptions,
     logIn: LoginStrategy,
     routes: ReadonlyMap<string, LoginRoute>,
+    sharedKeys: HostKeys | undefined,
   ) {
+    this.#sharedKeys = sharedKeys;
     this.#ssh = connectorOptions.ssh;
     this.#logIn = logIn;
     this.#connector = new Connector(connectorOptions, logIn);
@@ -111,7 +116,8 @@ export class BuiltInConnector implements NodeConnector {
       approveUnknown: ports.prompter.interactive ? options.approveHostKeys : undefined,
       logIn,
     });
-    return new BuiltInConnector(connectorOptions, logIn, routes);
+    const sharedKeys = options.sharesHostKeys ? hostKeys : undefined;
+    return new BuiltInConnector(connectorOptions, logIn, routes, sharedKeys);
   }
 
   /** @throws ConnectionError */
@@ -133,9 +139,10 @@ export class BuiltInConnector implements NodeConnector {
     return route;
   }
 
-  /** Closes the connections to jump hosts. */
+  /** Closes the connections to jump hosts, and saves the host keys for the team. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#connector[Symbol.asyncDispose]();
+    await this.#sharedKeys?.share();
   }
 }
 

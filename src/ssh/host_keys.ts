@@ -34,6 +34,8 @@ export class HostKeys {
   readonly #others: ReadonlyMap<string, KnownHostsFile>;
   /** Keys that were accepted after the files were read. */
   readonly #accepted = new Map<string, HostKey[]>();
+  /** The lines for keys that hosts have presented, and that only the files of the user or the system have. */
+  readonly #unshared = new Set<string>();
 
   private constructor(
     ports: Pick<Ports, "files" | "clock">,
@@ -117,6 +119,18 @@ export class HostKeys {
   assertTrusted(host: CheckedHost, presented: HostKey): void {
     if (this.check(host, presented) === "unknown") {
       throw unknownHostKeysError([{ host, key: presented }]);
+    }
+    const name = knownHostsName(host);
+    if (host.hostKey !== undefined || this.#accepted.has(name)) return;
+    if (findKeys(this.#assets, host).length === 0) {
+      this.#unshared.add(formatKnownHost(name, presented));
+    }
+  }
+
+  /** Copies the keys that logins have used into the assets, because colleagues do not have the user's files. */
+  async share(): Promise<void> {
+    if (this.#unshared.size > 0) {
+      await saveHostKeys(this.#ports, this.#assetsDir, [...this.#unshared].sort());
     }
   }
 

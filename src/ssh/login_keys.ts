@@ -125,7 +125,8 @@ export class LoginKeys {
   }
 
   async #readFile(path: string, settings: LoginKeySettings): Promise<LoginKey> {
-    const { ssh, prompter } = this.#options;
+    const { ssh, prompter, files } = this.#options;
+    if (!path.endsWith(".pub")) files.noteSecret?.(path);
     const ask = (label: string, attempt: number) =>
       prompter.secret(`${attempt === 1 ? "" : "Wrong passphrase. "}Passphrase for ${label}:`);
     return await ssh.readLoginKey(

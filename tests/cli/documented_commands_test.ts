@@ -22,6 +22,8 @@ import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_con
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { markInstalled } from "../fakes/installed_assets.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
+import { secretPatterns } from "../../src/cli/commands/init/git_ignore.ts";
+import { stagedSecrets } from "./staged_secrets.ts";
 
 /**
  * Runs the hakube commands of each documentation page, from top to bottom, with files in memory. There are no machines
@@ -31,12 +33,14 @@ import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
  * Each page starts with an installed cluster: cluster.yaml has the content of samples/ha.json. For infra-providers, which
  * print JSON, the file is cluster.json. The blocks below `<!-- begins with a cluster -->` start again in the same way,
  * those below `<!-- begins with a definition -->` without assets, and those below `<!-- begins with nothing -->` without
- * both. `age.key` contains the identity of every age recipient in the documentation. A comment above a code block
+ * both. `~/age.key` contains the identity of every age recipient in the documentation. A comment above a code block
  * explains its purpose:
  *
  * - `<!-- file: NAME -->`: the content of this file
  * - `<!-- keys of NAME -->`: keys to set in this definition, in YAML
  * - `<!-- said -->`: lines, or parts of lines, that the commands before it printed
+ *
+ * After each page, `git add -A` must take no secret. A definition comes with the `.gitignore` of `hakube init`.
  */
 
 const files = await repositoryFiles();
@@ -69,7 +73,7 @@ class Site {
   constructor() {
     this.#files.directories.set("/home/me/.ssh", 0o700);
     this.write("/home/me/.ssh/id_ed25519", "an unused key");
-    for (const path of ["age.key", "/home/me/age.key"]) this.write(path, `${identity}\n`);
+    this.write("/home/me/age.key", `${identity}\n`);
     for (const { path, text } of files) if (path.startsWith("samples/")) this.write(path, text);
   }
 
@@ -78,6 +82,7 @@ class Site {
     assert.match(start, /^(nothing|a definition|a cluster)$/);
     const site = new Site();
     if (start === "nothing") return site;
+    site.write(".gitignore", `${secretPatterns.join("\n")}\n`);
     const sample = site.#files.text("samples/ha.json");
     if (isJson) site.write("cluster.json", sample);
     else site.write("cluster.yaml", stringify(parse(sample)));
@@ -97,12 +102,17 @@ class Site {
     this.#files.files.set(path, { bytes: new TextEncoder().encode(text), mode: 0o600 });
   }
 
+  async assertNoLeak(guide: string): Promise<void> {
+    const staged = await stagedSecrets(guide, this.#files);
+    assert.ok(staged.length === 0, `git add -A takes the secrets in ${staged}`);
+  }
+
   /** Sets keys in a definition, which must be valid afterwards. */
   async merge(name: string, keys: string): Promise<void> {
     const isJson = name.endsWith(".json");
     const definition = {
       ...(isJson ? parse : parseYaml)(this.#files.text(name)),
-      ...parseYaml(keys),
+      ...parseYaml(keys.replaceAll(/age1\w{58}/g, recipient)),
     };
     this.write(name, isJson ? JSON.stringify(definition) : stringify(definition));
     await this.type(`hakube validate ${name}`);
@@ -180,6 +190,12 @@ async function runPage(page: SourceFile): Promise<void> {
     sites.set(index, site);
     await applyBlock(block, site);
   }
+  for (const [index, site] of sites) {
+    const next = starts.findIndex((start, line) => line > index && start !== undefined);
+    await site.assertNoLeak(
+      page.text.split("\n").slice(index + 1, next < 0 ? undefined : next).join("\n"),
+    );
+  }
 }
 
 for (const page of pages) {
@@ -202,6 +218,8 @@ Deno.test("wrong documentation fails the test", async () => {
     [`\n<!-- begins with nothing -->\n${render}`, /file not found: "cluster\.yaml"/],
     [`${render}\n<!-- begins with nothing -->\n${render}`, /file not found: "cluster\.yaml"/],
     [render + block("said", "rendered by magic"), /"rendered by magic" is not in/],
+    [block("", "hakube kubeconfig -o admin.conf"), /takes the secrets in admin\.conf/],
+    [block("not run: age", "age-keygen -o identity"), /takes the secrets in identity/],
     [block("keys of cluster.yaml", "masterz: []"), /unknown key/i],
   ];
   for (const [text, message] of pages) {

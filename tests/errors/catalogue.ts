@@ -15,12 +15,14 @@ import { uploadErrors } from "./provoke_upload.ts";
 import { usageErrors } from "./provoke_usage.ts";
 import type { Provocation, Provoked } from "./provocation.ts";
 import { addonErrors } from "./provoke_addons.ts";
+import { teamErrors } from "./provoke_team.ts";
 
 /** The catalogue contains the error messages that users see, so that people can review them. */
 export const catalogueDirectory = fileURLToPath(new URL("catalogue", import.meta.url));
 
 const groups: Readonly<Record<string, readonly Provocation[]>> = {
   archives: archiveErrors,
+  team: teamErrors,
   assets: assetsErrors,
   addons: addonErrors,
   connection: connectionErrors,

@@ -73,7 +73,7 @@ Deno.test("errors do not show the content of an invalid password file, login or 
     const readers = [
       () => readPasswordFile(files, "/site/secret", "--ssh-password-file"),
       () => Promise.resolve(parseCredentials(text, "./secret")),
-      () => readCloudConfig(files, "/site/secret"),
+      () => readCloudConfig("/site/secret", { ports: { files } }),
     ];
     for (const read of readers) {
       try {

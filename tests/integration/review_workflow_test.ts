@@ -6,8 +6,9 @@ import { hakubeCommand } from "../../scripts/hakube_command.ts";
 import { repositoryRoot } from "../../scripts/repository_files.ts";
 import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { outputOf, runProgram } from "../run_program.ts";
+import { agePair, sealedTexts } from "../fakes/team.ts";
 
-/** Runs the review jobs of docs/ci.md in a clone with a changed definition. */
+/** Runs the jobs of docs/ci.md in a clone with a changed definition. */
 
 const page = await Deno.readTextFile(`${repositoryRoot}docs/ci.md`);
 const [github, gitlab] = findCodeBlocks(page).map(({ lines }) => lines.join("\n"))
@@ -81,3 +82,56 @@ Deno.test("the review jobs of the CI guide work in a clone without private keys"
   assert.match(summary, /^The boot scripts do not change\.$/m);
   assert.match(summary, /^ {4}\+readonly kubernetes_version=1\.37\.2 /m);
 });
+
+const deploySteps: typeof steps = github.jobs.deploy.steps;
+
+/** The scripts that each deploy job runs, even if an earlier one has failed. */
+const deployJobs: Readonly<Record<string, readonly string[]>> = {
+  GitHub: deploySteps.flatMap(({ name, run }) => name !== "Build hakube" && run || []),
+  GitLab: [gitlab.deploy.script.join("\n"), gitlab.deploy.after_script.join("\n")],
+};
+
+for (const [name, [change = "", ...afterwards]] of Object.entries(deployJobs)) {
+  Deno.test(`the deploy job for ${name} pushes new keys after a failure, and leaves no secret`, async () => {
+    await using repository = await Repository.make();
+    const { directory } = repository;
+    const pair = await agePair();
+    await Deno.writeTextFile(join(directory, "variable"), pair.identity);
+    await repository.run(`
+      cd main && git branch -M main
+      sed -i 's/^{/{ "recipients": ["${pair.recipient}"],/' cluster.json
+      hakube render --approve-recipient ${pair.recipient}
+      sed -i s/worker1/worker7/ cluster.json
+      git add -A && git -c user.name=a -c user.email=a@b.example commit -qm worker
+      git clone -q --bare . ../origin.git && git clone -q ../origin.git ../job
+      git -C ../job config url.${directory}/.insteadOf https://ci:token@git.invalid/
+    `);
+    // There are no machines, so only the render is real.
+    const inJob = (script: string) =>
+      repository.run(
+        `
+      RUNNER_TEMP=.. GITHUB_RUN_ID=7 CI_JOB_ID=7 CI_DEFAULT_BRANCH=main
+      PUSH_TOKEN=token CI_SERVER_HOST=git.invalid CI_PROJECT_PATH=origin
+      AGE_KEY=${name === "GitHub" ? "$(cat ../variable)" : "../variable"}
+      hakube() { [ "$1" = render ] || return 5; command hakube "$@"; }
+      ${script}`,
+        join(directory, "job"),
+      );
+    await assert.rejects(inJob(change), /exit code 5/);
+    const secret = "'^-----BEGIN.*PRIVATE KEY|AGE-SECRET-KEY-1'";
+    await inJob(`git add -A; ! git grep --cached -E ${secret}`);
+    for (const script of afterwards) await inJob(script);
+    await inJob(
+      `test ! -e ../age.key; test ! -e assets/.secrets-seen.json; ! grep -rE ${secret} .`,
+    );
+    const pushed = await inJob("git -C ../origin.git show main:assets/secrets.age");
+    assert.ok((await sealedTexts(pushed, pair)).has("pki/ssh/worker7_ed25519"));
+
+    await inJob("git reset -q --hard HEAD^; echo conflict >assets/secrets.age");
+    await assert.rejects(inJob(afterwards.join("\n")), /exit code 1/);
+    assert.equal(
+      await inJob("git -C ../origin.git show assets-7:assets/secrets.age"),
+      "conflict\n",
+    );
+  });
+}

@@ -33,6 +33,7 @@ import { smallClusterScenarios } from "./small_cluster_scenarios.ts";
 import { snapshotScenarios } from "./snapshot_scenarios.ts";
 import { sourceScenarios } from "./source_scenarios.ts";
 import { taintScenarios } from "./taint_scenarios.ts";
+import { teamScenarios } from "./team_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
 import { virtualIpScenarios } from "./virtual_ip_scenarios.ts";
@@ -69,6 +70,7 @@ const all: readonly Scenario[] = [
   ...renewalScenarios,
   ...rotationScenarios,
   ...lostAssetsScenarios,
+  ...teamScenarios,
   ...drillScenarios,
   ...rebootScenarios,
   ...drainScenarios,

@@ -104,6 +104,16 @@ export async function* decryptStream(
   }
 }
 
+/** Whether a text is a public key with a correct checksum. */
+export function isRecipient(text: string): boolean {
+  try {
+    new Encrypter().addRecipient(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function addRecipient(encrypter: Encrypter, recipient: string): void {
   // Do not show a secret key that was given by mistake.
   if (/^age-secret-key-/i.test(recipient)) {
@@ -139,6 +149,11 @@ const armorBegin = "-----BEGIN AGE ENCRYPTED FILE-----";
 /** Whether a file starts like the text format of `age --armor`. */
 export function isArmored(start: Uint8Array): boolean {
   return new TextDecoder().decode(start.subarray(0, armorBegin.length)) === armorBegin;
+}
+
+/** Encodes a file in the text format. */
+export function armored(bytes: Uint8Array): string {
+  return armor.encode(bytes);
 }
 
 /** Decodes the text format. @returns undefined if it is damaged */

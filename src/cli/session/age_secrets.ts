@@ -87,15 +87,17 @@ export async function readDecryptionKey(
     const passphrase = await readPasswordFile(files, passphraseFile, "--passphrase-file");
     return { kind: "passphrase", passphrase };
   }
-  if (identityFile !== undefined || !prompter.interactive) {
+  // An identity is no reason to refuse, because it may come from the environment.
+  if (!prompter.interactive) {
     throw new UsageError(`${file} is encrypted with a passphrase`, [
-      "add --passphrase-file FILE, or run the command in a terminal without --identity-file",
+      "add --passphrase-file FILE, or run the command in a terminal",
     ]);
   }
   return { kind: "passphrase", passphrase: await prompter.secret(`Passphrase of ${file}:`) };
 }
 
-async function readIdentities(files: Ports["files"], path: string): Promise<AgeKey> {
+/** Reads a file of `age-keygen`. @throws UsageError */
+export async function readIdentities(files: Ports["files"], path: string): Promise<AgeKey> {
   const bytes = await readSecretFile(files, path, "--identity-file", maxIdentityBytes);
   const identities = new TextDecoder().decode(bytes).split("\n")
     .map((line) => line.trim())

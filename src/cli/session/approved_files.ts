@@ -9,6 +9,7 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Files } from "../../ports.ts";
 import type { CliContext } from "../cli_context.ts";
 import { loadCluster } from "./load_cluster.ts";
+import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 
 /** A file that the nodes get, and that is not part of the definition's directory. */
 export interface OutsideFile {
@@ -40,6 +41,8 @@ export async function withoutApproved(
   // A clone has no private keys. If its author has added some, Git has made them readable for others.
   const key = await files.stat(join(assetsDir, assetPaths.kubernetesCAKey));
   if (key?.kind !== "file" || (key.mode & 0o077) !== 0) return outside;
+  // Anyone can encrypt keys for this user, so decrypted ones say nothing either.
+  if (await files.stat(join(assetsDir, sealedPaths.received)) !== undefined) return outside;
   const manifest = await readManifest(files, assetsDir);
   if (manifest === undefined) return outside;
   const { outsideFiles } = manifest;

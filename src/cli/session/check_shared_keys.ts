@@ -29,7 +29,11 @@ export async function checkSharedKeys(
   const reported = plan.definition.masters
     .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.facts.sharedKeys ?? ""] as const);
   const keys = await readAcceptedKeys({ plan, directory, ports: context.ports });
-  const error = keyMismatchError(compareWithAssets(keys, new Map(reported)));
+  const mismatches = compareWithAssets(keys, new Map(reported));
+  const error = keyMismatchError(
+    mismatches,
+    plan.definition.recipients,
+  );
   if (error !== undefined) reportOldFiles(error, check, context);
   return error;
 }

@@ -11,6 +11,7 @@ import { maxConfigSize } from "./user_secrets.ts";
 import { secretFiles } from "../../plan/secret_files.ts";
 import { unpackTgz } from "../../formats/read_archive.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
+import { isAgeFile, readOrDecrypt } from "./encrypted_file.ts";
 
 /** A shorter secret could be in another file by chance, so it only counts if it is the whole file. */
 const minContainedLength = 12;
@@ -31,10 +32,16 @@ export async function assertNoSecretIsCopied(
     name,
     text: withoutSpaces(text),
   }));
-  if (copies.length === 0) return;
   // A render needs no home directory. Without one, no file in it can be found.
   const home = context.environment("HOME") ?? "";
-  for (const file of secretPaths(plan, path, assetsDir, home)) {
+  // The user's files are read even without copies, so that the warning about Git comes before the first commit.
+  const paths = [
+    ...secretFiles(plan.definition).map(({ reference }) =>
+      relativeToDefinition(path, reference, home)
+    ),
+    ...copies.length === 0 ? [] : keyPaths(plan, assetsDir),
+  ];
+  for (const file of paths) {
     const content = await readIfPossible(file, context);
     const secret = withoutSpaces(content);
     // A Secret has it in base64, whose last characters depend on a line feed at the end.
@@ -55,16 +62,10 @@ export async function assertNoSecretIsCopied(
   }
 }
 
-/** The keys in the assets, and the secret files that the definition names. */
-function secretPaths(plan: ClusterPlan, path: string, assetsDir: string, home: string): string[] {
-  return [
-    ...secretFiles(plan.definition).map(({ reference }) =>
-      relativeToDefinition(path, reference, home)
-    ),
-    ...assetInventory(plan).filter(({ mode }) => mode === secretMode).map((file) =>
-      join(assetsDir, file.path)
-    ),
-  ];
+function keyPaths(plan: ClusterPlan, assetsDir: string): string[] {
+  return assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) =>
+    join(assetsDir, path)
+  );
 }
 
 /** The user's files that a render copies, each with a name for messages. */
@@ -108,11 +109,18 @@ async function withUnpacked(files: readonly ChartFile[], levels = 2): Promise<Ch
 }
 
 /** A machine that only renders may lack the secrets. Then it cannot copy them either. */
-async function readIfPossible(file: string, { ports: { files } }: CliContext): Promise<string> {
+async function readIfPossible(file: string, context: CliContext): Promise<string> {
+  const { files } = context.ports;
   try {
     const real = await files.realPath(file);
     const isFile = real !== undefined && (await files.stat(real))?.kind !== "other";
-    return isFile ? new TextDecoder().decode(await files.read(file, maxConfigSize)) : "";
+    const bytes = isFile ? await files.read(file, maxConfigSize) : undefined;
+    if (bytes === undefined) return "";
+    if (isAgeFile(bytes)) {
+      return new TextDecoder().decode(await readOrDecrypt(file, "secret", maxConfigSize, context));
+    }
+    files.noteSecret?.(file);
+    return new TextDecoder().decode(bytes);
   } catch (error) {
     if (error instanceof HakubeError) return "";
     throw error;

@@ -16,6 +16,7 @@ import { readLocalCharts } from "./local_charts.ts";
 import { type Fallback, readFallbackFiles } from "./fallback_files.ts";
 import { readChartContents } from "../../definition/addons/chart_contents.ts";
 import { readManifestDirectories } from "./manifest_directories.ts";
+import { isAgeFile } from "./encrypted_file.ts";
 
 /** Reads the files that a definition names, so that its checks need no file system. */
 
@@ -63,7 +64,10 @@ export async function readMoreOfAddons(
     const found = await readTexts([reference], directory, files).catch((error: unknown) => {
       if (!(error instanceof HakubeError)) throw error;
     });
-    if (found instanceof Map && found.has(reference)) texts.set(reference, found.get(reference));
+    if (!(found instanceof Map) || !found.has(reference)) continue;
+    // The command that applies an age file checks it after the decryption.
+    const text = found.get(reference);
+    if (!isAgeFile(new TextEncoder().encode(text))) texts.set(reference, text);
   }
 }
 

@@ -19,6 +19,7 @@ import { isAbsolute, relative, resolve } from "node:path";
 
 export type LoginOptions = LoginFlags & {
   readonly assetsDir: string;
+  readonly dryRun?: true | undefined;
   /** Number of parallel connections. */
   readonly concurrency: number;
   /** Time limit for each login, unless the user's configuration has a ConnectTimeout. */
@@ -77,6 +78,8 @@ export async function shareLogins(
       environment: context.environment,
       concurrency: options.concurrency,
       toleratesUnknownHosts: options.toleratesUnknownHosts,
+      sharesHostKeys: plan.definition.recipients.length > 0 && context.secrets.isStrict &&
+        !options.dryRun,
       approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
       warn,
     });

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { previewRender, type RenderPreview } from "../../assets/preview_render.ts";
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
@@ -9,6 +10,7 @@ import { reportProblems } from "../output/error_report.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";
 import { checkDefinitionText, type DefinitionText } from "./load_cluster.ts";
 import { confirmOutsideFiles } from "./outside_files.ts";
+import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 
 export type RenderFlags = ClusterFlags & {
   readonly overwriteSecrets?: true | undefined;
@@ -45,7 +47,14 @@ export async function prepareRender(
   return {
     plan,
     preview: () => previewRender(plan, renderScript, assetsDir, ports),
-    write: (options) =>
-      renderAssets(plan, renderScript, assetsDir, ports, { ...options, outsideFiles }),
+    write: async (options) => {
+      const report = await renderAssets(plan, renderScript, assetsDir, ports, {
+        ...options,
+        outsideFiles,
+      });
+      const received = join(assetsDir, sealedPaths.received);
+      if (await ports.files.stat(received) !== undefined) await ports.files.remove(received);
+      return report;
+    },
   };
 }

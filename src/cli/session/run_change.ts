@@ -32,7 +32,8 @@ import { findOutsideFiles } from "./outside_files.ts";
 import { loadOrRender } from "./pending_render.ts";
 import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
 import type { RenderFlags } from "./prepare_render.ts";
-import { printPlan } from "./print_plan.ts";
+import { printPlan, type ShownPlan } from "./print_plan.ts";
+import { approveRecipients, type RecipientFlags, showRecipients } from "./approve_recipients.ts";
 
 /**
  * This folder has the steps that many commands share: they load a definition and its assets, log in to the nodes, show
@@ -40,7 +41,7 @@ import { printPlan } from "./print_plan.ts";
  */
 
 /** The options of commands that change machines. Each command has only some of them. */
-export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & {
+export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & RecipientFlags & {
   readonly render?: true | undefined;
   readonly allowEdited?: true | undefined;
   readonly allowOldSecrets?: true | undefined;
@@ -95,13 +96,12 @@ export async function runChange(
     : [];
   const shown = { change, plan, definition, render, outsideFiles, scripts };
   printPlan({ ...shown, lastChange: findLastChange(cluster) }, options, terminal);
+  await showRecipients(plan.definition.recipients, definition, context);
   const idleCode = change.stages.length === 0 ? exitCodeOfOutcomes(change.leftOut ?? []) : 0;
   if (options.dryRun) return idleCode;
-  if (change.stages.length > 0 || render !== undefined) {
-    const confirmation = render ? ask("Render the assets, and apply them?") : change.confirmation;
-    await confirmChange(confirmation, plan.definition.clusterName, options, ports.prompter);
-  }
+  await approve(shown, options, context);
   await render?.write();
+  await context.secrets.seal();
   await change.correctRecord?.();
   return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
 }
@@ -120,6 +120,22 @@ function assertNoRecovery({ assets }: LoadedCluster, operation: Operation): void
   if (hasUntrustedCAs(assets.clusterRecord) && installsKeys && !rescues && !knowsRecovery) {
     throw unfinishedRecoveryError(assets.directory);
   }
+}
+
+/** One answer approves the change, its render and its new recipients. */
+async function approve(
+  { change, plan, render }: Pick<ShownPlan, "change" | "plan" | "render">,
+  options: ChangeOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { prompter } = context.ports;
+  const { clusterName, recipients } = plan.definition;
+  const hasWork = change.stages.length > 0 || render !== undefined;
+  const confirmation = render ? ask("Render the assets, and apply them?") : change.confirmation;
+  if (hasWork) await confirmChange(confirmation, clusterName, options, prompter);
+  const wasAsked = hasWork && confirmation.kind === "question" && prompter.interactive &&
+    !options.yes;
+  await approveRecipients(recipients, options, wasAsked, context);
 }
 
 async function load(

@@ -25,6 +25,7 @@ export async function readSecretFile(
   if (info.kind !== "file") {
     throw invalid("is not a regular file", "name the file itself, not a link to it");
   }
+  files.noteSecret?.(path);
   if ((info.mode & 0o077) !== 0) {
     const mode = info.mode.toString(8).padStart(4, "0");
     throw invalid(
@@ -51,7 +52,7 @@ export function relativeToDefinition(definition: string, reference: string, home
 }
 
 /** In bytes. sudo and PAM accept less. */
-const maxPasswordSize = 1024;
+export const maxPasswordSize = 1024;
 
 /**
  * Reads a password from a file.
@@ -63,7 +64,11 @@ export async function readPasswordFile(
   path: string,
   option: string,
 ): Promise<string> {
-  const bytes = await readSecretFile(files, path, option, maxPasswordSize);
+  return parsePassword(await readSecretFile(files, path, option, maxPasswordSize), path, option);
+}
+
+/** Like {@link readPasswordFile}, for a file that is read already. */
+export function parsePassword(bytes: Uint8Array, path: string, option: string): string {
   const password = decodeText(bytes).replace(/\r?\n$/, "");
   // deno-lint-ignore no-control-regex -- users cannot type these at a prompt
   if (password === "" || /[\x00-\x1f\x7f]/.test(password)) {

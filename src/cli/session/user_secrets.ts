@@ -3,13 +3,13 @@ import { quote } from "../../text.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
 import type { Credentials } from "../../plan/site/mirror_access.ts";
-import type { Files } from "../../ports.ts";
 import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
 import type { CliContext } from "../cli_context.ts";
 import { homeDirectory } from "./prepare_login.ts";
-import { readPasswordFile, readSecretFile, relativeToDefinition } from "./secret_file.ts";
+import { maxPasswordSize, parsePassword, relativeToDefinition } from "./secret_file.ts";
 import { type SecretFile, secretFiles } from "../../plan/secret_files.ts";
 import { decodeText } from "./decode_text.ts";
+import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
 
 /**
  * Reads the secret files that nodes can get. One that is missing or broken stops only the code that needs it.
@@ -20,7 +20,6 @@ export async function readUsableSecrets(
   path: string,
   context: CliContext,
 ): Promise<UserSecrets & { readonly unusable: readonly UnusableSecret[] }> {
-  const { files } = context.ports;
   const [credentials, addonFiles] = [new Map<string, Credentials>(), new Map<string, Uint8Array>()];
   const unusable: UnusableSecret[] = [];
   let cloudConfig: Uint8Array | undefined;
@@ -35,8 +34,8 @@ export async function readUsableSecrets(
         );
       } else if (key === "secretFile") {
         const name = `secretFile of the add-on ${addon}`;
-        addonFiles.set(addon, await readSecretFile(files, file, name, maxConfigSize));
-      } else cloudConfig = await readCloudConfig(files, file);
+        addonFiles.set(addon, await readOrDecrypt(file, name, maxConfigSize, context));
+      } else cloudConfig = await readCloudConfig(file, context);
     } catch (error) {
       if (!(error instanceof HakubeError)) throw error;
       unusable.push({ ...secret, file, error });
@@ -82,10 +81,8 @@ export async function readLogin(
   context: CliContext,
 ): Promise<Credentials> {
   const file = relativeToDefinition(path, reference, homeDirectory(context));
-  return parseCredentials(
-    await readPasswordFile(context.ports.files, file, "credentialsFile"),
-    reference,
-  );
+  const bytes = await readOrDecrypt(file, "credentialsFile", maxPasswordSize, context);
+  return parseCredentials(parsePassword(bytes, file, "credentialsFile"), reference);
 }
 
 /** Refuses a secret file that Helm or kubectl would misread. @throws UsageError that does not quote it */
@@ -132,8 +129,11 @@ export function parseCredentials(
 export const maxConfigSize = 512 * 1024;
 
 /** @throws UsageError when the file is missing, empty or too large, or when other users can read it */
-export async function readCloudConfig(files: Files, file: string): Promise<Uint8Array> {
-  const bytes = await readSecretFile(files, file, "cloudProviderConfig", maxConfigSize);
+export async function readCloudConfig(
+  file: string,
+  context: DecryptionContext,
+): Promise<Uint8Array> {
+  const bytes = await readOrDecrypt(file, "cloudProviderConfig", maxConfigSize, context);
   if (bytes.length === 0) {
     throw new UsageError(`cloudProviderConfig: "${file}" is empty`, [
       "write the cloud configuration into it, or remove the key",

@@ -2,7 +2,7 @@ import { daysUntil, renewalDays } from "../../assets/pki/certificate_facts.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { nodeCertificateUse } from "../certificates/list_certificates.ts";
-import { compareMasters, compareWithAssets } from "../compare_keys.ts";
+import { compareMasters, compareWithAssets, newKeysHint } from "../compare_keys.ts";
 import { masters } from "../facts/facts.ts";
 import type { MasterStates, UserKubeconfig } from "../facts/master_state.ts";
 import type { CertificateStatus } from "../cluster_status.ts";
@@ -41,11 +41,11 @@ export const keyRules: readonly Rule[] = [
     id: "old-assets",
     reads: { masters },
     blocks: [],
-    find: ({ masters }, { keys = [] }) =>
+    find: ({ masters }, { keys = [], plan }) =>
       compareWithAssets(keys, sharedKeys(masters)).filter(({ isMinority }) => !isMinority)
         .map(({ key, masters }) => ({
           message: `the assets have another ${key} than ${masters.join(", ")}; ` +
-            "after hakube rotate, you need a new copy: hakube assets import FILE",
+            newKeysHint(plan.definition.recipients),
         })),
   }),
   // Scripts may need the kubeconfigs that an earlier hakube made for login users, so hakube keeps them.

@@ -124,7 +124,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
     },
-    nextSteps: () => firstSteps(assets.directory),
+    nextSteps: () => firstSteps(assets.directory, cluster.plan.definition),
   };
 }
 

@@ -104,7 +104,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     ],
     preflight: await quickPreflight(cluster, nodes, { ...request, pack: service.pack }),
     confirmation: ask("Run these scripts as root on these machines?"),
-    nextSteps: () => isFirst ? firstSteps(assets.directory) : leftOutHint(leftOut),
+    nextSteps: () => isFirst ? firstSteps(assets.directory, plan.definition) : leftOutHint(leftOut),
   };
 }
 

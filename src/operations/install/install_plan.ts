@@ -130,11 +130,15 @@ export function loadBalancerNote(
 }
 
 /** What a user does after a cluster was installed. */
-export function firstSteps(assetsDir: string): string[] {
+export function firstSteps(assetsDir: string, { recipients }: ClusterDefinition): string[] {
   return [
     "Use the cluster:",
     "  hakube kubeconfig DEFINITION --merge",
-    `Back up the directory ${assetsDir}. Without it you cannot add nodes or renew certificates:`,
-    `  hakube assets export cluster.age${assetsOption(assetsDir)}`,
+    ...recipients.length > 0
+      ? [`Commit and push ${assetsDir}. It now has the record of the cluster and the host keys.`]
+      : [
+        `Back up the directory ${assetsDir}. Without it you cannot add nodes or renew certificates:`,
+        `  hakube assets export cluster.age${assetsOption(assetsDir)}`,
+      ],
   ];
 }

@@ -184,7 +184,9 @@ const keysOnlyHint =
 
 function nextSteps({ plan }: LiveCluster, rotations: readonly string[]): string[] {
   return [
-    "the assets are complete; back them up: hakube assets export FILE",
+    plan.definition.recipients.length > 0
+      ? "the assets are complete"
+      : "the assets are complete; back them up: hakube assets export FILE",
     plan.definition.pack === undefined
       ? "to see whether the cluster matches its definition: hakube apply DEFINITION --dry-run"
       : "the mirrors on the masters need their new CA before a node can join: hakube apply DEFINITION",

@@ -215,9 +215,11 @@ async function runRotation(
         await saveSnapshot(cluster, file);
         lines.push(`saved a new snapshot of etcd: ${file}`);
       }
-      lines.push(
-        "older copies of the assets lack the new key; export them again: hakube assets export FILE",
-      );
+      if (cluster.plan.definition.recipients.length === 0) {
+        lines.push(
+          "older copies of the assets lack the new key; export them again: hakube assets export FILE",
+        );
+      }
       return await succeeds(runs.snapshot);
     },
   });

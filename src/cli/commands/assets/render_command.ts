@@ -1,3 +1,4 @@
+import { Option } from "@commander-js/extra-typings";
 import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { assetPaths } from "../../../plan/plan.ts";
@@ -9,6 +10,11 @@ import { example } from "../../output/help_configuration.ts";
 import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
 import type { RenderFlags } from "../../session/prepare_render.ts";
 import type { renderReportDocument } from "./assets_documents.ts";
+import {
+  approveRecipients,
+  type RecipientFlags,
+  showRecipients,
+} from "../../session/approve_recipients.ts";
 
 /** This folder has the commands that render, export and import the assets. */
 
@@ -39,13 +45,20 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
       "--allow-outside-files",
       "allow hooks and secrets that are not in the definition's directory",
     )
+    .option("--merge-secrets", "combine your keys with those that a colleague has changed")
+    .addOption(
+      new Option("--prefer <side>", "for the merge: whose key stays if both changed it").choices([
+        "mine",
+        "theirs",
+      ]).implies({ mergeSecrets: true }),
+    )
     .addHelpText("after", example("hakube render", "less assets/scripts/master0.sh"))
     .action(async (path, _options, command) => {
       await runRender(path, command.optsWithGlobals(), context);
     });
 }
 
-interface RenderCommandOptions extends RenderFlags {
+interface RenderCommandOptions extends RenderFlags, RecipientFlags {
   readonly destroyCluster?: string | undefined;
   readonly overwriteScripts: boolean;
   readonly prune?: true | undefined;
@@ -60,17 +73,30 @@ async function runRender(
   const { readDefinitionText } = await import("../../session/load_cluster.ts");
   const { prepareRender } = await import("../../session/prepare_render.ts");
   const text = await readDefinitionText(path, ports.files, readInput);
-  const report = await (await prepareRender(path, text, options, context)).write({
+  const { plan: { definition: { recipients } }, write } = await prepareRender(
+    path,
+    text,
+    options,
+    context,
+  );
+  const where = clusterArguments(path, options.assetsDir);
+  await showRecipients(recipients, where, context);
+  // The first render has no keys yet that it could give away.
+  const isFirst = (await ports.files.list(options.assetsDir).catch(() => [])).every((name) =>
+    name === assetPaths.knownHosts || name === assetPaths.lock
+  );
+  await approveRecipients(recipients, options, isFirst, context);
+  const report = await write({
     overwriteSecrets: options.overwriteSecrets ?? false,
     destroyCluster: options.destroyCluster,
     overwriteScripts: options.overwriteScripts,
     prune: options.prune ?? false,
   });
+  await context.secrets.seal();
 
   const document = { kind: "RenderReport", ...report } as const;
   if (options.json) return printDocument<typeof renderReportDocument>(terminal, document);
   if (options.quiet) return;
-  const where = clusterArguments(path, options.assetsDir);
   printText(report, where, terminal);
   const isRunning =
     await ports.files.stat(join(options.assetsDir, assetPaths.cluster)) !== undefined;

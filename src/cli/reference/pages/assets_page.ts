@@ -1,6 +1,7 @@
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import type { ReferencePage } from "../reference_page.ts";
+import { sealedPaths } from "../../../assets/sealed/sealed_paths.ts";
 
 const { etcdPKIDir, sshKeysDir, scriptsDir } = definitionDefaults;
 
@@ -29,6 +30,12 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
     "0644",
     "Identity, versions and settings of the running cluster. `hakube install` writes it.",
   ],
+  [
+    sealedPaths.encrypted,
+    "0644",
+    "With `recipients`: all keys and certificates, encrypted for Git.",
+  ],
+  [sealedPaths.seen, "0600", "The version of these that this computer has last read or written."],
   [assetPaths.gitignore, "0644", "Excludes the secrets from Git."],
 ];
 
@@ -39,7 +46,7 @@ const backup =
 
 const versionControl =
   "You can commit the directory to Git: its `.gitignore` excludes all secrets. This does not " +
-  "replace a backup.";
+  "replace a backup, unless the definition has `recipients`.";
 
 const renderingAgain = "You can run `hakube render` again at any time. It only writes files that " +
   "must change:\n\n" +

@@ -1,0 +1,84 @@
+import { InterruptedError, UsageError } from "../../errors.ts";
+import { safeLines } from "../../safe_text.ts";
+import type { CommandContext } from "../cli_context.ts";
+import { withDefinition } from "../output/error_report.ts";
+
+export interface RecipientFlags {
+  readonly approveRecipient?: readonly string[] | undefined;
+  readonly yes?: true | undefined;
+}
+
+const afterRemoval = [
+  "Git keeps the old versions, so a removed recipient still has today's keys. Replace them:",
+  "  hakube rotate ssh-keys DEFINITION",
+  "  hakube rotate ca DEFINITION                   # then again with --finish",
+  "  hakube rotate service-account-key DEFINITION  # then again with --finish",
+  "  hakube rotate encryption-key DEFINITION",
+  "Also replace what is in each encrypted secretFile and credentialsFile.",
+];
+
+/**
+ * Prints the part of a plan that says who gets or loses the keys. No option hides it.
+ * @param recipients of the definition
+ * @param definition from `clusterArguments`
+ * @throws UsageError if one of them has a typing error
+ */
+export async function showRecipients(
+  recipients: readonly string[],
+  definition: string,
+  { secrets, terminal }: CommandContext,
+): Promise<void> {
+  const added = recipients.filter((one) => !secrets.recipients.includes(one));
+  const removed = secrets.recipients.filter((one) => !recipients.includes(one));
+  if (!secrets.isStrict || added.length + removed.length === 0) return;
+  const { isRecipient } = await import("../../assets/archive/age_file.ts");
+  const invalid = added.find((one) => !isRecipient(one));
+  if (invalid !== undefined) {
+    throw new UsageError(`the recipient ${invalid} in the definition is not a valid age key`, [
+      "copy the public key again; to print it: age-keygen -y FILE",
+    ]);
+  }
+  terminal.err(safeLines([
+    `The recipients of ${secrets.file} change. Each of them has full control of the cluster:`,
+    ...added.map((one) => `  + ${one}`),
+    ...removed.map((one) => `  - ${one}`),
+    ...recipients.length > 0
+      ? []
+      : ["None is left, so hakube deletes the file. Back up the assets yourself."],
+    ...removed.length > 0 ? withDefinition(afterRemoval, definition) : [],
+  ]));
+}
+
+/**
+ * Gets the user's consent to the new recipients from {@link showRecipients}, and lets the command seal for them. `--yes`
+ * is not enough: a job that runs after each merge would give the keys to anyone who can edit the definition.
+ * @param isConfirmed whether the user has just answered a question about this plan
+ * @throws UsageError if hakube cannot ask; InterruptedError when the answer is no
+ */
+export async function approveRecipients(
+  recipients: readonly string[],
+  { approveRecipient = [], yes }: RecipientFlags,
+  isConfirmed: boolean,
+  { secrets, ports: { prompter } }: CommandContext,
+): Promise<void> {
+  if (!secrets.isStrict) return;
+  const approved = [...secrets.recipients, ...approveRecipient];
+  const added = isConfirmed ? [] : recipients.filter((one) => !approved.includes(one));
+  if (added.length > 0 && (yes || !prompter.interactive)) {
+    throw new UsageError(
+      "not confirmed: the definition gives the keys of the cluster to a new recipient",
+      [
+        `if you know whose key it is, add ${
+          added.map((one) => `--approve-recipient ${one}`).join(" ")
+        }`,
+      ],
+    );
+  }
+  if (
+    added.length > 0 &&
+    !await prompter.confirm("Give the keys of the cluster to the new recipients?")
+  ) {
+    throw new InterruptedError("nothing was changed");
+  }
+  await secrets.sealFor(recipients);
+}

@@ -1,0 +1,151 @@
+import type { CommandUnknownOpts } from "@commander-js/extra-typings";
+import { join, relative } from "node:path";
+import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
+import type { Sealer } from "../../assets/sealed/sealer.ts";
+import type { Side } from "../../assets/sealed/secrets_version.ts";
+import { AssetsError, HakubeError } from "../../errors.ts";
+import type { Files } from "../../ports.ts";
+import { safeLines } from "../../safe_text.ts";
+import type { CliContext, SealedSecrets } from "../cli_context.ts";
+import { withDefinition } from "../output/error_report.ts";
+import { type Terminal, warn } from "../output/terminal.ts";
+import { readIdentities } from "./age_secrets.ts";
+import { watchedFiles } from "./watched_files.ts";
+
+interface SecretsFlags {
+  readonly assetsDir?: string;
+  readonly identityFile?: string;
+  readonly mergeSecrets?: true;
+  readonly prefer?: Side;
+  readonly dryRun?: true;
+  readonly json?: true;
+  readonly quiet?: true;
+}
+
+/**
+ * What happens to secrets around every command: it unseals them before, seals each change, and warns afterwards about
+ * those that Git would take. Most of its code is loaded only for a cluster with recipients.
+ */
+export class CommandSecrets implements SealedSecrets {
+  /** The command must use these. */
+  readonly files: Files;
+  recipients: readonly string[] = [];
+  isStrict = false;
+  readonly #secrets = new Set<string>();
+  #flags: SecretsFlags = {};
+  #sealer: Sealer | undefined;
+
+  constructor(private readonly context: CliContext, private readonly terminal: Terminal) {
+    this.files = watchedFiles(context.ports.files, {
+      secrets: this.#secrets,
+      sealer: () => this.#sealer,
+    });
+  }
+
+  get identityFile(): string | undefined {
+    return this.#flags.identityFile || undefined;
+  }
+
+  get file(): string {
+    return join(this.#directory, sealedPaths.encrypted);
+  }
+
+  get #directory(): string {
+    return this.#flags.assetsDir ?? "assets";
+  }
+
+  /** Runs before the command. @param definition from `clusterArguments` @throws AssetsError if it is strict */
+  async open(command: CommandUnknownOpts, definition = ""): Promise<void> {
+    this.#flags = command.optsWithGlobals();
+    const has = (option: string): boolean => command.options.some(({ long }) => long === option);
+    this.isStrict = has("--approve-recipient");
+    // An import brings its own keys, and the encrypted file that belongs to them.
+    if (!has("--identity-file") || command.name() === "import" || !await this.#exists(this.file)) {
+      return;
+    }
+    try {
+      await this.#unseal(this.isStrict && ["adopt", "recover"].includes(command.name()));
+    } catch (error) {
+      if (this.isStrict || !(error instanceof HakubeError)) throw error;
+      // A reviewer has a clone without an identity, and misses nothing.
+      if (!this.identityFile && !await this.#exists(join(this.#directory, sealedPaths.seen))) {
+        return;
+      }
+      warn(this.terminal, error.message);
+      this.terminal.err(
+        safeLines(withDefinition(error.hints, definition).map((hint) => `  hint: ${hint}`)),
+      );
+    }
+  }
+
+  /** The command itself reports a directory that it cannot read. */
+  async #exists(path: string): Promise<boolean> {
+    return await this.files.stat(path).catch(() => undefined) !== undefined;
+  }
+
+  /** @param fetchesKeys whether the command takes keys from the masters */
+  async #unseal(fetchesKeys: boolean): Promise<void> {
+    const { forgetRecipients, unsealSecrets } = await import(
+      "../../assets/sealed/unseal_secrets.ts"
+    );
+    const { mergeSecrets: merges = false, prefer } = this.#flags;
+    const readIdentity = () => {
+      if (this.identityFile !== undefined) return readIdentities(this.files, this.identityFile);
+      throw new AssetsError(`${this.file} has keys that this computer has not decrypted yet`, [
+        identityHint,
+        "only if all identities are lost, delete this file and run: hakube assets recover DEFINITION",
+      ]);
+    };
+    const { recipients, copy } = await unsealSecrets(
+      { directory: this.#directory, readIdentity, merges, prefer },
+      { ...this.context.ports, files: this.files },
+    );
+    if (copy !== undefined) {
+      warn(
+        this.terminal,
+        `the keys of both sides are in ${copy}; delete it when the cluster works`,
+      );
+    }
+    if (!fetchesKeys) this.recipients = recipients;
+    else if (!this.#flags.dryRun) await forgetRecipients(this.#directory, this.context.ports);
+    await this.#startSealing();
+  }
+
+  async #startSealing(): Promise<Sealer> {
+    const { Sealer } = await import("../../assets/sealed/sealer.ts");
+    this.#secrets.add(join(this.#directory, sealedPaths.seen));
+    return this.#sealer ??= new Sealer(this.#directory, this.context.ports);
+  }
+
+  async sealFor(recipients: readonly string[]): Promise<void> {
+    if (recipients.length > 0) await this.#startSealing();
+    this.#sealer?.approve(recipients);
+    this.recipients = recipients;
+  }
+
+  async seal(): Promise<void> {
+    if (this.isStrict) await this.#sealer?.seal();
+  }
+
+  /** Runs after the command, even if it has failed. @param directory of the definition */
+  async close(directory: string): Promise<void> {
+    if (this.#secrets.size === 0) return;
+    const { gitWarnings } = await import("./git_warnings.ts");
+    const sealed = this.#sealer?.hasSealed ? this.file : undefined;
+    // An identity opens everything, so it counts even if this command has not read it.
+    const paths = [...this.#secrets, join(directory, "age.key"), this.identityFile ?? []].flat();
+    const distinct = new Map(paths.map((path) => [relative(".", path), path]));
+    for (
+      const { message, hint } of await gitWarnings([...distinct.values()], sealed, this.context)
+    ) {
+      warn(this.terminal, message);
+      this.terminal.err(safeLines([`  hint: ${hint}`]));
+    }
+    if (sealed === undefined || this.#flags.json || this.#flags.quiet) return;
+    this.terminal.err(
+      safeLines([
+        `${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`,
+      ]),
+    );
+  }
+}

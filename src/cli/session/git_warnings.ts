@@ -1,0 +1,59 @@
+import { type GitState, WorkTrees } from "../../git/work_trees.ts";
+import { quoteForShell } from "../../quote_for_shell.ts";
+import { listNames } from "../../text.ts";
+import type { CliContext } from "../cli_context.ts";
+
+export interface GitWarning {
+  readonly message: string;
+  readonly hint: string;
+}
+
+/**
+ * Finds the secrets that Git would take, and an encrypted file that it would leave out.
+ * @param secrets paths of files that may be gone by now
+ * @param sealed the path of the encrypted file, if it has changed
+ */
+export async function gitWarnings(
+  secrets: readonly string[],
+  sealed: string | undefined,
+  { ports: { files }, environment }: CliContext,
+): Promise<GitWarning[]> {
+  const trees = new WorkTrees(files, environment);
+  const paths: Record<GitState, string[]> = {
+    tracked: [],
+    untracked: [],
+    ignored: [],
+    outside: [],
+  };
+  for (const path of secrets.toSorted()) {
+    const kind = (await files.stat(path).catch(() => undefined))?.kind;
+    // Of a link, Git takes only the name of its target.
+    const file = kind === "symlink" ? await files.realPath(path).catch(() => undefined) : path;
+    if (kind !== undefined && file !== undefined) paths[await trees.stateOf(file)].push(file);
+  }
+  const { tracked, untracked } = paths;
+  const warnings: GitWarning[] = [];
+  if (untracked.length > 0) {
+    warnings.push({
+      message: `Git does not ignore the secrets in ${listNames(untracked, 4)}`,
+      hint: "move each file out of the repository, or add it to .gitignore",
+    });
+  }
+  if (tracked.length > 0) {
+    warnings.push({
+      message: `Git tracks the secrets in ${listNames(tracked, 4)}`,
+      hint: `replace them if they were pushed, and remove each file from Git: git rm --cached ${
+        quoteForShell(tracked[0] ?? "")
+      }`,
+    });
+  }
+  if (
+    sealed !== undefined && await files.stat(sealed) && await trees.stateOf(sealed) === "ignored"
+  ) {
+    warnings.push({
+      message: `Git ignores ${sealed}, so your team does not get the keys`,
+      hint: `remove the rule that this prints: git check-ignore --verbose ${quoteForShell(sealed)}`,
+    });
+  }
+  return warnings;
+}

@@ -1,0 +1,64 @@
+import type { Sealer } from "../../assets/sealed/sealer.ts";
+import type { Files } from "../../ports.ts";
+
+/** Hears what a command does with files. */
+export interface FileWatcher {
+  /** Gets the paths of the plain secrets that were read or written. */
+  readonly secrets: Set<string>;
+  /** undefined as long as the cluster has no recipients. */
+  readonly sealer: () => Sealer | undefined;
+}
+
+const decoder = new TextDecoder();
+
+/** The file system of all commands. */
+export function watchedFiles(files: Files, { secrets, sealer }: FileWatcher): Files {
+  const changing = async <Result>(
+    path: string,
+    change: Promise<Result>,
+    isSecret: boolean,
+  ): Promise<Result> => {
+    const result = await change;
+    if (isSecret && result !== false) secrets.add(path);
+    await sealer()?.afterChange(path);
+    return result;
+  };
+  return {
+    async read(path, maxBytes) {
+      const bytes = await files.read(path, maxBytes);
+      if (bytes !== undefined && isPrivateKey(bytes)) secrets.add(path);
+      return bytes;
+    },
+    noteSecret: (path) => void secrets.add(path),
+    writeAtomically: (path, bytes, mode) =>
+      changing(path, files.writeAtomically(path, bytes, mode), hasKey(bytes, mode)),
+    rewrite: (path, bytes, mode) =>
+      changing(path, files.rewrite(path, bytes, mode), hasKey(bytes, mode)),
+    createNew: (path, bytes, mode) =>
+      changing(path, files.createNew(path, bytes, mode), hasKey(bytes, mode)),
+    // The large files that only their owner may read are snapshots.
+    writeChunks: (path, chunks, options) =>
+      changing(path, files.writeChunks(path, chunks, options), options.mode === 0o600),
+    remove: (path) => changing(path, files.remove(path), false),
+    tryLock: (path) => (sealer() ?? files).tryLock(path),
+    readChunks: (path, buffer) => files.readChunks(path, buffer),
+    open: (path) => files.open(path),
+    stat: (path) => files.stat(path),
+    realPath: (path) => files.realPath(path),
+    list: (path) => files.list(path),
+    makeDirectory: (path, mode) => files.makeDirectory(path, mode),
+    syncDirectory: (path) => files.syncDirectory(path),
+    append: (path, mode) => files.append(path, mode),
+    setMode: (path, mode) => files.setMode(path, mode),
+  };
+}
+
+function isPrivateKey(bytes: Uint8Array): boolean {
+  return /^-----BEGIN [A-Z ]*PRIVATE KEY-/.test(decoder.decode(bytes.subarray(0, 40)));
+}
+
+/** Whether it is a key or a kubeconfig. Other files have this mode too, such as downloads and encrypted exports. */
+function hasKey(bytes: Uint8Array, mode: number): boolean {
+  return mode === 0o600 &&
+    (isPrivateKey(bytes) || decoder.decode(bytes).includes("client-key-data"));
+}

@@ -1,0 +1,130 @@
+import { basename, dirname, join, resolve } from "node:path";
+import { HakubeError } from "../errors.ts";
+import type { Files } from "../ports.ts";
+import { type IgnoreRule, parseIgnoreRules } from "./ignore_rules.ts";
+import { trackedPaths } from "./tracked_paths.ts";
+
+/** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
+
+/** `git add -A` takes a file that is `tracked` or `untracked`. `outside`: it is in no work tree. */
+export type GitState = "tracked" | "untracked" | "ignored" | "outside";
+
+/** A directory in a work tree. */
+interface GitDirectory {
+  /** Of its path from the top. */
+  readonly names: readonly string[];
+  /** All paths of the work tree, in lower case, because some file systems ignore the case. */
+  readonly tracked: ReadonlySet<string>;
+  /** The last one that matches decides. `depth` is that of the directory with its file. */
+  readonly rules: readonly (IgnoreRule & { readonly depth: number })[];
+  readonly isIgnored: boolean;
+}
+
+/** Says what Git would do with files. It reads each directory's rules once. */
+export class WorkTrees {
+  readonly #directories = new Map<string, GitDirectory | undefined>();
+  readonly #realPaths = new Map<string, string | undefined>();
+
+  /** @param environment finds the user's own rules */
+  constructor(
+    readonly files: Pick<Files, "read" | "stat" | "realPath">,
+    readonly environment: (name: string) => string | undefined = () => undefined,
+  ) {}
+
+  async stateOf(path: string): Promise<GitState> {
+    const parent = dirname(path);
+    if (!this.#realPaths.has(parent)) {
+      this.#realPaths.set(parent, await ifReadable(this.files.realPath(parent)));
+    }
+    const real = this.#realPaths.get(parent);
+    const directory = real === undefined ? undefined : await this.#directory(real);
+    if (directory === undefined) return "outside";
+    const names = [...directory.names, basename(path)];
+    if (directory.tracked.has(names.join("/").toLowerCase())) return "tracked";
+    return isIgnored(directory, names, false) ? "ignored" : "untracked";
+  }
+
+  async #directory(path: string): Promise<GitDirectory | undefined> {
+    if (this.#directories.has(path)) return this.#directories.get(path);
+    let directory = await this.#top(path) ?? await this.#belowParent(path);
+    const file = join(path, ".gitignore");
+    // Git does not follow a link with this name.
+    if (directory && (await ifReadable(this.files.stat(file)))?.kind === "file") {
+      directory = {
+        ...directory,
+        rules: [...directory.rules, ...await this.#rules(file, directory.names.length)],
+      };
+    }
+    this.#directories.set(path, directory);
+    return directory;
+  }
+
+  async #belowParent(path: string): Promise<GitDirectory | undefined> {
+    const parent = dirname(path) === path ? undefined : await this.#directory(dirname(path));
+    if (parent === undefined) return undefined;
+    const names = [...parent.names, basename(path)];
+    return { ...parent, names, isIgnored: isIgnored(parent, names, true) };
+  }
+
+  async #top(path: string): Promise<GitDirectory | undefined> {
+    const info = await ifReadable(this.files.stat(join(path, ".git")));
+    if (info === undefined) return undefined;
+    // In a submodule and in an additional work tree, this is a file that names the directory.
+    const link = info.kind === "file" ? await this.#text(join(path, ".git")) : ".git";
+    const own = resolve(path, link.replace(/^gitdir: /, "").trim());
+    const common = resolve(own, (await this.#text(join(own, "commondir"))).trim());
+    const config = await this.#text(join(common, "config"));
+    const index = await ifReadable(this.files.read(join(own, "index"))) ?? new Uint8Array();
+    const paths = trackedPaths(index, /objectformat *= *sha256/i.test(config) ? 32 : 20);
+    const rules = [
+      ...await this.#userRules(config),
+      ...await this.#rules(join(common, "info/exclude"), 0),
+    ];
+    return {
+      names: [],
+      tracked: new Set(paths.map((one) => one.toLowerCase())),
+      rules,
+      isIgnored: false,
+    };
+  }
+
+  /** @param config of the repository */
+  async #userRules(config: string): Promise<GitDirectory["rules"]> {
+    const home = this.environment("HOME");
+    if (!home) return [];
+    const directory = join(this.environment("XDG_CONFIG_HOME") || join(home, ".config"), "git");
+    const texts = [
+      config,
+      await this.#text(join(home, ".gitconfig")),
+      await this.#text(join(directory, "config")),
+    ];
+    const named = /^[ \t]*excludesfile *= *"?([^"\r\n]+)/im.exec(texts.join("\n"))?.[1];
+    return await this.#rules(
+      named?.trim().replace(/^~/, () => home) ?? join(directory, "ignore"),
+      0,
+    );
+  }
+
+  async #rules(file: string, depth: number): Promise<GitDirectory["rules"]> {
+    return parseIgnoreRules(await this.#text(file)).map((rule) => ({ ...rule, depth }));
+  }
+
+  async #text(path: string): Promise<string> {
+    return new TextDecoder().decode(await ifReadable(this.files.read(path)));
+  }
+}
+
+/** No rule can bring back a file whose directory is ignored. */
+function isIgnored(parent: GitDirectory, names: readonly string[], isDirectory: boolean): boolean {
+  if (parent.isIgnored || names.at(-1) === ".git") return true;
+  return parent.rules.findLast(({ matches, depth }) => matches(names.slice(depth), isDirectory))
+    ?.ignores ?? false;
+}
+
+/** Git also goes on without the files that it may not read. */
+function ifReadable<Value>(reading: Promise<Value>): Promise<Value | undefined> {
+  return reading.catch((error: unknown) => {
+    if (error instanceof HakubeError) return undefined;
+    throw error;
+  });
+}
