@@ -31,6 +31,7 @@ import { normalizeDirectory } from "./directory.ts";
 import { durationHours } from "./duration.ts";
 import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
+import { registryServer } from "./image_name.ts";
 import { completeHost } from "./host_settings.ts";
 import { defaultsOf } from "./keys/key.ts";
 import { snapshotsSchema } from "./keys/nested_keys.ts";
@@ -235,16 +236,24 @@ function completeMirrors(input: MirrorsInput, facts: CompletionFacts): Mirrors {
     etcdReleases: completeOptional(input.etcdReleases),
     helmReleases: completeOptional(input.helmReleases),
     manifests: completeGroup(input.manifests, complete),
-    images: completeGroup(input.images, complete),
+    images: completeGroup(
+      input.images,
+      (written, registry) =>
+        complete(
+          typeof written === "string"
+            ? written
+            : { ...written, url: written.url ?? registryServer(registry) },
+        ),
+    ),
   };
 }
 
-function completeGroup(
-  group: Readonly<Record<string, MirrorInput>> = {},
-  complete: (written: MirrorInput) => Mirror,
+function completeGroup<Written>(
+  group: Readonly<Record<string, Written>> = {},
+  complete: (written: Written, name: string) => Mirror,
 ): Record<string, Mirror> {
   return Object.fromEntries(
-    Object.entries(sortKeys(group)).map(([name, written]) => [name, complete(written)]),
+    Object.entries(sortKeys(group)).map(([name, written]) => [name, complete(written, name)]),
   );
 }
 

@@ -6,6 +6,7 @@ import type {
   Mirror,
   PackageManager,
 } from "../definition/cluster_definition.ts";
+import { compareVersions } from "../definition/version.ts";
 import { nodePaths } from "./node_paths.ts";
 import type { PlannedFile } from "./plan.ts";
 import type { Credentials } from "./site/mirror_access.ts";
@@ -87,6 +88,23 @@ export function hostsToml(registry: string, mirror: Mirror, credentials?: Creden
     ...access,
     host: { [mirror.url]: { capabilities: ["pull", "resolve"], ...access } },
   });
+}
+
+/** containerd 2.0 gives the login in `hosts.toml` only to the registry: github.com/containerd/containerd/pull/11092 */
+export function hasAnonymousTokens({ containerdVersion }: ClusterDefinition): boolean {
+  return compareVersions(containerdVersion, "2.1.0") < 0;
+}
+
+/**
+ * A file for `conf.d` with which containerd 2.0 gets tokens for the kubelet's pulls. Later versions do not get it: the
+ * setting is deprecated, and needs a restart for each new password.
+ */
+export function criLoginToml(mirror: Mirror, { user, password }: Credentials): string {
+  // containerd looks the host up as it is written. `URL` would drop the port 443.
+  const [, , host = ""] = mirror.url.split("/");
+  const registry = { configs: { [host]: { auth: { username: user, password } } } };
+  return writtenByHakube +
+    stringify({ version: 3, plugins: { "io.containerd.cri.v1.images": { registry } } });
 }
 
 function accessTo(registry: string, mirror: Mirror, credentials: Credentials | undefined): object {

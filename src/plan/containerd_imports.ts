@@ -21,6 +21,9 @@ export function containerdImportProblem(path: string, text: string): string | un
   if (!path.endsWith(extension)) {
     return `would have no effect: containerd reads only ${nodePaths.containerdImports}`;
   }
+  if (path.startsWith(`${directory}hakube-login-`)) {
+    return "has a name that hakube uses for the logins of registries";
+  }
   try {
     return settingsProblem(parse(text));
   } catch (error) {

@@ -88,6 +88,8 @@ export type SecretSource =
     readonly kind: "registry-login";
     readonly credentialsFile: string;
     readonly registry: string;
+    /** For containerd's `conf.d` instead of `hosts.toml`. */
+    readonly isForCri?: true;
   };
 
 /** The login to the masters' mirrors, in the format of one program. */

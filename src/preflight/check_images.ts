@@ -2,7 +2,7 @@ import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { listNames } from "../text.ts";
 import { loginAdvice } from "../download/download_error.ts";
 import { retryAdvice } from "../download/rate_limit.ts";
-import { hasAnonymousTokens, type ImageProblem } from "./measure_images.ts";
+import type { ImageProblem } from "./measure_images.ts";
 import type { CheckContext } from "./measurements.ts";
 import type { NodeFindings } from "./preflight_checks.ts";
 
@@ -17,7 +17,9 @@ export function checkImages(
 ): void {
   // An add-on must not keep a cluster from getting a node, or from being restored.
   const hasCluster = assets?.etcdClusterId !== undefined;
-  const isWarning = ({ isForAddons, failure }: ImageProblem): boolean =>
+  const isWarning = ({ kind, isForAddons, failure }: ImageProblem): boolean =>
+    // The cluster itself needs no image of this registry.
+    (kind === "login" && failure.status === undefined) ||
     // containerd sends a login without TLS too, so its pulls may work.
     failure.login?.isWithheld === true ||
     (isForAddons && !failure.login?.isRefused && (hasCluster || failure.limit !== undefined));
@@ -39,7 +41,7 @@ export function checkImages(
 
 function describe({ kind, server, failure: { reason } }: ImageProblem, names: string): string {
   if (kind === "layers") return `cannot download the layers of ${names}: ${reason}`;
-  const what = kind === "image" ? names : `images of ${names}`;
+  const what = kind === "image" || kind === "pause" ? names : `images of ${names}`;
   return `cannot download ${what} from ${server}: ${reason}`;
 }
 
@@ -52,14 +54,15 @@ function remedyFor(
     return `${retryAdvice(limit)}; or set a mirror or a login in mirrors.images, or use a pack`;
   }
   if (kind === "layers") return undefined;
+  if (kind === "pause") {
+    return `containerd ${definition.containerdVersion} does not use a login to get a token: ` +
+      "set containerdVersion to 2.1 or newer, or make this image public";
+  }
   if (login?.isWithheld) {
     return `hakube did not send it, but containerd will: ${loginAdvice(login)}`;
   }
   if (mirror?.credentialsFile !== undefined && (status === 401 || status === 403)) {
-    const advice = loginAdvice(login ?? { file: mirror.credentialsFile, isRefused: false });
-    if (login?.isRefused || !hasAnonymousTokens(definition)) return advice;
-    return `containerd ${definition.containerdVersion} does not use a login to get a token: ` +
-      "set containerdVersion to 2.1 or newer";
+    return loginAdvice(login ?? { file: mirror.credentialsFile, isRefused: false });
   }
   if (status !== 404) return undefined;
   return "copy the image to the mirror; if the mirror has it in a project, add the project " +

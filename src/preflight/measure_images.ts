@@ -4,12 +4,11 @@ import type {
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { dockerHub, fullImageName } from "../definition/image_name.ts";
-import { compareVersions } from "../definition/version.ts";
 import { DownloadError, type DownloadFailure } from "../download/download_error.ts";
 import { Repository } from "../download/repository.ts";
 import { Servers } from "../download/servers.ts";
 import { PreconditionError } from "../errors.ts";
-import { registryApi } from "../plan/containerd_config.ts";
+import { hasAnonymousTokens, registryApi } from "../plan/containerd_config.ts";
 import { earlierNetworkFiles } from "../plan/network/network_downloads.ts";
 import { findRelease } from "../plan/release_catalog.ts";
 import { addonImages } from "../plan/sources/addon_sources.ts";
@@ -24,8 +23,8 @@ import type { MachineFacts } from "./preflight_protocol.ts";
 
 /** Something that a node could not get from a registry. */
 export interface ImageProblem {
-  /** `login` stands for a mirror of which hakube knows no image. */
-  readonly kind: "registry" | "image" | "layers" | "login";
+  /** `login` stands for a mirror of which hakube knows no image, and `pause` for the pull of that image without a login. */
+  readonly kind: "registry" | "image" | "layers" | "login" | "pause";
   /** Of the image or the registry. */
   readonly name: string;
   /** The URL of the registry or its mirror. */
@@ -40,11 +39,6 @@ export interface ImageOptions extends DownloadSettings {
   readonly clock: Clock;
 }
 
-/** containerd 2.0 gives the login in `hosts.toml` only to the registry: github.com/containerd/containerd/pull/11092 */
-export function hasAnonymousTokens({ containerdVersion }: ClusterDefinition): boolean {
-  return compareVersions(containerdVersion, "2.1.0") < 0;
-}
-
 /** @param http sends requests from the node. @throws ConnectionError `lost` */
 export async function measureImages(
   { role }: NodeDefinition,
@@ -52,27 +46,37 @@ export async function measureImages(
   http: Http,
   { definition, credentials, clock }: ImageOptions,
 ): Promise<ImageProblem[]> {
-  const servers = new Servers({
-    ...{ ports: { http, clock }, definition, credentials, pauses: [], say: () => {} },
-    stop: new AbortController().signal,
-    hasAnonymousTokens: hasAnonymousTokens(definition),
-  });
+  const probeWith = (hasAnonymousTokens: boolean): ImageProbe =>
+    new ImageProbe(
+      definition,
+      new Servers({
+        ...{ ports: { http, clock }, definition, credentials, pauses: [], say: () => {} },
+        stop: new AbortController().signal,
+        hasAnonymousTokens,
+      }),
+      facts,
+    );
   const images = neededImages(definition, role).map((image) => resolveImage(image, definition));
   const byRegistry = Map.groupBy(images, ({ registry }) => registry);
-  const probe = new ImageProbe(definition, servers, facts);
+  const probe = probeWith(false);
   const problems = await Promise.all([
     ...Array.from(byRegistry.values(), (own) => probe.registry(own.map(({ image }) => image))),
     ...Object.entries(definition.mirrors.images)
       .filter(([registry, { credentialsFile }]) => credentialsFile && !byRegistry.has(registry))
       .map(([registry, mirror]) => probe.login(registry, mirror)),
   ]);
-  return await probe.withoutReplaced(problems.flat());
+  const found = await probe.withoutReplaced(problems.flat());
+  const [pause] = images;
+  const isReported = found.some(({ server }) => server === pause?.mirror);
+  if (pause === undefined || isReported || !hasAnonymousTokens(definition)) return found;
+  return [...found, ...await probeWith(true).pause(pause.image)];
 }
 
 /** Those of Kubernetes come first, and those of add-ons last. */
 function neededImages(definition: ClusterDefinition, role: NodeDefinition["role"]): string[] {
   const release = findRelease(definition.kubernetesVersion);
-  if (release === undefined) return [];
+  // The masters may not serve their pack yet, so only the logins are left to try.
+  if (release === undefined || definition.pack !== undefined) return [];
   const own = kubernetesImages({ definition, release }, role).others;
   const ofMasters = kubernetesImages({ definition, release }, "master").others;
   // An edited manifest may name other images than the released one.
@@ -109,11 +113,22 @@ class ImageProbe {
     return [problem, ...rest].filter((one) => one !== undefined);
   }
 
+  /** The kubelet does not pull this image, so containerd 2.0 has no login with which to get a token for it. */
+  async pause(image: string): Promise<ImageProblem[]> {
+    const problem = await this.#find(image);
+    return [401, 403].includes(problem?.failure.status ?? 0) && problem
+      ? [{ ...problem, kind: "pause" }]
+      : [];
+  }
+
   /** Tries a login without an image. */
   async login(name: string, mirror: Mirror): Promise<ImageProblem[]> {
     const url = registryApi(mirror.url).replace(/\/v2(\/.*)?$/, "/v2/");
     const failure = await failureOf(this.servers.read({ url, mirror }));
-    if (!failure?.login?.isRefused && !failure?.login?.isWithheld) return [];
+    if (failure === undefined) return [];
+    // With a pack, the registry may be known only to the computer that packs.
+    const isUnreachable = failure.status === undefined && this.definition.pack === undefined;
+    if (!failure.login?.isRefused && !failure.login?.isWithheld && !isUnreachable) return [];
     return [{ kind: "login", name, server: mirror.url, mirror, failure, isForAddons: false }];
   }
 

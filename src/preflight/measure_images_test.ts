@@ -121,19 +121,43 @@ Deno.test("a wrong password is an error after one attempt, also without any imag
   }
 });
 
-Deno.test("measureImages() keeps the login from the server for tokens if containerd does", async () => {
+Deno.test("measureImages() knows that containerd 2.0 has a login for every image but pause", async () => {
+  const mirror = { ...registryServer, url: `${registryServer.url}/v2/site` };
   const definition = {
-    ...withImages({ "docker.io": registryServer }, ["docker.io/site/shop:1"]),
+    ...withImages({ "docker.io": registryServer, "registry.k8s.io": mirror }, [
+      "docker.io/site/shop:1",
+    ]),
     containerdVersion: "2.0.7",
   };
   const servers = serversFor(definition);
-  servers.hub.privateRepositories.add("site/shop");
+  const { files } = servers.sources;
+  for (const [path, file] of [...files]) files.set(path.replace("/v2/", "/v2/site/"), file);
+  servers.hub.privateRepositories.add("site/shop").add("site/kube-proxy");
+  assert.deepEqual(await imageFindings(definition, servers, { login: hubLogin }), []);
+  servers.hub.privateRepositories.add("site/pause");
   assert.match(
     `${await imageFindings(definition, servers, { login: hubLogin })}`,
-    /^error: .* \(containerd 2\.0\.7 does not use a login to get a token: set containerdVersion /,
+    /^error: .*pause.* \(containerd 2\.0\.7 does not use a login to get a token: set containerdVersion /,
   );
-  const forTokens = servers.requests.filter(({ url }) => url.includes("auth.docker.io"));
-  assert.deepEqual(forTokens.map(({ headers }) => headers["authorization"]), [undefined]);
+});
+
+Deno.test("measureImages() tries only the logins with a pack, and lets their registries be out of reach", async () => {
+  const online = withImages({ "docker.io": registryServer });
+  const definition = { ...online, pack: { file: "site.tar", sha256: "ab".repeat(32) } };
+  const servers = serversFor(online);
+  assert.deepEqual(await imageFindings(definition, servers, { login: hubLogin }), []);
+  const login = { ...hubLogin, password: "mistyped" };
+  assert.match(`${await imageFindings(definition, servers, { login })}`, /^error: .* is refused/);
+  assert.deepEqual(asked(servers, /manifests/), []);
+  servers.intercept = ({ url }) => {
+    if (url.includes("docker.io")) throw new HttpFailure("no route");
+    return undefined;
+  };
+  assert.deepEqual(await imageFindings(definition, servers, { login }), []);
+  assert.match(
+    `${await imageFindings(online, servers, { login })}`,
+    /^warning: .*docker\.io: no route$/,
+  );
 });
 
 Deno.test("a login never crosses the network without TLS, but a request without one may", async () => {

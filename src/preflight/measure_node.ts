@@ -43,8 +43,7 @@ export async function measureNode(
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
     : await timeEtcdDisk(session, facts);
-  // The masters may not serve their pack yet.
-  const downloads = ignored.has("sources") || definition.pack !== undefined
+  const downloads = ignored.has("sources")
     ? { sources: [], repositories: [], imageProblems: [], chartProblems: [] }
     : await measureDownloads(node, session, facts, options);
   const packed = options.pack && packedSystem(options.pack, facts)?.packages;
@@ -112,6 +111,12 @@ async function measureDownloads(
   options: MeasureOptions,
 ): Promise<Pick<NodeMeasurement, "sources" | "repositories" | "imageProblems" | "chartProblems">> {
   const { definition } = options;
+  const http = new NodeHttp(session, definition);
+  // The masters may not serve their pack yet. The logins for other images can still be wrong.
+  if (definition.pack !== undefined) {
+    const imageProblems = await measureImages(node, facts, http, options);
+    return { sources: [], repositories: [], imageProblems, chartProblems: [] };
+  }
   const wanted = listSources(definition, node, facts).filter((one) => hasLoginFor(one, options));
   const { fetch } = await session.ask("fetch", ...fetchRequest(wanted, options));
   const sources = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
@@ -126,7 +131,6 @@ async function measureDownloads(
     ...options,
     looksAhead,
   });
-  const http = new NodeHttp(session, definition);
   const [imageProblems, chartProblems] = fetch === null ? [[], []] : await Promise.all([
     measureImages(node, facts, http, options),
     node.role === "master" ? measureCharts(http, options) : [],

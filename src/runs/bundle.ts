@@ -11,7 +11,7 @@ import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { hostsToml } from "../plan/containerd_config.ts";
+import { criLoginToml, hostsToml } from "../plan/containerd_config.ts";
 import {
   assetPaths,
   type ClusterPlan,
@@ -207,6 +207,7 @@ function userLoginText(
     case "registry-login": {
       const mirror = definition.mirrors.images[source.registry];
       if (mirror === undefined) throw new Error(`no mirror of ${source.registry}`);
+      if (source.isForCri) return criLoginToml(mirror, credentials);
       return hostsToml(source.registry, mirror, credentials);
     }
   }

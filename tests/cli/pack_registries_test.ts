@@ -155,7 +155,7 @@ Deno.test("pack --login opens a private image, and only Docker Hub gets the pass
 Deno.test("pack takes the login for Docker Hub from the definition, and renews its token", async () => {
   const packing = new HubPacking(official.slice(0, 1));
   const { images } = packing.definition["mirrors"] as { images: Record<string, object> };
-  images["docker.io"] = { url: "https://registry-1.docker.io", credentialsFile: "hub.login" };
+  images["docker.io"] = { credentialsFile: "hub.login" };
   packing.writeLogin(login);
   const answer = packing.intercept;
   packing.intercept = (request) => {

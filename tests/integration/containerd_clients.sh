@@ -12,7 +12,7 @@ start_containerd() {
 version = 3
 root = "$PWD/containerd"
 state = "$PWD/state"
-imports = []
+imports = ["$PWD/conf.d/*.toml"]
 disabled_plugins = ["io.containerd.nri.v1.nri", "io.containerd.internal.v1.opt"]
 grpc.address = "$PWD/containerd.sock"
 [plugins."io.containerd.cri.v1.images"]

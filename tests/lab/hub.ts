@@ -57,7 +57,15 @@ export class Hub {
 
   async #route(request: Request): Promise<Response> {
     const { pathname, searchParams } = new URL(request.url);
-    if (pathname === "/token") return this.#token(request, searchParams.getAll("scope"));
+    if (pathname === "/token" && request.method === "POST") {
+      // containerd sends the login of the kubelet's pulls as a form: distribution.github.io/distribution/spec/auth/oauth
+      const form = new URLSearchParams(await request.text());
+      const login = `Basic ${btoa(`${form.get("username")}:${form.get("password")}`)}`;
+      return this.#token(login, form.get("scope")?.split(" ") ?? []);
+    }
+    if (pathname === "/token") {
+      return this.#token(request.headers.get("authorization"), searchParams.getAll("scope"));
+    }
     if (pathname.startsWith("/storage/")) {
       // Like S3, it refuses the logins of other servers.
       if (request.headers.has("authorization")) return new Response(null, { status: 400 });
@@ -77,8 +85,7 @@ export class Hub {
     );
   }
 
-  #token({ headers }: Request, scopes: readonly string[]): Response {
-    const login = headers.get("authorization");
+  #token(login: string | null, scopes: readonly string[]): Response {
     if (login !== null && login !== `Basic ${btoa(`${hubLogin.user}:${hubLogin.password}`)}`) {
       this.failedLogins++;
       return Response.json({ details: "incorrect username or password" }, { status: 401 });

@@ -6,13 +6,14 @@ const [hostname = "", certificates = ""] = Deno.args;
 const port = 5443;
 
 const hub = new Hub({
-  // The lab's registry has no namespace for official images.
+  // The lab's registry has no namespace for official or private images.
   files: (path, headers) =>
-    fetch(`http://${hostname}:5001${path.replace(/^\/v2\/library\//, "/v2/")}`, {
+    fetch(`http://${hostname}:5001${path.replace(/^\/v2\/(library|private)\//, "/v2/")}`, {
       headers: [...headers].filter(([name]) => ["accept", "range"].includes(name)),
     }),
   origins: () => ({ tokens: `https://mirror.lab:${port}`, storage: `https://mirror.lab:${port}` }),
 });
+hub.privateRepositories.add("private/pause");
 hub.limits.anonymous = Number(Deno.env.get("HAKUBE_LAB_PULLS") ?? hub.limits.anonymous);
 
 const cert = await Deno.readTextFile(`${certificates}/site.crt`);

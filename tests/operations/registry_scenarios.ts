@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, inNetwork, lab, labDefinition } from "../e2e/lab.ts";
+import { labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
 import { hubLogin } from "../lab/hub.ts";
 import { measureSeconds } from "./running_cluster.ts";
@@ -11,19 +12,21 @@ export const registryScenarios: readonly Scenario[] = [{
   id: "registry-login",
   title: "A registry with tokens and a limit on pulls",
   what: "`preflight` refuses a wrong password, accepts the right one, and spends no pull. " +
-    "Then a master gets all its images with that login",
+    "Then a master gets all its images with that login, and a pod starts from a private image",
   run: installWithLogin,
 }];
 
-const hub = "https://registry.lab:5443";
+const registry = "registry.lab:5443";
+const hub = `https://${registry}`;
 const ca = `${cache}/tls/ca.crt`;
 
 async function installWithLogin(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(["m0"]);
   await lab("serve", "--hub");
   const definition = await labDefinition(admin.key, ["m0"]) as { mirrors: object };
-  const mirror = { url: `${hub}/v2/library`, ca: "./ca.crt", credentialsFile: "./login" };
-  const images = { "registry.k8s.io": mirror, "ghcr.io": mirror };
+  const access = { ca: "./ca.crt", credentialsFile: "./login" };
+  const mirror = { url: `${hub}/v2/library`, ...access };
+  const images = { "registry.k8s.io": mirror, "ghcr.io": mirror, [registry]: access };
   await Deno.copyFile(ca, `${admin.directory}/ca.crt`);
   await admin.define({ ...definition, mirrors: { ...definition.mirrors, images } });
   const preflight = async (password: string) => {
@@ -36,6 +39,7 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   const { code, stdout, stderr } = await preflight("mistyped");
   assert.equal(code, 7, stderr + stdout);
   assert.match(stderr + stdout, /the\s+login\s+in\s+"\.\/login"\s+is\s+refused/);
+  assert.match(stderr + stdout, /images\s+of\s+registry\.lab:5443/);
   assert.doesNotMatch(stderr + stdout, /mistyped/);
   await expectSuccess(preflight(hubLogin.password));
   assert.deepEqual(await pulls(), { anonymous: 0, member: 0 });
@@ -43,6 +47,14 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   addMetric("installed", await measureSeconds(() => expectSuccess(admin.hakube("install"))));
   await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
   await until(120, "all pods Running", () => admin.findPodProblem());
+  const image = `--image=${registry}/private/pause:${labVersion("pause")}`;
+  await expectSuccess(
+    admin.kubectl("run", "private", image, '--overrides={"spec":{"nodeName":"m0"}}'),
+  );
+  await until(60, "the pod with the private image", async () => {
+    const { stdout } = await admin.kubectl("get", "pod", "private");
+    return /Running/.test(stdout) ? undefined : stdout;
+  });
   const { anonymous, member } = await pulls();
   assert.ok(anonymous === 0 && member > 0, `${anonymous} without the login, ${member} with it`);
 }

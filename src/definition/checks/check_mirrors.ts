@@ -22,7 +22,12 @@ export function checkMirrors(draft: DefinitionDraft, facts: DefinitionFacts): Fi
 
 function checkMirror({ path, mirror }: LocatedMirror, facts: DefinitionFacts): Finding[] {
   if (typeof mirror === "string") return checkUrl(path, mirror);
-  if (mirror?.url === undefined) return [];
+  if (mirror === undefined) return [];
+  if (mirror.url === undefined) {
+    return path[1] === "images"
+      ? checkAccess(path, registryServer(`${path[2]}`), mirror, facts)
+      : [];
+  }
   return [
     ...checkUrl([...path, "url"], mirror.url),
     ...checkAccess(path, mirror.url, mirror, facts),
@@ -80,7 +85,8 @@ function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): Fin
       return [warningAt(path, "docker-hub", message, `write "${registryServer(dockerHub)}"`)];
     }
     if (!meansDockerHub(registry) || dockerHub in images) return [];
-    const message = `containerd does not use the mirror of ${quote(registry)} for Docker Hub`;
+    const what = url === undefined ? "login" : "mirror";
+    const message = `containerd does not use the ${what} of ${quote(registry)} for Docker Hub`;
     return [warningAt(path, "docker-hub", message, `write "${dockerHub}" as the key`)];
   });
 }

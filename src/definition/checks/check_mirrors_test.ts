@@ -66,3 +66,16 @@ Deno.test("checkMirrors() warns about the wrong names of Docker Hub", () => {
   deepEqual(rules({ "docker.io": "https://registry-1.docker.io" }), []);
   deepEqual(rules({ "docker.io": "https://a", "registry-1.docker.io": "https://a" }), []);
 });
+
+Deno.test("checkMirrors() checks the CA and the name of a registry without a URL", () => {
+  const images = { "ghcr.io": { ca: "./site.pem" }, "hub.docker.com": { credentialsFile: "y" } };
+  const places = (text: string) =>
+    brokenRules({ mirrors: { images } }, { fileText: () => text }).map((rule) =>
+      rule.split(" ")[1]
+    );
+  deepEqual(places(siteCA), ["/mirrors/images/hub.docker.com"]);
+  deepEqual(places("no certificate"), [
+    "/mirrors/images/ghcr.io/ca",
+    "/mirrors/images/hub.docker.com",
+  ]);
+});

@@ -58,6 +58,18 @@ const manifest = mirror(manifestUrl, {
   sha256: optional(text("sha256"), { meaning: "SHA-256 of the file.", ...checksum }),
 }, "file");
 
+const registry = z.union([
+  text("url"),
+  object({
+    url: optional(text("url"), {
+      meaning: "URL of the mirror.",
+      otherwise: "the registry itself",
+      example: "https://images.example:5000",
+    }),
+    ...access,
+  }),
+]);
+
 /** The keys of `mirrors`. */
 export const mirrorsSchema = object({
   kubernetesPackages: packages(
@@ -83,10 +95,10 @@ export const mirrorsSchema = object({
       "`flannel`, `calico`, `weave` or `cilium`.",
     example: { flannel: manifestUrl },
   }),
-  images: optional(z.record(text("registry"), mirror("https://images.example:5000", {})), {
+  images: optional(z.record(text("registry"), registry), {
     meaning: "Mirrors of image registries, by name of the registry. containerd pulls images from " +
       "them. For a project in Harbor, write `https://HOST/v2/PROJECT`. To log in to a registry " +
-      "itself, write its own URL; that of `docker.io` is `https://registry-1.docker.io`.",
+      "itself, write `credentialsFile` without `url`.",
     example: { "registry.k8s.io": "https://images.example:5000" },
   }),
 });

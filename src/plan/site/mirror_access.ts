@@ -3,6 +3,7 @@ import type {
   Mirror,
   PackageManager,
 } from "../../definition/cluster_definition.ts";
+import { hasAnonymousTokens } from "../containerd_config.ts";
 import { nodePaths } from "../node_paths.ts";
 import { bundleDirectory, type PlannedFile, type PlannedSecret } from "../plan.ts";
 
@@ -79,6 +80,9 @@ export function mirrorLogins(
     ...packageLogin("kubernetes", kubernetesPackages),
     ...packageLogin("containerd", containerdPackages),
     ...Object.entries(images).flatMap(([registry, mirror]) => registryLogin(registry, mirror)),
+    ...Object.entries(hasAnonymousTokens(definition) ? images : {}).flatMap(([registry, mirror]) =>
+      criLogin(registry, mirror)
+    ),
   ];
 }
 
@@ -111,6 +115,16 @@ function registryLogin(registry: string, mirror: Mirror): PlannedSecret[] {
   const path = `${nodePaths.registryHosts}/${registry}/hosts.toml`;
   return [{
     source: { kind: "registry-login", credentialsFile: mirror.credentialsFile, registry },
+    bundlePath: path.slice(1),
+    installAs: { step: "containerd", path, mode: "0600", owner: "root" },
+  }];
+}
+
+function criLogin(registry: string, { credentialsFile }: Mirror): PlannedSecret[] {
+  if (credentialsFile === undefined) return [];
+  const path = nodePaths.containerdImports.replace("*", `hakube-login-${registry}`);
+  return [{
+    source: { kind: "registry-login", credentialsFile, registry, isForCri: true },
     bundlePath: path.slice(1),
     installAs: { step: "containerd", path, mode: "0600", owner: "root" },
   }];

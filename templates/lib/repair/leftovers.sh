@@ -9,7 +9,7 @@ leftovers() {
   for file in /etc/apt/apt.conf.d/80hakube /etc/apt/auth.conf.d/hakube-*.conf /etc/hakube/mirrors/*.crt \
     "$trusted_cas"/hakube-*.crt /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf \
     /etc/containerd/certs.d/*/hosts.toml /etc/hakube/{api-proxy.cfg,pack/ca.pem,s3.curl,s3-ca.crt,autoscaling.yaml} \
-    "${hakube_services[@]/#//etc/systemd/system/}"; do
+    /etc/containerd/conf.d/hakube-login-*.toml "${hakube_services[@]/#//etc/systemd/system/}"; do
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
   done
@@ -45,8 +45,9 @@ remove_leftovers() {
   if [[ $files == */keepalived/* ]]; then systemctl disable --quiet --now keepalived; fi
   if [[ $files == *"$trusted_cas"/* ]]; then update_trusted_cas --fresh; fi
   systemctl daemon-reload
-  # containerd reads the proxy and the system's CAs only when it starts. Containers keep running.
-  if [[ $files == */containerd.service* || $files == *"$trusted_cas"/* ]] && systemctl is-active --quiet containerd; then
+  # containerd reads the proxy, conf.d and the system's CAs only when it starts. Containers keep running.
+  if [[ $files == */containerd.service* || $files == */hakube-login-* || $files == *"$trusted_cas"/* ]] &&
+    systemctl is-active --quiet containerd; then
     systemctl restart containerd
   fi
 }

@@ -10,10 +10,11 @@ containerd_is_configured() {
 
 # It reads the files for registries at each pull, and these only when it starts.
 containerd_has_loaded_settings() {
-  local read_at_start
+  local read_at_start logins
   systemctl is-active containerd
   mapfile -t read_at_start < <(if_listed ca_files print_file_path && containerd_files print_file_path | grep /systemd/)
-  has_loaded containerd /etc/containerd/config.toml "${read_at_start[@]}"
+  mapfile -t logins < <(if_listed containerd_secrets print_secret_path | grep /conf.d/ || true)
+  has_loaded containerd /etc/containerd/config.toml "${read_at_start[@]}" "${logins[@]}"
 }
 
 configure_containerd() {
