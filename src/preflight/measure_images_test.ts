@@ -143,7 +143,10 @@ Deno.test("measureImages() knows that containerd 2.0 has a login for every image
 
 Deno.test("measureImages() tries only the logins with a pack, and lets their registries be out of reach", async () => {
   const online = withImages({ "docker.io": registryServer });
-  const definition = { ...online, pack: { file: "site.tar", sha256: "ab".repeat(32) } };
+  const definition = {
+    ...online,
+    pack: { file: "site.tar", sha256: "ab".repeat(32), packedFrom: online.mirrors },
+  };
   const servers = serversFor(online);
   assert.deepEqual(await imageFindings(definition, servers, { login: hubLogin }), []);
   const login = { ...hubLogin, password: "mistyped" };

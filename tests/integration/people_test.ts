@@ -69,6 +69,11 @@ Deno.test("the audit log shows each colleague by name, and readers cannot write"
   }
 
   const server = `https://${member.address}:6443`;
+  // kubeadm creates this binding in a later phase than those that have run here.
+  await succeed(
+    `kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server ${server} create clusterrolebinding \\
+    kubeadm:cluster-admins --clusterrole cluster-admin --group kubeadm:cluster-admins`,
+  );
   const { clusterName, masters } = plan.definition;
   const definition = {
     clusterName,
