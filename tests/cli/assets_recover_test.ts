@@ -1,9 +1,11 @@
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../src/assets/digest.ts";
 import { splitCertificates } from "../../src/assets/pki/certificate_facts.ts";
 import { AssetsError, exitCodes } from "../../src/errors.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
+import { secretFile } from "../errors/provocation.ts";
 import { damage, damagedStates } from "../fakes/damaged_states.ts";
 import { KeysOnNodes } from "../fakes/keys_on_nodes.ts";
 import { protobufField as field, snapshotWith } from "../fakes/sealed_snapshot.ts";
@@ -16,7 +18,7 @@ import { documentsIn } from "../json_documents.ts";
 
 const pki = nodePaths.kubernetesPKI;
 const recover = "assets recover --yes";
-const inGit = /\.(sh|json|gitignore)$|_ed25519\.pub$|ca\.(crt|pem)$/;
+const inGit = /\.(sh|gitignore)$|(cluster|manifest)\.json$|_ed25519\.pub$|ca\.(crt|pem)$/;
 
 async function install(changes: object = {}) {
   const cluster = await SimulatedCluster.install(undefined, changes);
@@ -229,6 +231,22 @@ Deno.test("assets recover works after a lost master has left, and finishes nodes
   await run("install m2 --yes");
   await run(recover);
   assert.deepEqual(cluster.runs.toSorted(), ["m2 ssh_key", "w0 ssh_key"]);
+  assertRecovered();
+});
+
+Deno.test("assets recover seals the new keys, so that a colleague can continue in a clone", async () => {
+  const { cluster, nodes, run, assertRecovered } = await install();
+  const identity = await generateX25519Identity();
+  const recipient = await identityToRecipient(identity);
+  secretFile(cluster.files, "/home/me/age.key", identity);
+  nodes.loseAssets(inGit);
+  await cluster.define({ recipients: [recipient] });
+  assert.match(await run(recover, exitCodes.usage), /--approve-recipient/);
+  nodes.runsLeft = 5;
+  const approved = `${recover} --approve-recipient ${recipient}`;
+  await run(approved, 6);
+  nodes.loseAssets(new RegExp(`${inGit.source}|secrets\\.age$`));
+  assert.doesNotMatch(await run(`${approved} --identity-file /home/me/age.key`), /write \/site/);
   assertRecovered();
 });
 
