@@ -105,6 +105,8 @@ async function useAssets(admin: Administrator, addMetric: AddMetric): Promise<vo
   await measure("older snapshot restored", "etcd", "restore", "old.db", "--confirm", "lab");
   await assertHealthy(admin, masters, 5);
   assert.equal(await readSecret(admin, "old", "key"), "old");
+  // The snapshot lacks w1, which has registered again without hakube's annotations.
+  await measure("definition applied", "apply", "--yes");
 }
 
 async function mastersThatTrustLostCA(): Promise<string[]> {
