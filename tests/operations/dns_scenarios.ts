@@ -135,8 +135,7 @@ async function connectWithWireGuard(
   }
   await onEach(
     names,
-    `set -e; dpkg --install /var/w/wireguard*/*.deb; wg genkey >/etc/wireguard/key
-    type wireguard-go || ln --symbolic wireguard /usr/bin/wireguard-go`,
+    `set -e; dpkg --install /var/w/wireguard*/*.deb; wg genkey >/etc/wireguard/key`,
   );
   for (const [own, other] of [nodes, nodes.toReversed()]) {
     assert.ok(own && other);

@@ -49,7 +49,7 @@ async function changeMachines(addMetric: AddMetric): Promise<void> {
 async function installFromPack(admin: Administrator): Promise<Definition> {
   // The lab's kernel has no iSCSI, and its machines have no disks.
   const storage = await recipe(admin, "host.md", "Nodes for Longhorn", {
-    iscsi_tcp: "fuse",
+    iscsi_tcp: "vxlan",
     iscsid: "rpcbind",
   });
   const disk = await recipe(admin, "host.md", "A second disk", {
