@@ -6,7 +6,6 @@ import type {
   Mirror,
   PackageManager,
 } from "../definition/cluster_definition.ts";
-import { compareVersions } from "../definition/version.ts";
 import { nodePaths } from "./node_paths.ts";
 import type { PlannedFile } from "./plan.ts";
 import type { Credentials } from "./site/mirror_access.ts";
@@ -88,11 +87,6 @@ export function hostsToml(registry: string, mirror: Mirror, credentials?: Creden
     ...access,
     host: { [mirror.url]: { capabilities: ["pull", "resolve"], ...access } },
   });
-}
-
-/** containerd 2.0 gives the login in `hosts.toml` only to the registry: github.com/containerd/containerd/pull/11092 */
-export function hasAnonymousTokens({ containerdVersion }: ClusterDefinition): boolean {
-  return compareVersions(containerdVersion, "2.1.0") < 0;
 }
 
 /**

@@ -8,9 +8,10 @@ import { DownloadError, type DownloadFailure } from "../download/download_error.
 import { Repository } from "../download/repository.ts";
 import { Servers } from "../download/servers.ts";
 import { PreconditionError } from "../errors.ts";
-import { hasAnonymousTokens, registryApi } from "../plan/containerd_config.ts";
+import { registryApi } from "../plan/containerd_config.ts";
 import { earlierNetworkFiles } from "../plan/network/network_downloads.ts";
 import { findRelease } from "../plan/release_catalog.ts";
+import { hasAnonymousTokens } from "../plan/site/mirror_access.ts";
 import { addonImages } from "../plan/sources/addon_sources.ts";
 import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
 import { knownNetworkImages, networkImages } from "../plan/sources/network_sources.ts";

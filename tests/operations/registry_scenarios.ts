@@ -26,15 +26,21 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   const definition = await labDefinition(admin.key, ["m0"]) as { mirrors: object };
   const access = { ca: "./ca.crt", credentialsFile: "./login" };
   const mirror = { url: `${hub}/v2/library`, ...access };
-  const images = { "registry.k8s.io": mirror, "ghcr.io": mirror, [registry]: access };
+  const images = { "registry.k8s.io": mirror, "ghcr.io": mirror };
   await Deno.copyFile(ca, `${admin.directory}/ca.crt`);
-  await admin.define({ ...definition, mirrors: { ...definition.mirrors, images } });
+  const define = async (more: object): Promise<void> => {
+    await admin.define({
+      ...definition,
+      mirrors: { ...definition.mirrors, images: { ...images, ...more } },
+    });
+    await expectSuccess(admin.hakube("render"));
+  };
   const preflight = async (password: string) => {
     const login = `${hubLogin.user}:${password}\n`;
     await Deno.writeTextFile(`${admin.directory}/login`, login, { mode: 0o600 });
     return await admin.hakube("preflight", "--accept-new-host-keys");
   };
-  await expectSuccess(admin.hakube("render"));
+  await define({ [registry]: access });
 
   const { code, stdout, stderr } = await preflight("mistyped");
   assert.equal(code, 7, stderr + stdout);
@@ -44,9 +50,13 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   await expectSuccess(preflight(hubLogin.password));
   assert.deepEqual(await pulls(), { anonymous: 0, member: 0 });
 
+  await define({});
   addMetric("installed", await measureSeconds(() => expectSuccess(admin.hakube("install"))));
   await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
   await until(120, "all pods Running", () => admin.findPodProblem());
+  // The running cluster gets the login for the registry itself.
+  await define({ [registry]: access });
+  await expectSuccess(admin.hakube("install"));
   const image = `--image=${registry}/private/pause:${labVersion("pause")}`;
   await expectSuccess(
     admin.kubectl("run", "private", image, '--overrides={"spec":{"nodeName":"m0"}}'),

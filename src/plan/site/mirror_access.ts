@@ -3,7 +3,7 @@ import type {
   Mirror,
   PackageManager,
 } from "../../definition/cluster_definition.ts";
-import { hasAnonymousTokens } from "../containerd_config.ts";
+import { compareVersions } from "../../definition/version.ts";
 import { nodePaths } from "../node_paths.ts";
 import { bundleDirectory, type PlannedFile, type PlannedSecret } from "../plan.ts";
 
@@ -118,6 +118,11 @@ function registryLogin(registry: string, mirror: Mirror): PlannedSecret[] {
     bundlePath: path.slice(1),
     installAs: { step: "containerd", path, mode: "0600", owner: "root" },
   }];
+}
+
+/** containerd 2.0 gives the login in `hosts.toml` only to the registry: github.com/containerd/containerd/pull/11092 */
+export function hasAnonymousTokens({ containerdVersion }: ClusterDefinition): boolean {
+  return compareVersions(containerdVersion, "2.1.0") < 0;
 }
 
 function criLogin(registry: string, { credentialsFile }: Mirror): PlannedSecret[] {
