@@ -129,6 +129,7 @@ export const unprovoked: Readonly<Record<string, readonly [places: number, reaso
     1,
     "nodes that accept the login: tests/integration/preflight_sshd_test.ts",
   ],
+  "src/cli/session/encrypted_file.ts": [1, "the message has several parts; see team.txt"],
   "src/cli/session/secret_file.ts": [1, "the message has several parts; see usage.txt"],
   "src/snapshots/take_snapshot.ts": [
     4,
