@@ -37,7 +37,7 @@ export function manifestReferences({ value }: ParsedDefinition): string[] {
 }
 
 /** Lists the files with secrets, which only `hakube install` reads: credentials, the cloud configuration, and those of add-ons. */
-export function secretFileReferences({ value }: ParsedDefinition): string[] {
+export function secretFileReferences({ value }: Pick<ParsedDefinition, "value">): string[] {
   return [
     ...serversIn(value).map((mirror) => mirror["credentialsFile"]),
     s3In(value)["credentialsFile"],

@@ -1,5 +1,4 @@
 import { sortKeys } from "../json.ts";
-import type { DefinitionFacts } from "./definition_facts.ts";
 import { hostFileSchema, type HostInput } from "./keys/host_keys.ts";
 import { defaultsOf } from "./keys/key.ts";
 
@@ -26,16 +25,17 @@ export interface HostFile {
 
 /** Merges `host` of the cluster and of a node. The result has no key if they ask for nothing. */
 export function completeHost(
-  { fileText }: Pick<DefinitionFacts, "fileText">,
+  { fileText }: { readonly fileText: (reference: string) => string | undefined },
   shared: HostInput = {},
   own: HostInput = {},
 ): { readonly host?: HostSettings } {
   const both = (
     key: "packages" | "services" | "modules",
   ): string[] => [...shared[key] ?? [], ...own[key] ?? []];
+  const services = [...new Set(both("services").map(shortUnitName))];
   const host: HostSettings = {
     packages: [...new Set(both("packages"))],
-    services: [...new Set(both("services").map(shortUnitName))],
+    services,
     // The kernel makes no difference between the two characters.
     modules: [...new Set(both("modules").map((name) => name.replaceAll("-", "_")))],
     sysctl: sortKeys({ ...shared.sysctl, ...own.sysctl }),
@@ -47,11 +47,7 @@ export function completeHost(
         // Git may change line ends, and most programs on a node do not accept those of Windows.
         text: (fileText(source) ?? "").replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n"),
         mode: mode ?? defaultsOf(hostFileSchema).mode,
-        restart: restart
-          ? shortUnitName(restart)
-          : isForContainerd(path)
-          ? "containerd"
-          : undefined,
+        restart: restart ? shortUnitName(restart) : readerOf(path, services),
       };
     }),
   };
@@ -63,6 +59,9 @@ export function shortUnitName(unit: string): string {
   return unit.replace(/\.service$/, "");
 }
 
-function isForContainerd(path: string): boolean {
-  return /^\/etc\/(?:containerd\/conf|systemd\/system\/containerd\.service)\.d\//.test(path);
+/** Finds the service that a file belongs to by its path: as its unit, or as a drop-in. */
+function readerOf(path: string, services: readonly string[]): string | undefined {
+  if (path.startsWith("/etc/containerd/conf.d/")) return "containerd";
+  const unit = /^\/etc\/systemd\/system\/([^/]+\.(?:service|timer))(?:$|\.d\/)/.exec(path)?.[1];
+  return ["containerd", ...services].find((name) => name === shortUnitName(unit ?? ""));
 }

@@ -30,7 +30,7 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
   },
   "sysctl-value": { accepts: ["1", "4096 87380", "|/bin/false"], rejects: ["", "1  2", "$(a)"] },
   "path": {
-    accepts: ["/etc/a.conf", "/root/.vimrc"],
+    accepts: ["/etc/a.conf", "/etc/skel/.vimrc"],
     rejects: ["/etc", "etc/a", "/etc/../a", "/etc//a", "/etc/a%b", "/etc/*"],
   },
   "size": { accepts: ["8Gi", "512Mi"], rejects: ["8G", "0Gi", "1.5Gi"] },

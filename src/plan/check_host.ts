@@ -6,6 +6,7 @@ import { quote } from "../text.ts";
 import { containerdImportProblem } from "./containerd_imports.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { nodePaths } from "./node_paths.ts";
+import { keepsSwap } from "./node_settings.ts";
 import { hostSettings } from "./parts/host_settings.ts";
 import { listOf, writtenPaths } from "./parts/node_parts.ts";
 import type { NodePlan } from "./plan.ts";
@@ -67,18 +68,20 @@ function checkServices(
     nodes.flatMap(({ node }) => listOf("services", definition, node)).map(({ name }) => name),
   );
   const isHakubes = (unit: string): boolean => unit.startsWith("hakube-") || planned.has(unit);
-  const started = (host.services ?? []).flatMap((unit = "", index) =>
-    isHakubes(shortUnitName(unit))
-      ? [
-        errorAt(
-          [...path, "services", index],
-          rule,
-          `hakube manages the service ${quote(unit)} itself`,
-          "remove it",
-        ),
-      ]
-      : []
-  );
+  const started = (host.services ?? []).flatMap((unit = "", index) => {
+    const report = (
+      message: string,
+      hint: string,
+    ): Finding[] => [errorAt([...path, "services", index], rule, message, hint)];
+    if (isHakubes(shortUnitName(unit))) {
+      return report(`hakube manages the service ${quote(unit)} itself`, "remove it");
+    }
+    if (!unit.endsWith(".swap") || keepsSwap(definition)) return [];
+    return report(
+      "hakube turns swap off",
+      "set failSwapOn to false in kubeadm.kubeletConfiguration",
+    );
+  });
   const restarted = Object.entries(host.files ?? {}).flatMap(([target, file]) => {
     const unit = shortUnitName(typeof file === "object" ? file.restart ?? "" : "");
     // systemd would also restart all that depends on a mount or a target, and that can be etcd.
@@ -114,7 +117,7 @@ function checkSysctls(
 
 const reservedPaths: Reserved = [
   [/^\/etc\/containerd\/config\.toml$/, "add a file to /etc/containerd/conf.d"],
-  [/^\/etc\/sysctl\.|^\/proc\/sys\//, "use host.sysctl"],
+  [/\/(?:etc|lib)\/sysctl\.|^\/proc\/sys\//, "use host.sysctl"],
   [/^\/etc\/fstab$/, "write a mount unit for systemd, and list it in host.services"],
   [/^\/etc\/etcd\/|\/etcd\.service/, "use the key etcd"],
   [/^\/etc\/(?:default|sysconfig)\/kubelet$|\/kubelet\.service/, "use kubeletConfiguration"],
@@ -157,6 +160,8 @@ function overlap(
   written: readonly string[],
   files: readonly HostFile[],
 ): string | undefined {
+  // The kubelet looks for the seccomp profiles of pods only there.
+  if (target.startsWith("/var/lib/kubelet/seccomp/")) return undefined;
   const owner = written.find((path) =>
     path === target || target.startsWith(path.replace(/\/?$/, "/"))
   );

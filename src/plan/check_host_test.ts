@@ -11,7 +11,9 @@ const file = (path: string, more = {}) => ({ files: { [path]: { source: "./file"
 Deno.test("checkHost() refuses what belongs to hakube, for the cluster and for one node", () => {
   const reserved = [
     ...["kubelet", "docker.io", "etcd-server"].map((name) => ({ packages: [name] })),
-    ...["kubelet.service", "containerd", "hakube-routes"].map((name) => ({ services: [name] })),
+    ...["kubelet.service", "containerd", "hakube-routes", "file.swap"].map((name) => ({
+      services: [name],
+    })),
     ...["net.ipv4.ip_forward", "vm.panic_on_oom", "net.netfilter.nf_conntrack_max"].map((name) => ({
       sysctl: { [name]: 0 },
     })),
@@ -51,6 +53,11 @@ Deno.test("checkHost() refuses a file with which containerd would not work", () 
 
 Deno.test("a file in host must not have a secret, but may speak of one", () => {
   const host = file("/etc/a.conf");
+  assert.ok(
+    errors({ host, mirrors: { images: { "ghcr.io": { credentialsFile: "file" } } } }).includes(
+      "host-file",
+    ),
+  );
   const secrets = [
     "PrivateKey = c2VjcmV0c2VjcmV0",
     "node.session.auth.password = hunter22",
@@ -58,6 +65,9 @@ Deno.test("a file in host must not have a secret, but may speak of one", () => {
     "machine a login b password c",
     "deb https://user:pass@a.example/ b",
     "TS_AUTHKEY=tskey-1234",
+    "DB_PASS=hunter22",
+    "password hunter22",
+    `key = ${"A".repeat(38)}==`,
     "-----BEGIN OPENSSH PRIVATE KEY-----",
     "\0",
   ];
@@ -69,6 +79,8 @@ Deno.test("a file in host must not have a secret, but may speak of one", () => {
       "PasswordAuthentication no",
       "token: /etc/token",
       "password=$1",
+      "token: 10000",
+      "token = get_token()",
       "passwd: files",
     ]
   ) {

@@ -71,6 +71,8 @@ export const nodePaths = {
   sysctls: "/etc/sysctl.d/90-hakube.conf",
   limits: "/etc/sysctl.d/10-hakube-limits.conf",
   hostList: "/etc/hakube/host.list",
+  /** It exists until a change of `host` is kept or undone. */
+  hostChange: "/var/lib/hakube/host-change/units",
   hostModules: "/etc/modules-load.d/hakube-host.conf",
   // The last file wins, and distributions have 99-sysctl.conf.
   hostSysctls: "/etc/sysctl.d/zz-hakube-host.conf",

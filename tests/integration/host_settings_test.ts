@@ -13,7 +13,9 @@ async function workerWith(host: HostInput): Promise<ScriptedNode> {
     ...definition,
     workers: definition.workers.map((node) => ({
       ...node,
-      ...completeHost({ fileText: (name) => name === "disk" ? "What=/dev/sdb" : text }, host),
+      ...completeHost({
+        fileText: (name) => name === "disk" ? "What=/dev/sdb\nWhere=/var/lib/etcd" : text,
+      }, host),
     })),
   }));
   await worker.writeDecisions({});
@@ -88,4 +90,68 @@ Deno.test("a node that has joined refuses a disk that would hide its data", asyn
   );
   assert.equal(stdout, "");
   assert.match(stderr, /containerd cannot move to another disk/);
+});
+
+Deno.test("the next run tries an interrupted change again, and can still undo it", async () => {
+  await using worker = await workerWith(host);
+  const { stdout, stderr } = await run(
+    worker,
+    `call 'watch_machine() { exit; }; apply_host_settings'; call host_has_settings
+    call 'watch_machine() { false; }; apply_host_settings'; ${show}`,
+  );
+  assert.equal(stdout, asBefore, stderr);
+  assert.match(stderr, /an earlier change did not finish/);
+});
+
+Deno.test("a service that stops during the watch gets its old file back", async () => {
+  await using worker = await workerWith(host);
+  await worker.addProgram(
+    "systemctl",
+    '[ "$1 $3" != "is-active reader" ] || [ ! -e /run/stopped ]',
+  );
+  const { stdout, stderr } = await run(
+    worker,
+    `call 'watch_machine() { touch /run/stopped; }; apply_host_settings'; ${show}`,
+  );
+  assert.equal(stdout, asBefore, stderr);
+  assert.match(stderr, /reader has stopped/);
+});
+
+Deno.test("a reset unmounts and disables a disk, also after a run that did not finish", async () => {
+  await using worker = await workerWith({
+    files: { "/etc/systemd/system/var-lib-etcd.mount": "disk" },
+  });
+  const { stdout, stderr } = await run(
+    worker,
+    "rm /etc/kubernetes/*; call 'change_host; remove_host_settings'; grep mount /run/systemctl",
+  );
+  assert.equal(stdout, "stop var-lib-etcd.mount\ndisable --quiet var-lib-etcd.mount\n", stderr);
+});
+
+Deno.test("no disk is mounted over data, or in place of another disk", async () => {
+  const cases: [HostInput, string, RegExp][] = [
+    [{ services: ["var-lib-etcd.mount"] }, "", /etcd cannot move/],
+    [
+      { files: { "/etc/systemd/system/var-lib-etcd.mount": "disk" } },
+      "mount -t tmpfs other /var/lib/etcd;",
+      /another disk than .dev.sdb/,
+    ],
+  ];
+  for (const [wanted, prepare, words] of cases) {
+    await using worker = await workerWith(wanted);
+    assert.match(
+      (await run(worker, `mkdir /var/lib/etcd; ${prepare} call apply_host_settings`)).stderr,
+      words,
+    );
+  }
+});
+
+Deno.test("a machine that joins by itself gets the same files, settings and services", async () => {
+  await using worker = await workerWith({ ...host, services: ["reader"] });
+  const once = new URL("../../templates/lib/steps/host_settings_once.sh", import.meta.url).pathname;
+  const { stdout, stderr } = await run(
+    worker,
+    `call '. ${once}; set_up_host' && cat /etc/old ${setting} && tail -n 1 /run/systemctl`,
+  );
+  assert.equal(stdout, `${text}4096\t9000\t20000\nenable --quiet --now reader\n`, stderr);
 });

@@ -44,6 +44,7 @@ async function changeMachines(addMetric: AddMetric): Promise<void> {
   await step("entries removed", removeEntries);
   await expectSuccess(admin.hakube("reset", "--all", "--confirm", "lab", "--yes"));
   await onEach(names, "! find /etc/systemd/system /etc/sysctl.d | grep -E 'hakube|var-lib-etcd'");
+  await onEach(["m0"], "! findmnt --types=tmpfs /var/lib/etcd");
 }
 
 async function installFromPack(admin: Administrator): Promise<Definition> {

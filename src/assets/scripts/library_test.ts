@@ -3,6 +3,7 @@ import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
 import { otherDefinitions } from "../../../tests/fakes/other_definitions.ts";
 import { resolvedAddon, resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
 import { planSample, sampleNames } from "../../../tests/golden/rendered_samples.ts";
+import { completeHost } from "../../definition/host_settings.ts";
 import { newWorker } from "../../plan/autoscaling.ts";
 import { operationNames } from "../../plan/operations.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -120,7 +121,10 @@ Deno.test("each part of the library is used, and each operation has a part", () 
   const used = new Set([
     ...runs.flatMap(({ parts }) => parts),
     ...Object.values(programParts).flat(),
-    ...bootParts(definition, newWorker(definition)),
+    ...bootParts(definition, {
+      ...newWorker(definition),
+      ...completeHost({ fileText: () => "" }, { packages: ["jq"] }),
+    }),
   ]);
   assert.deepEqual([...used].sort(), [...library.keys()].sort());
 });

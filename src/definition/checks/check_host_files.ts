@@ -1,6 +1,8 @@
+import { normalize } from "node:path/posix";
 import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftHosts } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
+import { secretFileReferences } from "../file_references.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
@@ -9,6 +11,7 @@ import { whenApplied } from "./when_applied.ts";
 export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   // With an anchor, hundreds of nodes can name the same file.
   const checked = new Set<string>();
+  const secretFiles = secretFileReferences({ value: draft }).map(normalize);
   return draftHosts(draft).flatMap(({ path: owner, host }) =>
     Object.entries(host.files ?? {}).flatMap(([target, file]) => {
       const reference = typeof file === "object" ? file.source : file;
@@ -17,6 +20,17 @@ export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): 
       const path = [...owner, "files", target];
       const unusable = checkCopiedFile(path, "host-file", reference, facts);
       if (unusable !== undefined) return [unusable];
+      if (secretFiles.includes(normalize(reference))) {
+        return [
+          errorAt(
+            path,
+            "host-file",
+            `${
+              quote(reference)
+            } is a secret file of this definition, but boot scripts are not kept secret`,
+          ),
+        ];
+      }
       const line = (facts.fileText(reference) ?? "").split("\n").findIndex(hasLogin) + 1;
       if (line === 0) return [];
       const message = `${
@@ -30,17 +44,19 @@ export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): 
 }
 
 const secretName =
-  'password(?:_in)?|auth_pass|passphrase|secret|token|psk|authorization|["\\s]auth' +
+  'password(?:_in)?|_pass|authtok|passphrase|secret|token|psk|authorization|["\\s]auth' +
   "|(?:private|preshared|api|auth|secret|access)[_-]?key";
 
-/** Switches, paths and variables have such names too. */
-const harmlessValue = "[/$]|(?:yes|no|true|false|none|on|off|null)\\b";
+/** Switches, timeouts, paths, variables and functions have such names too. */
+const harmlessValue = "[/$]|(?:yes|no|true|false|none|on|off|null|\\d{1,5})\\b|[\\w.]{1,80}\\(";
 
 const logins: readonly RegExp[] = [
   new RegExp(
     `(?:${secretName})["']?\\s{0,80}[=:]\\s{0,80}["']?(?!${harmlessValue})[^\\s"']{4}`,
     "i",
   ),
+  /^\s*(?:password|bindpw) \S+$/,
+  /\bkey ?= ?[A-Za-z0-9+/]{30}/,
   /\blogin \S{1,200} password \S/,
   /:\/\/[^\s/:@]{1,200}:[^\s/@$]{1,200}@/,
 ];

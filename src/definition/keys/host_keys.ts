@@ -15,7 +15,7 @@ export const hostFileSchema = object({
   }),
   restart: optional(text("unit"), {
     meaning: "A service that restarts when the file changes, if it runs.",
-    otherwise: "`containerd` for its own files, otherwise none",
+    otherwise: "containerd for its own files, and each of `services` for its unit and its drop-ins",
     example: "multipathd",
   }),
 });

@@ -25,6 +25,7 @@ export function hostChanges(
     ...found.host.filter((entry) => !findEntry(wanted, entry)).map((entry) =>
       describeDropped(entry, found.host, wanted)
     ),
+    ...found.files.has(nodePaths.hostChange) ? ["tries an interrupted change of host again"] : [],
     ...changedHooks(definition, found).map((kind) => `tries the changed hook ${kind}`),
   ];
 }

@@ -40,6 +40,7 @@ async function observeJoined(
     ...observedPaths(plan, nodeName),
     `${lastLibrary}/services/*.sh`,
     `${nodePaths.lastHooks}/*`,
+    nodePaths.hostChange,
   ];
   const { answers } = await observe(
     cluster,

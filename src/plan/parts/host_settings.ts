@@ -9,10 +9,20 @@ export const hostSettings: NodePart = {
     "host. If a node that has joined does not work afterwards, it undoes the change.",
   decides: "In a running cluster, hakube lets one node try a change before the others get it.",
   appliesTo: (_, { host }) => host !== undefined,
-  step: { seconds: 1800, probe: "host_has_settings", action: "apply_host_settings" },
+  step: (_, { joinsItself }) =>
+    joinsItself
+      ? { seconds: 900, hook: "set_up_host" }
+      : { seconds: 1800, probe: "host_has_settings", action: "apply_host_settings" },
   // The node puts back the files that it had before.
   keepsFilesAtReset: true,
-  library: ["steps/host_settings shared/saved_paths"],
+  library: (
+    _,
+    { joinsItself },
+  ) => [
+    joinsItself
+      ? "steps/host_settings_once"
+      : "steps/host_settings shared/saved_paths repair/host_trial",
+  ],
   files: (_, { host }) => host ? hostFiles(host) : [],
   packages: (_, { host }) => host?.packages ?? [],
 };

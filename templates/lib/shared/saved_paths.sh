@@ -28,6 +28,8 @@ restore_path() { # STORE PATH
   fi
 }
 
+has_copy() { [ -e "$1/${2//\//%}/copy" ]; } # STORE PATH
+
 forget_path() { rm -r "${1:?}/${2//\//%}"; } # STORE PATH
 
 saved_paths() { # STORE

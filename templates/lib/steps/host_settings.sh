@@ -6,8 +6,13 @@
 
 readonly host_list=/etc/hakube/host.list originals=/var/lib/hakube/originals
 
+# What an undo needs: the files and settings before the change, and the services that have to read them again. After a
+# power cut, the next run continues with them.
+readonly before_change=/var/lib/hakube/host-change changed_units=/var/lib/hakube/host-change/units
+
 host_has_settings() {
   local path unit
+  [ ! -e $before_change ] || die 'an earlier change did not finish'
   host_settings_files file_matches
   assert_entries_are_in_effect
   [ -z "$(dropped_paths)" ] || die "no longer in the definition: $(dropped_paths)"
@@ -17,7 +22,7 @@ host_has_settings() {
 }
 
 apply_host_settings() {
-  if declare -F try_host_change >/dev/null; then try_host_change; else change_host; fi
+  try_host_change
   keep_host_change
 }
 
@@ -87,12 +92,10 @@ needs_restart() { # UNIT FILE
 # ---------------------------------------------------------------------------------------------------------
 # Changing the machine
 
-# What this run has changed, for an undo: the old files and settings, and the services that have to read them again.
-readonly before_run=$bundle/host-before changed_units=$bundle/host-units
-
 change_host() {
   local name value packages
-  : >"$changed_units"
+  mkdir -p $before_change
+  touch $changed_units
   for name in $(dropped_paths); do drop_path "$name"; done
   if_listed host_settings_files write_package_source
   mapfile -t packages < <(wanted_entries package | only_names)
@@ -113,6 +116,7 @@ keep_host_change() {
     restore_path $originals "$path"
     forget_path $originals "$path"
   done
+  rm -r $before_change
 }
 
 # Sources have to be there before the packages. Other files come after them, because they may replace a package's file.
@@ -124,10 +128,11 @@ write_user_file() { # FILE MODE
   local unit
   if [[ $1 == *hakube* ]]; then return 0; fi
   [ ! -d "$1" ] || die "$1 is a directory"
+  if [[ $1 == /etc/systemd/system/*.mount ]]; then assert_no_other_disk "$1"; fi
   unit=$(wanted_entries file | unit_of "$1")
   save_path $originals "$1"
   if ! (wanted_text "$1" | file_matches "$@") 2>/dev/null || needs_restart "$unit" "$1"; then
-    save_path "$before_run" "$1"
+    save_path $before_change "$1"
     echo "$unit" >>"$changed_units"
     write "$@"
   fi
@@ -143,20 +148,30 @@ unit_of() { awk -v path="$1" '$1 == path { print $2 }'; } # FILE
 
 drop_path() { # PATH
   if [[ $1 == *hakube* ]]; then return 0; fi
-  save_path "$before_run" "$1"
+  save_path $before_change "$1"
   last_entries file | unit_of "$1" >>"$changed_units"
   disable_unit_in "$1"
   restore_path $originals "$1"
 }
 
-# A service from `host` cannot stay without its file. A disk stays mounted until the next boot, because it may be in use.
+# A unit cannot stay without its file. In a cluster, a disk stays mounted until the next boot, because pods may use it.
 disable_unit_in() { # FILE
-  local unit=${1#/etc/systemd/system/}
-  if [ ! -f "$1" ] || ! grep --quiet --fixed-strings --line-regexp "${unit%.service}" <(last_entries service | only_names); then
-    return 0
+  local unit=${1#/etc/systemd/system/} is_busy=no
+  if [[ ! -f $1 || ! $unit =~ ^[^/]*[^@]\.(service|socket|timer|path|mount)$ ]] || has_copy $originals "$1"; then return 0; fi
+  if [[ $unit != *.mount || ($unit == var-lib-* && ! -e /etc/kubernetes/kubelet.conf) ]]; then
+    systemctl stop "$unit" || ! systemctl is-active --quiet "$unit" || is_busy=yes
   fi
   systemctl disable --quiet "$unit"
-  if [[ $unit != *.mount ]]; then systemctl stop "$unit"; fi
+  [ $is_busy = no ] || die "$unit does not stop; reboot this machine, and run hakube again"
+}
+
+# systemd would take any disk at that place for the one of the unit, until the next boot.
+assert_no_other_disk() { # UNIT-FILE
+  local disk place
+  disk=$(wanted_text "$1" | sed -n 's/^ *What *= *//p') place=$(wanted_text "$1" | sed -n 's/^ *Where *= *//p')
+  if [[ $disk =~ ^(/dev/|[A-Z]+=) ]] && mountpoint --quiet "$place"; then
+    findmnt --source="$disk" --mountpoint="$place" >/dev/null || die "another disk than $disk is mounted at $place"
+  fi
 }
 
 set_sysctl() { # NAME VALUE
@@ -165,8 +180,10 @@ set_sysctl() { # NAME VALUE
   [ -f "$path" ] || die "this kernel has no setting $1; if a module adds it, list that in host.modules"
   save_path $originals "$path"
   if [ "$(entry_state sysctl "$1")" = "$2" ]; then return 0; fi
-  save_path "$before_run" "$path"
+  save_path $before_change "$path"
   printf '%s\n' "$2" >"$path" || die "the kernel does not accept $2 for $1"
+  [ "$(entry_state sysctl "$1")" = "$2" ] ||
+    die "the kernel has set $1 to $(entry_state sysctl "$1") instead of $2; if that is right, write it in this form"
 }
 
 restart_changed_units() {
