@@ -60,7 +60,7 @@ async function installFromPack(admin: Administrator): Promise<Definition> {
   const { workers: [gpu], addons } = await recipe(admin, "host.md", "Workers with a GPU");
   await Deno.writeTextFile(
     `${admin.directory}/runtime.sh`,
-    '#!/bin/sh\ntouch /run/gpu-was-used\nexec runc "$@"\n',
+    '#!/bin/sh\ncase "$*" in *" create "*) touch /run/gpu-was-used ;; esac\nexec runc "$@"\n',
   );
   await Deno.writeTextFile(
     `${admin.directory}/hook.sh`,
