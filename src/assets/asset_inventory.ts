@@ -1,6 +1,7 @@
 import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { sealedPaths } from "./sealed/sealed_paths.ts";
 
 /** A file that `render` manages in the assets directory. */
 export interface AssetFile {
@@ -33,6 +34,9 @@ export function assetInventory(plan: ClusterPlan, shared: readonly string[] = []
   });
   return [
     file(assetPaths.gitignore, "note", publicMode),
+    ...(plan.definition.recipients.length === 0
+      ? []
+      : [file(sealedPaths.attributes, "note", publicMode)]),
     file(assetPaths.serviceAccountKey, "source", secretMode),
     file(assetPaths.serviceAccountPublicKey, "derived", publicMode),
     file(assetPaths.encryptionKey, "source", secretMode),

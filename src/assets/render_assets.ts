@@ -114,7 +114,8 @@ export async function renderAssets(
   const inventory = assetInventory(plan, sharedPaths(plan, renderer));
   const total = inventory.length + 1;
   const writer = new AssetWriter(files, directory, (done) => options.onProgress?.(done, total));
-  const secrets = new SecretStore(writer, replaced.state);
+  const isShared = plan.definition.recipients.length > 0;
+  const secrets = new SecretStore(writer, replaced.state, isShared);
   // This finds every problem with existing secrets, so it must not write anything yet.
   const { result: permanent, release } = await writer.hold(() =>
     ensurePermanentSecrets(plan, secrets, ports)
@@ -125,6 +126,7 @@ export async function renderAssets(
   await removeConflicts(writer, before.manifest, sharedPaths(plan, renderer));
   await removeLeftovers(files, directory, inventory);
   await writer.put(assetPaths.gitignore, gitignoreText(plan), publicMode);
+  if (isShared) await writer.put(sealedPaths.attributes, "* -text\n", publicMode);
   const keeps = options.overwriteScripts ? undefined : replaced.state;
   const [kept] = await inParallel([
     () => writeScripts(plan, renderer, writer, permanent.sshKeys, keeps),
@@ -279,7 +281,9 @@ function gitignoreText({ definition, cas }: ClusterPlan): string {
     `!/${assetPaths.manifest}`,
     `!/${assetPaths.cluster}`,
     `!/${assetPaths.knownHosts}`,
-    ...(definition.recipients.length === 0 ? [] : [`!/${sealedPaths.encrypted}`]),
+    ...(definition.recipients.length === 0
+      ? []
+      : [`!/${sealedPaths.encrypted}`, `!/${sealedPaths.attributes}`]),
     "",
   ].join("\n");
 }

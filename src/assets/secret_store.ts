@@ -1,15 +1,22 @@
 import { AssetsError } from "../errors.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
 import { secretMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
 import { type AssetsState, missingKeyHints } from "./assets_state.ts";
 import { sha256 } from "./digest.ts";
+import { sealedPaths } from "./sealed/sealed_paths.ts";
 
 /** Keeps secrets that cannot be recreated, and creates missing ones. */
 export class SecretStore {
   /** A digest of what each leaf certificate was issued for, by the certificate's path. */
   readonly requestDigests = new Map<string, string>();
 
-  constructor(readonly writer: AssetWriter, readonly state: AssetsState) {}
+  /** @param isShared whether the definition has recipients */
+  constructor(
+    readonly writer: AssetWriter,
+    readonly state: AssetsState,
+    readonly isShared = false,
+  ) {}
 
   /** Whether the last complete render had this file. */
   wasRendered(path: string): boolean {
@@ -64,7 +71,13 @@ export class SecretStore {
   /** Only the user can decide whether to recreate a pair when one file of it is missing. */
   throwIncompletePair(missing: string, existing: string): never {
     const [missingPath, path] = [this.writer.fullPath(missing), this.writer.fullPath(existing)];
+    const sealed = quoteForShell(this.writer.fullPath(sealedPaths.encrypted));
+    const mergeHints = [
+      `if a merge has dropped a colleague's keys, find their commit: git log --all --full-history -- ${sealed}`,
+      `then run: git restore --source COMMIT ${sealed} && hakube render DEFINITION --merge-secrets`,
+    ];
     throw new AssetsError(`${missingPath} is missing, but ${path} exists`, [
+      ...(this.isShared ? mergeHints : []),
       "restore the missing file from a backup",
       `if no cluster uses these assets, delete ${path} too, ` +
       "then run: hakube render DEFINITION",

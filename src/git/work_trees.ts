@@ -34,7 +34,7 @@ export class WorkTrees {
   async stateOf(path: string): Promise<GitState> {
     const parent = dirname(path);
     if (!this.#realPaths.has(parent)) {
-      this.#realPaths.set(parent, await ifReadable(this.files.realPath(parent)));
+      this.#realPaths.set(parent, await this.#realPath(parent));
     }
     const real = this.#realPaths.get(parent);
     const directory = real === undefined ? undefined : await this.#directory(real);
@@ -42,6 +42,14 @@ export class WorkTrees {
     const names = [...directory.names, basename(path)];
     if (directory.tracked.has(names.join("/").toLowerCase())) return "tracked";
     return isIgnored(directory, names, false) ? "ignored" : "untracked";
+  }
+
+  /** Git still tracks the files of a deleted directory. */
+  async #realPath(path: string): Promise<string | undefined> {
+    const real = await ifReadable(this.files.realPath(path));
+    if (real !== undefined || dirname(path) === path) return real;
+    const parent = await this.#realPath(dirname(path));
+    return parent && join(parent, basename(path));
   }
 
   async #directory(path: string): Promise<GitDirectory | undefined> {

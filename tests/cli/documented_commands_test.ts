@@ -22,7 +22,7 @@ import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_con
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { markInstalled } from "../fakes/installed_assets.ts";
 import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
-import { secretPatterns } from "../../src/cli/commands/init/git_ignore.ts";
+import { secretPatterns } from "../../src/cli/session/git_ignore.ts";
 import { stagedSecrets } from "./staged_secrets.ts";
 
 /**

@@ -183,3 +183,12 @@ for (const [name, [effect, rest, expected = 0]] of Object.entries(rows)) {
     }
   });
 }
+
+Deno.test("apply suggests a pull if a colleague may have added a worker", async () => {
+  const cluster = await SimulatedCluster.install(undefined, { recipients });
+  const apply = async () =>
+    (await cluster.run(["apply", "/site/cluster.json", "--yes"], {})).stderr;
+  assert.doesNotMatch(await apply(), /git pull/);
+  await cluster.edit({ workers: [] });
+  assert.match(await apply(), /"w0" is in the cluster[^]*git pull/);
+});

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { sealSecrets } from "../../src/assets/sealed/seal_secrets.ts";
 import { readOrDecrypt } from "../../src/cli/session/encrypted_file.ts";
 import { offlinePorts, type ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
@@ -53,6 +54,18 @@ const diverged = site(async (files) => {
 
 const damaged = site((files) => files.edit(sealed, "-----BEGIN AGE ENCRYPTED FILE-----\n"));
 
+async function deleted(): Promise<{ files: ProgramFiles }> {
+  const { files } = await cloned();
+  files.files.delete(sealed);
+  // This is an index of Git in version 2, with one entry.
+  const index = `DIRC\0\0\0\x02\0\0\0\x01${"\0".repeat(61)}\x12assets/secrets.age${
+    "\0".repeat(28)
+  }`;
+  await files.makeDirectory("/site/.git", 0o755);
+  await files.writeAtomically("/site/.git/index", new Uint8Array(Buffer.from(index)), 0o644);
+  return { files };
+}
+
 function asSecretFile(prepare: typeof damaged, identityFile?: string) {
   return async () =>
     await readOrDecrypt(sealed, "secretFile", 1024, {
@@ -67,6 +80,7 @@ export const teamErrors: readonly Provocation[] = [
   byCommand("kubeconfig in a clone without an identity", ["kubeconfig", definitionPath], cloned),
   byCommand("a new recipient without a terminal", render, withRecipient(other)),
   byCommand("a recipient with a typing error", render, withRecipient(other.replace("ql3", "lq3"))),
+  byCommand("deleted secrets that Git has", render, deleted),
   byCommand("damaged secrets", withIdentity, damaged),
   byCommand("a damaged copy of the last version", render, site((files) => files.edit(seen, "{"))),
   byCommand("secrets from an older commit", withIdentity, older),

@@ -232,7 +232,7 @@ teamTest(
 teamTest("files from someone who is no recipient approve nobody", async (first, second) => {
   const caKey = () => first.read("assets/pki/kubernetes/ca.key");
   const key = await caKey();
-  await second.shell("rm -r assets");
+  await second.shell("git rm -rq assets");
   await second.define({ recipients: [...recipients, stranger.recipient] });
   await second.hakube("render", 0, withoutIdentity);
   await second.shell(push);
@@ -299,6 +299,7 @@ teamTest("commands warn about secrets that Git would take", async (first) => {
   const mirror = (credentialsFile: string) => ({
     mirrors: { etcdReleases: { url: "https://mirror.example", credentialsFile } },
   });
+  await first.shell("rm .gitignore");
   await first.write("login", "user:a-long-password\n");
   await first.define(mirror("./login"));
   assert.match(await first.hakube("render --quiet"), /does not ignore the secrets in login\n/);
@@ -316,4 +317,74 @@ teamTest("commands warn about secrets that Git would take", async (first) => {
   await first.shell("git rm -rq --cached assets; echo assets >.gitignore");
   await first.define(workers(1));
   assert.match(await first.hakube("render --quiet"), /Git ignores assets\/secrets\.age/);
+});
+
+teamTest("a clone with core.autocrlf gets the assets as they are", async (first, second) => {
+  await first.shell("rm -rf ../second; git clone -q -c core.autocrlf=true ../origin ../second");
+  await second.hakube("kubeconfig");
+  assert.match(await second.hakube("render"), /wrote 0 files/);
+
+  // This file overrides the attributes in the assets.
+  await second.write(".git/info/attributes", "*.pub text\n*.age text\n");
+  await first.define(workers(1));
+  await first.hakube("render");
+  await first.shell(push);
+  await second.shell("git pull -q");
+  assert.match(await second.read(`${sshKey("w1")}.pub`), /\r\n/);
+  assert.doesNotMatch(await second.hakube("render"), /secrets\.age/);
+  assert.equal(await second.read(sshKey("w1")), await first.read(sshKey("w1")));
+});
+
+teamTest("deleted assets come back from Git, and get no new keys", async (first, second) => {
+  for (const path of ["assets/secrets.age", "assets"]) {
+    await second.shell(`rm -r ${path}`);
+    for (const line of ["render", "kubeconfig"]) {
+      assert.ok((await second.hakube(line, exitCodes.assets)).includes(`git restore ${path}\n`));
+    }
+    await second.shell(`git restore ${path}`);
+  }
+  await second.hakube("render");
+  assert.equal(await second.read(encryptionKey), await first.read(encryptionKey));
+});
+
+teamTest("the hints bring back keys that a merge has dropped", async (first, second) => {
+  for (const [index, clone] of [first, second].entries()) {
+    await clone.define(workers(index));
+    await clone.hakube("render");
+  }
+  const theirs = (await first.shell(`${push}; git rev-parse HEAD`)).trim();
+  await second.shell(`${commit}; ! git pull -q --no-rebase; git checkout -q --ours .; ${push}`);
+  await second.define(workers(0, 1));
+  const error = await second.hakube("render", exitCodes.assets);
+  const [log = "", restore = ""] = error.match(/git (log|restore) .*\.age/g) ?? [];
+  assert.ok((await second.shell(log)).includes(theirs));
+  await second.shell(restore.replace("COMMIT", theirs));
+  const mine = await second.read(sshKey("w1"));
+  await second.hakube("render --merge-secrets");
+  assert.equal(await second.read(sshKey("w0")), await first.read(sshKey("w0")));
+  assert.equal(await second.read(sshKey("w1")), mine);
+});
+
+teamTest("someone who is no recipient learns how to become one", async (first, second) => {
+  await first.define({ recipients: [firstPair.recipient] });
+  assert.doesNotMatch(await first.hakube("render"), /your own identity/);
+  await first.shell(push);
+  await second.shell("git pull -q");
+  assert.match(await second.hakube("render", exitCodes.assets), /add your public key[^]*git pull/);
+  await first.define({ recipients: [secondPair.recipient] });
+  assert.match(
+    await first.hakube("render", exitCodes.usage),
+    new RegExp(`your own identity will not decrypt .*\\n.*add ${firstPair.recipient}`),
+  );
+});
+
+teamTest("only the first render creates a .gitignore, and it changes none", async (first) => {
+  await first.hakube("kubeconfig --output ./kubeconfig");
+  assert.equal(await first.shell("age-keygen -o age.key; git add -A; git status --short"), "");
+  await first.shell("git rm -q .gitignore");
+  await first.hakube("render");
+  await first.hakube("render --assets-dir ./../elsewhere");
+  await first.shell("test ! -e .gitignore; echo notes >.gitignore");
+  await first.hakube("render --assets-dir ./other");
+  assert.equal(await first.read(".gitignore"), "notes\n");
 });

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { armor, Decrypter, Encrypter } from "age-encryption";
+import { armor, Decrypter, Encrypter, identityToRecipient } from "age-encryption";
 import { AssetsError, UsageError } from "../../errors.ts";
 
 /** How to encrypt a file in the format of the program `age` (age-encryption.org/v1). */
@@ -55,17 +55,19 @@ export function createDecrypter(key: AgeKey, option: string): Decrypter {
 /**
  * Decrypts a complete file and verifies its integrity.
  * @param file the name, for error messages
+ * @param hints further ones for a wrong key
  * @throws AssetsError if the key is wrong or the file is damaged
  */
 export async function decryptFile(
   decrypter: Decrypter,
   bytes: Uint8Array,
   file: string,
+  hints: readonly string[] = [],
 ): Promise<Uint8Array> {
   const binary = unarmored(bytes) ?? bytes;
   const isPassphrase = encryptionKind(bytes) === "passphrase";
   return Buffer.concat(
-    await Array.fromAsync(decryptStream(decrypter, [binary], file, isPassphrase)),
+    await Array.fromAsync(decryptStream(decrypter, [binary], file, isPassphrase, hints)),
   );
 }
 
@@ -73,6 +75,7 @@ export async function decryptFile(
  * Decrypts a file that is too large for memory. Use the result only when all pieces have arrived.
  * @param file the name, for error messages
  * @param isPassphrase whether it is encrypted with a passphrase
+ * @param hints further ones for a wrong key
  * @throws AssetsError if the key is wrong or the file is damaged
  */
 export async function* decryptStream(
@@ -80,6 +83,7 @@ export async function* decryptStream(
   encrypted: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   file: string,
   isPassphrase = false,
+  hints: readonly string[] = [],
 ): AsyncGenerator<Uint8Array> {
   let content: ReadableStream<Uint8Array>;
   try {
@@ -91,6 +95,7 @@ export async function* decryptStream(
         isPassphrase
           ? "check the passphrase"
           : "use an identity that belongs to one of the recipients",
+        ...hints,
       ],
       { cause: error },
     );
@@ -112,6 +117,13 @@ export function isRecipient(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** The public keys of the valid identities. */
+export async function recipientsOf(key: AgeKey): Promise<string[]> {
+  const identities = key.kind === "identities" ? key.identities : [];
+  const results = await Promise.allSettled(identities.map((one) => identityToRecipient(one)));
+  return results.flatMap((result) => result.status === "fulfilled" ? [result.value] : []);
 }
 
 function addRecipient(encrypter: Encrypter, recipient: string): void {

@@ -54,7 +54,10 @@ export async function decryptVersion(
 ): Promise<SecretsVersion> {
   const bytes = Buffer.from(text);
   if (encryptionKind(bytes) !== "recipients") throw damagedError(file);
-  const archive = await decryptFile(createDecrypter(key, "--identity-file"), bytes, file);
+  const archive = await decryptFile(createDecrypter(key, "--identity-file"), bytes, file, [
+    'to become one, add your public key to "recipients"; to print it: age-keygen -y FILE',
+    "a recipient must then render, approve the key and push; afterwards run: git pull",
+  ]);
   const tree = await unpackTree(archive, file).catch(() => []);
   const document = parseJson(tree.find(({ path }) => path === indexPath)?.bytes ?? "");
   assertNotNewer(document, sealedFormat, file);

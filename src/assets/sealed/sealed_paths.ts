@@ -1,6 +1,8 @@
-/** The files with which a team shares its secrets, relative to the assets directory. Git sees only the first. */
+/** The files with which a team shares its secrets, relative to the assets directory. Git sees the first two. */
 export const sealedPaths = {
   encrypted: "secrets.age",
+  /** It keeps Git from changing line endings, which would change every checksum. */
+  attributes: ".gitattributes",
   /** The version that this computer has last read or written. */
   seen: ".secrets-seen.json",
   /** It exists from when a clone gets its keys until its first render. */

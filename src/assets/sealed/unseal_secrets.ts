@@ -102,6 +102,7 @@ function myVersion(
 ): SecretsVersion {
   const changed = Object.entries(onDisk).filter(([path, content]) =>
     incoming.every(({ files }) => files[path]?.content !== content) &&
+    ![last, ...incoming].some(({ files }) => isCheckout(content, files[path]?.content)) &&
     conflictSides(atob(content)).length === 1
   );
   if (last !== noVersion) {
@@ -110,6 +111,11 @@ function myVersion(
   return changed.every(([path]) => isPublic(path))
     ? noVersion
     : withContents(last, onDisk, unsealed);
+}
+
+/** Whether a file is what Git makes of another one with `core.autocrlf`. Both are in base64. */
+function isCheckout(content: string, original: string | undefined): boolean {
+  return btoa(atob(content).replaceAll("\r\n", "\n")) === original;
 }
 
 interface Combined {

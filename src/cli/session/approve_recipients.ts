@@ -1,7 +1,9 @@
-import { InterruptedError, UsageError } from "../../errors.ts";
+import { HakubeError, InterruptedError, UsageError } from "../../errors.ts";
 import { safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { withDefinition } from "../output/error_report.ts";
+import { warn } from "../output/terminal.ts";
+import { readIdentities } from "./age_secrets.ts";
 
 export interface RecipientFlags {
   readonly approveRecipient?: readonly string[] | undefined;
@@ -26,8 +28,9 @@ const afterRemoval = [
 export async function showRecipients(
   recipients: readonly string[],
   definition: string,
-  { secrets, terminal }: CommandContext,
+  context: CommandContext,
 ): Promise<void> {
+  const { secrets, terminal } = context;
   const added = recipients.filter((one) => !secrets.recipients.includes(one));
   const removed = secrets.recipients.filter((one) => !recipients.includes(one));
   if (!secrets.isStrict || added.length + removed.length === 0) return;
@@ -47,6 +50,24 @@ export async function showRecipients(
       : ["None is left, so hakube deletes the file. Back up the assets yourself."],
     ...removed.length > 0 ? withDefinition(afterRemoval, definition) : [],
   ]));
+  const own = await ownPublicKeys(context);
+  if (recipients.length > 0 && own.length > 0 && !own.some((one) => recipients.includes(one))) {
+    warn(terminal, `your own identity will not decrypt ${secrets.file}`);
+    terminal.err(safeLines([`  hint: to keep your access, add ${own[0]} to "recipients"`]));
+  }
+}
+
+/** Encrypting needs no identity, so one that cannot be read is no reason to stop. */
+async function ownPublicKeys({ identityFile, ports }: CommandContext): Promise<string[]> {
+  const path = identityFile?.();
+  if (path === undefined) return [];
+  const { recipientsOf } = await import("../../assets/archive/age_file.ts");
+  try {
+    return await recipientsOf(await readIdentities(ports.files, path));
+  } catch (error) {
+    if (error instanceof HakubeError) return [];
+    throw error;
+  }
 }
 
 /**

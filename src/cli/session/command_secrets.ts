@@ -4,6 +4,7 @@ import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { Sealer } from "../../assets/sealed/sealer.ts";
 import type { Side } from "../../assets/sealed/secrets_version.ts";
 import { AssetsError, HakubeError } from "../../errors.ts";
+import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { safeLines } from "../../safe_text.ts";
 import type { CliContext, SealedSecrets } from "../cli_context.ts";
@@ -60,15 +61,19 @@ export class CommandSecrets implements SealedSecrets {
     const has = (option: string): boolean => command.options.some(({ long }) => long === option);
     this.isStrict = has("--approve-recipient");
     // An import brings its own keys, and the encrypted file that belongs to them.
-    if (!has("--identity-file") || command.name() === "import" || !await this.#exists(this.file)) {
-      return;
-    }
+    if (!has("--identity-file") || command.name() === "import") return;
+    const fetchesKeys = this.isStrict && ["adopt", "recover"].includes(command.name());
+    const hasFile = await this.#exists(this.file);
     try {
-      await this.#unseal(this.isStrict && ["adopt", "recover"].includes(command.name()));
+      if (hasFile) await this.#unseal(fetchesKeys);
+      else if (!fetchesKeys) await this.#assertNotDeleted();
     } catch (error) {
       if (this.isStrict || !(error instanceof HakubeError)) throw error;
       // A reviewer has a clone without an identity, and misses nothing.
-      if (!this.identityFile && !await this.#exists(join(this.#directory, sealedPaths.seen))) {
+      if (
+        hasFile && !this.identityFile &&
+        !await this.#exists(join(this.#directory, sealedPaths.seen))
+      ) {
         return;
       }
       warn(this.terminal, error.message);
@@ -81,6 +86,12 @@ export class CommandSecrets implements SealedSecrets {
   /** The command itself reports a directory that it cannot read. */
   async #exists(path: string): Promise<boolean> {
     return await this.files.stat(path).catch(() => undefined) !== undefined;
+  }
+
+  async #assertNotDeleted(): Promise<void> {
+    if (await this.#exists(join(this.#directory, assetPaths.kubernetesCAKey))) return;
+    const { assertNotDeleted } = await import("../../assets/sealed/deleted_secrets.ts");
+    await assertNotDeleted(this.files, this.#directory);
   }
 
   /** @param fetchesKeys whether the command takes keys from the masters */

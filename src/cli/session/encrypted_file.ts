@@ -42,7 +42,9 @@ export async function readOrDecrypt(
   const identity = identityFile?.();
   if (identity === undefined) throw unusable("is encrypted", identityHint);
   const decrypter = age.createDecrypter(await readIdentities(files, identity), "--identity-file");
-  const content = await age.decryptFile(decrypter, bytes, path);
+  const content = await age.decryptFile(decrypter, bytes, path, [
+    "or ask a colleague to encrypt it for your public key too, because hakube never writes this file",
+  ]);
   // Otherwise a definition could send the encrypted assets, with the keys of all CAs, to a node.
   const isArchive = new TextDecoder().decode(content.subarray(257, 263)) === "ustar\0";
   if (!isArchive && content.length <= maxSize) return content;

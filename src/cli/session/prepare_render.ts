@@ -2,12 +2,14 @@ import { join } from "node:path";
 import { previewRender, type RenderPreview } from "../../assets/preview_render.ts";
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
+import { safe } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags } from "../options.ts";
 import { reportProblems } from "../output/error_report.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";
+import { createGitIgnore } from "./first_git_ignore.ts";
 import { checkDefinitionText, type DefinitionText } from "./load_cluster.ts";
 import { confirmOutsideFiles } from "./outside_files.ts";
 import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
@@ -52,6 +54,14 @@ export async function prepareRender(
         ...options,
         outsideFiles,
       });
+      const isFirst = !overwriteSecrets &&
+        report.written.some(({ path, change }) =>
+          path === assetPaths.kubernetesCAKey && change === "new"
+        );
+      const created = isFirst ? await createGitIgnore(path, assetsDir, context) : undefined;
+      if (created !== undefined && !json && !quiet) {
+        context.terminal.err(safe`wrote ${created} with the usual names of secret files\n`);
+      }
       const received = join(assetsDir, sealedPaths.received);
       if (await ports.files.stat(received) !== undefined) await ports.files.remove(received);
       return report;

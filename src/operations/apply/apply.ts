@@ -335,6 +335,9 @@ function describeApply(
       ),
       ...loadBalancerNote(plan.definition, joiningMasters(situation)),
       ...(situation.request.removesNodes ? [] : differences.extra).map(describeExtra),
+      ...(plan.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)
+        ? ["if a colleague has added nodes, get their definition first: git pull"]
+        : []),
     ],
     hints: pendingFiles.length > 0 ? [] : comparisonHint(changedScripts.length, plan.nodes.length),
   };

@@ -29,7 +29,7 @@ import {
 } from "../../../importers/draft.ts";
 import { DraftChecker } from "./draft_checker.ts";
 import { assertNodeNetwork } from "../../../importers/host_addresses.ts";
-import { ignoreSecrets, secretPatterns } from "./git_ignore.ts";
+import { ignoreSecrets, secretPatterns } from "../../session/git_ignore.ts";
 import { lookUpHosts } from "./host_lookup.ts";
 import type { definitionWrittenDocument } from "./init_documents.ts";
 import type { InitOptions } from "./init_options.ts";

@@ -36,6 +36,7 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
     "With `recipients`: all keys and certificates, encrypted for Git.",
   ],
   [sealedPaths.seen, "0600", "The version of these that this computer has last read or written."],
+  [sealedPaths.attributes, "0644", "With `recipients`: keeps Git from changing line endings."],
   [assetPaths.gitignore, "0644", "Excludes the secrets from Git."],
 ];
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { outputOf } from "../../../../tests/run_program.ts";
-import { runInit, textOf } from "../../../../tests/fakes/run_init.ts";
-import { denoFiles } from "../../../adapters/deno_files.ts";
+import { outputOf } from "../../../tests/run_program.ts";
+import { runInit, textOf } from "../../../tests/fakes/run_init.ts";
+import { denoFiles } from "../../adapters/deno_files.ts";
 import { ignoreSecrets } from "./git_ignore.ts";
 
 Deno.test("ignoreSecrets() hides secrets from Git, and keeps the user's bytes, rules and links", async () => {

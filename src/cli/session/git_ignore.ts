@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
-import { HakubeError } from "../../../errors.ts";
-import type { Files } from "../../../ports.ts";
+import { HakubeError } from "../../errors.ts";
+import type { Files } from "../../ports.ts";
 
-const heading = "# Files with secrets, from hakube init. assets/ has its own .gitignore.";
+const heading = "# Files with secrets, from hakube. assets/ has its own .gitignore.";
 
 /** The names that the guides give to keys, logins and other secrets. Encrypted files (`*.age`) belong in Git. */
 export const secretPatterns: readonly string[] = [
