@@ -62,7 +62,8 @@ async function assertScriptsAreCompared(run: Run): Promise<void> {
 async function assertMissingKeyIsNamed(run: Run): Promise<void> {
   const message = new RegExp(
     "^error: assets/pki/kubernetes/ca\\.key is missing, like all private keys in assets\n" +
-      "  hint: .*: hakube assets import FILE\n  hint: .*: hakube assets export FILE\n$",
+      "  hint: .*: hakube assets import FILE\n  hint: .*: hakube assets export FILE\n" +
+      "  hint: .*: hakube assets recover cluster\\.json\n(?!  hint)",
     "m",
   );
   const recipient = "--recipient=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
