@@ -16,6 +16,7 @@ import { assertFixedSettings } from "./cluster_settings.ts";
 import { isRenderedFrom } from "./definition_digest.ts";
 import { sha256 } from "./digest.ts";
 import { type Manifest, sharedScripts } from "./manifest.ts";
+import { sealedPaths } from "./sealed/sealed_paths.ts";
 
 /** Assets that match the definition. Paths are relative to the directory. */
 export interface CheckedAssets {
@@ -135,6 +136,8 @@ class AssetReader {
     const bytes = await this.files.read(join(this.directory, file.path));
     if (bytes === undefined) {
       if (file.kind === "shared" && this.allowEdited) return true;
+      // It protects no secret, so it must not stop a recovery or a restore.
+      if (file.path === sealedPaths.attributes) return false;
       throw new AssetsError(`${join(this.directory, file.path)} is missing`, [renderHint]);
     }
     return !this.#hasDigest(file, bytes);
