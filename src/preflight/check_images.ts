@@ -9,6 +9,11 @@ import type { NodeFindings } from "./preflight_checks.ts";
 /** How many images one finding lists. */
 const maxListedImages = 5;
 
+/** Such a problem is an error on a working node too, because its boot script would replace the login that works. */
+export function isWrongLogin({ failure }: ImageProblem): boolean {
+  return failure.login?.isRefused ?? false;
+}
+
 /** Checks whether a node can pull its images. */
 export function checkImages(
   problems: readonly ImageProblem[],

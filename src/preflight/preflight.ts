@@ -6,7 +6,7 @@ import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_de
 import { ConnectionError, groupFailures } from "../errors.ts";
 import type { Ports, SshConnection } from "../ports.ts";
 import { readCADigests } from "../runs/connect_nodes.ts";
-import { checkImages } from "./check_images.ts";
+import { checkImages, isWrongLogin } from "./check_images.ts";
 import { checkLeftovers, checkVersions } from "./check_leftovers.ts";
 import {
   checkClocks,
@@ -186,7 +186,7 @@ export function checkMeasurements(
     checkNameServers(measurement, context, own);
     checkFirewall(measurement, context, own);
     checkSources(measurement, own);
-    checkImages(measurement.imageProblems, context, own);
+    checkImages(measurement.imageProblems.filter((one) => !isWrongLogin(one)), context, own);
     checkCharts(measurement.chartProblems, context, own);
     checkVirtualAddress(measurement, measurements, context, own);
     checkVirtualRouterId(measurement, measurements, context, own);
@@ -196,6 +196,7 @@ export function checkMeasurements(
     checkMtu(measurement, measurements, context, own);
     const always = new NodeFindings(nodeName);
     checkVersions(measurement, context, always);
+    checkImages(measurement.imageProblems.filter(isWrongLogin), context, always);
     checkRepositories(measurement.repositories, context.definition, always);
     if (host && measurement.hostNeeds) {
       checkHostPackages(host, measurement.hostNeeds, context.pack !== undefined, always);

@@ -107,6 +107,7 @@ declare -A etcd_sha256=(
 )
 etcd_curl=()
 uses_kube_proxy=yes
+uses_coredns=yes
 spreads_dns=yes
 has_cloud_provider=no
 
@@ -123,19 +124,16 @@ network_policy_file=node-policy.yaml
 network_proof=10.32.0.0/12
 helm_version=''
 
-# The lists of files below, and each service that hakube can install, with its script
+# The hooks and the lists below, and all services that hakube can install
+own_hooks=()
 file_lists=(
   host_files containerd_files load_balancer_files etcd_files control_plane_files upgrade_files network_files
 )
 secret_lists=(pki_secrets)
-declare -A hakube_services=(
-  [hakube-mirror.service]='' [hakube-api-proxy.service]='' [hakube-api-failover.service]=/etc/hakube/api-failover.sh
-  [hakube-routes.service]=/etc/hakube/routes.sh [hakube-snapshot.timer]=/etc/hakube/snapshot.sh
-  [hakube-autoscaling.service]=/etc/hakube/autoscaling.sh
+hakube_services=(
+  hakube-mirror.service hakube-api-proxy.service hakube-api-failover.service hakube-routes.service
+  hakube-snapshot.timer hakube-autoscaling.service
 )
-
-# The functions below that run a script of the cluster definition
-own_hooks=()
 
 # ---------------------------------------------------------------------------------------------------------
 # Files. A list calls a function for each of them: `host_files file_matches` checks them, `host_files write` writes them.
@@ -685,9 +683,10 @@ readonly script=${BASH_SOURCE[0]}
 here=$(dirname "$script")
 library_parts=(
   load.sh environment.sh run.sh shared/wait.sh shared/files.sh shared/download.sh shared/hooks.sh shared/kubectl.sh
-  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh
-  steps/containerd.sh steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/pki.sh
-  steps/haproxy.sh services/api_failover.sh shared/etcd_client.sh shared/members.sh steps/etcd.sh repair/etcd_join.sh
+  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/host_settings.sh shared/saved_paths.sh
+  repair/host_trial.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh
+  steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/pki.sh steps/haproxy.sh
+  services/api_failover.sh shared/etcd_client.sh shared/members.sh steps/etcd.sh repair/etcd_join.sh
   repair/etcd_quorum.sh repair/etcd_old_data.sh steps/quorum.sh steps/node_certificate.sh
   shared/kubeadm_certificates.sh shared/cluster_configuration.sh steps/control_plane.sh steps/control_plane_join.sh
   repair/kubeadm.sh steps/api_certificate.sh repair/api_certificate.sh steps/network.sh steps/network_bundled.sh

@@ -10,7 +10,7 @@ dns_domain=cluster.local
 has_own_patches=no
 external_etcd_patch='{"etcd":{"local":null,"external":{"endpoints":["https://127.0.0.1:2379"],"caFile":"/etc/kubernetes/pki/etcd/ca.crt","certFile":"/etc/kubernetes/pki/apiserver-etcd-client.crt","keyFile":"/etc/kubernetes/pki/apiserver-etcd-client.key"}}}'
 removed_node_message='this node was removed from the cluster with hakube reset; to add it again, run hakube install'
-kept_file_lists=(ca_files package_files containerd_files)
+kept_file_lists=(ca_files package_files host_settings_files containerd_files)
 
 # hakube verify
 verify_namespace=hakube-verify

@@ -73,17 +73,14 @@ pause_image=registry.k8s.io/pause:3.10.2
 master_images=()
 other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
 
-# The lists of files below, and each service that hakube can install, with its script
+# The hooks and the lists below, and all services that hakube can install
+own_hooks=()
 file_lists=(host_files containerd_files load_balancer_files join_files upgrade_files)
 secret_lists=()
-declare -A hakube_services=(
-  [hakube-mirror.service]='' [hakube-api-proxy.service]='' [hakube-api-failover.service]=/etc/hakube/api-failover.sh
-  [hakube-routes.service]=/etc/hakube/routes.sh [hakube-snapshot.timer]=/etc/hakube/snapshot.sh
-  [hakube-autoscaling.service]=/etc/hakube/autoscaling.sh
+hakube_services=(
+  hakube-mirror.service hakube-api-proxy.service hakube-api-failover.service hakube-routes.service
+  hakube-snapshot.timer hakube-autoscaling.service
 )
-
-# The functions below that run a script of the cluster definition
-own_hooks=()
 
 # ---------------------------------------------------------------------------------------------------------
 # Files. A list calls a function for each of them: `host_files file_matches` checks them, `host_files write` writes them.
@@ -281,10 +278,11 @@ readonly script=${BASH_SOURCE[0]}
 here=$(dirname "$script")
 library_parts=(
   load.sh environment.sh run.sh shared/wait.sh shared/files.sh shared/download.sh shared/hooks.sh shared/kubectl.sh
-  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh
-  steps/containerd.sh steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh
-  steps/haproxy.sh services/api_failover.sh steps/join.sh steps/node_certificate.sh steps/known_masters.sh
-  steps/file_modes.sh steps/access.sh shared/authorized_keys.sh shared/user_home.sh
+  steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/host_settings.sh shared/saved_paths.sh
+  repair/host_trial.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh
+  steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/haproxy.sh
+  services/api_failover.sh steps/join.sh steps/node_certificate.sh steps/known_masters.sh steps/file_modes.sh
+  steps/access.sh shared/authorized_keys.sh shared/user_home.sh
 )
 library_sha256=CHECKSUM
 library=$here/lib operation_values=$here/cluster/operations.sh
