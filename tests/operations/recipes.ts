@@ -12,7 +12,7 @@ export async function recipe(
   page: string,
   heading: string,
   forLab: Readonly<Record<string, string>> = {},
-) {
+): Promise<ReturnType<typeof parse>> {
   const text = await Deno.readTextFile(new URL(`../../docs/${page}`, import.meta.url));
   let section = text.split(/^#+ /m).find((one) => one.startsWith(heading)) ?? assert.fail(heading);
   for (const [from, to] of Object.entries(forLab)) {

@@ -56,6 +56,8 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   await until(120, "all pods Running", () => admin.findPodProblem());
   // The running cluster gets the login for the registry itself.
   await define({ [registry]: access });
+  assert.equal((await preflight("mistyped")).code, 7);
+  await expectSuccess(preflight(hubLogin.password));
   await expectSuccess(admin.hakube("install"));
   const image = `--image=${registry}/private/pause:${labVersion("pause")}`;
   await expectSuccess(
