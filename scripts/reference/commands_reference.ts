@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
-import type { CliContext, CommandContext } from "../../src/cli/cli_context.ts";
+import type { CommandContext } from "../../src/cli/cli_context.ts";
 import { buildProgram } from "../../src/cli/program.ts";
 import { type SafeText } from "../../src/safe_text.ts";
 import { generatedNote, table } from "./markdown.ts";
@@ -85,7 +85,7 @@ export function stubContext(out: (text: string) => void): CommandContext {
     },
   });
   return {
-    ...context as CliContext,
+    ...context as CommandContext,
     terminal,
     commandLine: "",
     directories: () => ({ definition: ".", snapshots: "snapshots" }),
