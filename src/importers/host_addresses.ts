@@ -64,11 +64,14 @@ export async function chooseAddress(
   const [first, second] = choices;
   if (first === undefined) {
     const what = isDualStack ? "pair of an IPv4 and an IPv6 address" : "address";
-    throw new UsageError(`${host} has no ${what} in ${network ?? "a network of machines"}`, [
-      all.length === 0
-        ? `check its network: ssh ${host} ip address`
-        : `change --node-network; the machine has ${listChoices(all)}`,
-    ]);
+    throw new UsageError(
+      `the network interfaces of ${host} have no ${what} in ${network ?? "a network of machines"}`,
+      [
+        all.length === 0
+          ? `check its network: ssh ${host} ip address`
+          : `change --node-network; the machine has ${listChoices(all)}`,
+      ],
+    );
   }
   if (second === undefined) return first.value;
   if (prompter !== undefined) {

@@ -25,6 +25,6 @@ Deno.test("chooseAddress() decides only if one answer is possible", async () => 
   assert.equal(await choose("fd00::/64,10.2.0.0/24"), "10.2.0.10,fd00::10");
   await assert.rejects(choose("10.0.0.0/8"), /several addresses/);
   await assert.rejects(choose(undefined, addresses.slice(0, 2)), /several addresses/);
-  await assert.rejects(choose("10.2.0.0/24,fd01::/64"), /has no pair/);
+  await assert.rejects(choose("10.2.0.0/24,fd01::/64"), /have no pair/);
   await assert.rejects(choose(undefined, []), /has no address/);
 });

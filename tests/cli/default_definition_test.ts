@@ -18,7 +18,7 @@ Deno.test("commands use the definition in the current directory", async () => {
   }
   const { code, stderr } = await run("--quiet install --yes", "cluster.yaml");
   assert.equal(code, 4);
-  assert.match(stderr, /hint: run: hakube render cluster\.yaml\n/);
+  assert.match(stderr, /hint: for a new cluster, run: hakube render cluster\.yaml\n/);
 });
 
 Deno.test("commands do not guess between several definitions", async () => {

@@ -56,6 +56,10 @@ Deno.test("images: the list contains all packages that a script installs", async
 function installedPackages(script: string): Set<string> {
   const calls = script.replaceAll("\\\n", "")
     .matchAll(/^ +(?:install_from_distribution|install_versions) (.+)$/gm);
-  const words = [...calls].flatMap(([, words = ""]) => words.split(/\s+/));
+  const words = [...calls].flatMap(([, words = ""]) => words.split(/\s+/))
+    // The step for `host` takes its packages from a list in the script.
+    .flatMap((word) =>
+      word === '"${packages[@]}"' ? script.match(/(?<=^package )\S+/gm) ?? [] : word
+    );
   return new Set(words.map((word) => word.replaceAll('"', "").replace(/=.*/, "")));
 }

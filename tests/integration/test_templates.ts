@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readTemplates, type Templates } from "../../src/assets/templates.ts";
 
@@ -5,7 +6,11 @@ import { readTemplates, type Templates } from "../../src/assets/templates.ts";
 export async function testTemplates(suffix = ""): Promise<Templates> {
   const text = await Deno.readTextFile(new URL("boot_script.sh.eta", import.meta.url)) + suffix;
   const templates = await readTemplates(denoFiles);
-  return { ...templates, texts: new Map([...templates.texts, ["master", text], ["worker", text]]) };
+  assert.ok(
+    templates.texts.has("node"),
+    "otherwise the real boot script would run on this machine",
+  );
+  return { ...templates, texts: new Map([...templates.texts, ["node", text]]) };
 }
 
 const allowReturn = `allow_return_steps() {

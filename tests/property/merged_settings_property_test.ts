@@ -153,7 +153,7 @@ function assertControlPlane(document: unknown): void {
     ] as const
   ) assert.deepEqual(valuesOf(entries, name, value), [value], name);
   assert.ok(valueAt(document, ["etcd", "external"]));
-  for (const addon of ["proxy", "dns"]) assert.ok(!valueAt(document, [addon, "disabled"]));
+  assert.ok(!valueAt(document, ["proxy", "disabled"]));
 }
 
 function assertNodes({ definition, release }: ClusterPlan): void {

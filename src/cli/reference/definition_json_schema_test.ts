@@ -101,7 +101,9 @@ function* keySchemas(of: JsonSchema, prefix = ""): Generator<[string, JsonSchema
   if (typeof values !== "object") return;
   yield* keySchemas(
     values,
-    `${prefix}.<${prefix === "mirrors.images" ? "registry" : "manifest-name"}>`,
+    `${prefix}.<${
+      { "mirrors.images": "registry", "mirrors.manifests": "manifest-name" }[prefix] ?? "path"
+    }>`,
   );
 }
 

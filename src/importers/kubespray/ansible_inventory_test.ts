@@ -125,6 +125,7 @@ Deno.test("init --inventory says what it used and what it did not", async () => 
 warning: kube_network_plugin "calico": hakube installs flannel; to install calico instead, add --network calico
 warning: kube_proxy_mode "ipvs": to keep it, set mode in kubeadm.kubeProxyConfiguration
 not used: 2 other variables: ansible_become, etcd_member_name
+added the names of secret files to .gitignore
 wrote cluster.json
 Next: hakube render cluster.json
 `,
