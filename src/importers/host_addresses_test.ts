@@ -26,5 +26,5 @@ Deno.test("chooseAddress() decides only if one answer is possible", async () => 
   await assert.rejects(choose("10.0.0.0/8"), /several addresses/);
   await assert.rejects(choose(undefined, addresses.slice(0, 2)), /several addresses/);
   await assert.rejects(choose("10.2.0.0/24,fd01::/64"), /have no pair/);
-  await assert.rejects(choose(undefined, []), /has no address/);
+  await assert.rejects(choose(undefined, []), /have no address/);
 });
