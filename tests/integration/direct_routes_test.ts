@@ -45,5 +45,8 @@ Deno.test("the service for direct routes goes when the definition no longer has 
   assert.equal((await worker.node.shell("bash /run/direct.sh leftovers")).stdout, "");
   assert.equal((await worker.call("remove_leftovers")).code, 0);
   const left = "find /etc -name '*routes*'; grep disable /run/calls";
-  assert.equal((await worker.node.shell(left)).stdout, "disable --quiet --now hakube-routes\n");
+  assert.equal(
+    (await worker.node.shell(left)).stdout,
+    "disable --quiet --now hakube-routes.service\n",
+  );
 });

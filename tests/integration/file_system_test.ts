@@ -56,7 +56,7 @@ Deno.test("init writes a new file where there are no hard links, and does not re
     const fault = `link,linkat:error=${error}`;
     const { code, stderr, files } = await runWith(fault, [...init, "new.yaml"]);
     assert.equal(code, 0, stderr);
-    assert.deepEqual(files.toSorted(), ["cluster.yaml", "new.yaml"]);
+    assert.deepEqual(files.toSorted(), [".gitignore", "cluster.yaml", "new.yaml"]);
   }
 });
 

@@ -25,7 +25,7 @@ Deno.test("remove_leftovers stops the load balancer of an earlier definition", a
   assert.equal((await master.call("leftovers")).stdout, "");
   assert.equal(
     (await master.node.shell("cat /run/done")).stdout,
-    "disable --quiet --now hakube-api-proxy\ndaemon-reload\n",
+    "disable --quiet --now hakube-api-proxy.service\ndaemon-reload\n",
   );
 });
 
@@ -41,7 +41,7 @@ Deno.test("remove_leftovers stops snapshots and autoscaling that the definition 
   assert.equal(code, 0, stderr);
   assert.equal(
     (await master.node.shell("cat /run/done; find /etc/hakube /etc/systemd -type f")).stdout,
-    "disable --quiet --now hakube-snapshot.timer\ndisable --quiet --now hakube-autoscaling\ndaemon-reload\n",
+    "disable --quiet --now hakube-snapshot.timer\ndisable --quiet --now hakube-autoscaling.service\ndaemon-reload\n",
   );
 });
 
