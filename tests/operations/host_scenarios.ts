@@ -191,7 +191,7 @@ async function tryHarmfulHook(admin: Administrator, definition: Definition): Pro
 
 /** The workers lose the whole key, and the master all but its disk. */
 async function removeEntries(admin: Administrator, definition: Definition): Promise<void> {
-  const without = <Owner extends object>(owner: Owner) => ({ ...owner, host: undefined });
+  const without = <Owner extends object>(owner: Owner): Owner => ({ ...owner, host: undefined });
   const rest = { ...without(definition), workers: definition.workers.map(without) };
   const refused = await applyDefinition(admin, { ...rest, masters: rest.masters.map(without) });
   assert.match(refused.stderr, /the package nfs-common is no longer listed, but stays installed/);

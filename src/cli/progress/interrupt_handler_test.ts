@@ -23,6 +23,13 @@ class Scene {
       {
         ...this.#context(interactive),
         terminal: this.terminal,
+        secrets: {
+          file: "",
+          recipients: [],
+          isStrict: false,
+          sealFor: () => assert.fail(),
+          seal: () => assert.fail(),
+        },
         commandLine: "",
         directories: () => ({ definition: ".", snapshots: "snapshots" }),
         setExitCode: () => {},
