@@ -1,25 +1,19 @@
 import { wrapAnsi } from "fast-wrap-ansi";
-import { basename, dirname, join, parse, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { OverlayFiles } from "../../../assets/overlay_files.ts";
-import { isAddress } from "../../../definition/address.ts";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
-import {
-  defaultDefinitionNames,
-  hasDefinitionName,
-  hasYamlName,
-} from "../../../definition/file_format.ts";
+import { hasYamlName } from "../../../definition/file_format.ts";
 import { formatCount, listNames } from "../../../text.ts";
-import { ConnectionError, HakubeError, InterruptedError, UsageError } from "../../../errors.ts";
+import { ConnectionError, HakubeError, InterruptedError } from "../../../errors.ts";
 import type { Files, Prompter } from "../../../ports.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { defaultDirectory } from "../../options.ts";
-import { severalNodesHint } from "../../output/command_hints.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled } from "../../output/terminal.ts";
 import { definitionJsonSchemaText } from "../../reference/definition_json_schema.ts";
-import { fileExistsError, writeOutput } from "../../output/write_output.ts";
+import { writeOutput } from "../../output/write_output.ts";
 import { type AnswerOptions, answerQuestions } from "./answer_questions.ts";
 import {
   addPackageManagers,
@@ -44,11 +38,11 @@ import {
   testLogins,
 } from "./node_access.ts";
 import type { DraftNode } from "../../../importers/node_names.ts";
-import { quoteForShell } from "../../../quote_for_shell.ts";
 import { createAndCopyKey } from "./put_key.ts";
 import { type InitOption, initOptions, questions, suggestClusterName } from "./questions.ts";
 import { RememberedAnswers } from "./remembered_answers.ts";
 import { sshConfigHosts } from "../../../importers/ssh_config_hosts.ts";
+import { assertWritable, canWriteSchema, defaultFile, schemaName } from "./target_files.ts";
 
 interface InitContext {
   readonly file: string;
@@ -107,14 +101,6 @@ export async function runInit(
   if (failed.length > 0 && prompter === undefined) {
     throw loginFailedError(failed, clusterArguments(file, options.assetsDir));
   }
-}
-
-/** People get YAML. Scripts expect cluster.json, and so does someone who has started with this name. */
-async function defaultFile(files: Files, isPerson: boolean): Promise<string> {
-  const json = "cluster.json";
-  const isStarted = await files.stat(json) !== undefined ||
-    !(await RememberedAnswers.load(files, json)).isEmpty;
-  return isPerson && !isStarted ? "cluster.yaml" : json;
 }
 
 /** @returns the names of the nodes where the login failed */
@@ -367,49 +353,3 @@ function loginFailedError(failed: readonly string[], cluster: string): Connectio
 }
 
 /** The schema for editors, in the same directory as the definition. */
-const schemaName = "hakube.schema.json";
-
-/** @throws UsageError when the file exists and `force` is false, or when its directory is missing */
-async function assertWritable(files: Files, file: string, force: boolean): Promise<void> {
-  if (file === "-") return;
-  const existing = (await files.stat(file))?.kind;
-  if (existing === "directory") {
-    throw new UsageError(`"${file}" is a directory`, [
-      `name a file: hakube init ${quoteForShell(join(file, "cluster.yaml"))}`,
-    ]);
-  }
-  if (!hasDefinitionName(file)) {
-    // In `--masters 10.2.0.10 10.2.0.11`, the second address would be the name of the file.
-    const example = join(dirname(file), `${parse(file).name}.yaml`);
-    throw new UsageError(`the name of the definition must end with .yaml or .json, not "${file}"`, [
-      ...(isAddress(file) ? [] : [`write for example: hakube init ${quoteForShell(example)}`]),
-      severalNodesHint,
-    ]);
-  }
-  if (existing !== undefined && !force) throw fileExistsError(file);
-  if (existing === undefined) await assertOnlyDefault(files, file);
-  if ((await files.stat(dirname(file))) === undefined) {
-    throw new UsageError(`directory not found: "${dirname(file)}"`, [
-      `to create it: mkdir -p ${quoteForShell(dirname(file))}`,
-    ]);
-  }
-}
-
-/** With two definitions that have a default name, no command could choose one. @throws UsageError */
-async function assertOnlyDefault(files: Files, file: string): Promise<void> {
-  if (!defaultDefinitionNames.includes(basename(file))) return;
-  for (const name of defaultDefinitionNames) {
-    const other = join(dirname(file), name);
-    if (await files.stat(other) === undefined) continue;
-    throw new UsageError(`this directory already has a cluster definition: ${other}`, [
-      "edit this file, or create another cluster in its own directory",
-    ]);
-  }
-}
-
-/** Only a schema that hakube wrote may be replaced. */
-async function canWriteSchema(files: Files, file: string): Promise<boolean> {
-  if (file === "-") return false;
-  const bytes = await files.read(join(dirname(file), schemaName));
-  return bytes === undefined || new TextDecoder().decode(bytes).includes("Made by `hakube schema`");
-}
