@@ -121,3 +121,18 @@ Deno.test("adopt keeps OIDC and an own file with keys, and says what it leaves t
   ]);
   assert.ok(!cluster.runs.includes("m0 rewrite_secrets"));
 });
+
+Deno.test("adopt accepts a flag of etcd if the definition has the same value", async () => {
+  const command = ["etcd", "--quota-backend-bytes=8589934592"];
+  for (const [quotaBytes, isRefused] of [["8Gi", false], ["4Gi", true]] as const) {
+    const cluster = await adoptableCluster({
+      etcd: stringify({ metadata: { name: "etcd" }, spec: { containers: [{ command }] } }),
+    });
+    const written = JSON.parse(
+      new TextDecoder().decode(await cluster.files.read("/other/cluster.json")),
+    );
+    cluster.files.edit("/other/cluster.json", JSON.stringify({ ...written, etcd: { quotaBytes } }));
+    const { stderr } = await cluster.run([...adopt, "--dry-run"], {});
+    assert.equal(stderr.includes("setting --quota-backend-bytes"), isRefused, stderr);
+  }
+});

@@ -97,6 +97,8 @@ function lostSetting(
   service: string,
   machine: NodeSetup,
 ): string[] {
+  // The key `etcd` of the definition can have the same value.
+  if (service.includes(`\n${variable}=${value}\n`)) return [];
   const flag = variable.replace("ETCD_", "--").toLowerCase().replaceAll("_", "-");
   if (service.includes(`\n${variable}=`) || service.includes(` ${flag}=`)) {
     return [`hakube cannot keep etcd's setting ${text}; use kubeadm's default in ${manifest}`];
