@@ -7,6 +7,7 @@ import { hakubeCommand } from "../hakube_command.ts";
 import { repositoryRoot } from "../repository_files.ts";
 import type { Progress } from "./progress.ts";
 import { ProgramError, runForOutput, runOnTerminal, runProgram } from "./run_program.ts";
+import { adviceNotice } from "./texts.ts";
 import { writeWrappers } from "./wrappers.ts";
 
 type Report = (detail: string) => void;
@@ -92,7 +93,9 @@ export function demoDefinition(printed: string): string {
 async function install(progress: Progress): Promise<void> {
   const words = [inDemo("hakube"), "install", "--yes"];
   await progress.stageOnTerminal("install", async () => {
+    const isNew = !existsSync(inDemo("assets/cluster.json"));
     await runOnTerminal({ words, cwd: directory });
+    if (isNew) progress.printLines(["", adviceNotice]);
     return "all nodes are installed";
   });
 }

@@ -39,20 +39,16 @@ async function runDemo(options: DemoOptions): Promise<number> {
   const facts = await readMachineFacts(diskDirectory());
   const obstacle = findObstacle(facts);
   if (obstacle !== undefined) return await showSample(obstacle);
-  printLines(introduction(options));
+  progress.printLines(introduction(options));
   const { state, build } = await loadOrChooseState(facts, options);
-  await installPackages(progress, state, options.yes);
   await confirmBuild(progress, build, options.yes);
+  await installPackages(progress, state, options.yes);
   await writeState(state);
   if (state.source === "mirror") await startMirror(progress, state, build);
   await createCluster(progress, state, options);
   progress.print(`\n${safeDocument(await listNodes())}`);
-  printLines(nextSteps(progress.seconds, options, removeCommand));
+  progress.printLines(nextSteps(progress.seconds, options, removeCommand));
   return 0;
-}
-
-function printLines(lines: readonly string[]): void {
-  for (const line of lines) progress.print(line);
 }
 
 /** Continues an existing demo, or chooses how to create a new one. @throws NotPossibleError */
@@ -72,21 +68,22 @@ async function loadOrChooseState(
 }
 
 async function showSample(obstacle: Obstacle): Promise<number> {
-  printLines((await renderSample()).map(cleanLine));
-  printLines(sampleOnly(obstacle, demoCommand));
+  progress.printLines((await renderSample()).map(cleanLine));
+  progress.printLines(sampleOnly(obstacle, demoCommand));
   return 0;
 }
 
 /** Reports the error, and how to continue. @returns the exit code */
 async function reportFailure(error: unknown): Promise<number> {
   if (error instanceof InterruptedError) progress.print("\nInterrupted.");
-  else if (error instanceof NotPossibleError) printLines(notPossible(error.problems, error.help));
-  else if (error instanceof NotConfirmedError) progress.print(`\n${error.message}`);
+  else if (error instanceof NotPossibleError) {
+    progress.printLines(notPossible(error.problems, error.help));
+  } else if (error instanceof NotConfirmedError) progress.print(`\n${error.message}`);
   else if (error instanceof ProgramError) {
-    printLines(["", ...error.lines.map((line) => `  ${cleanLine(line)}`)]);
+    progress.printLines(["", ...error.lines.map((line) => `  ${cleanLine(line)}`)]);
   } else throw error;
   if (await readState() !== undefined) {
-    printLines(["", ...resumeHint(demoCommand, removeCommand)]);
+    progress.printLines(["", ...resumeHint(demoCommand, removeCommand)]);
   }
   return error instanceof InterruptedError ? 130 : 1;
 }

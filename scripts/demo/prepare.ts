@@ -6,6 +6,7 @@ import { type DemoState, labProgram, stateFor } from "./demo_state.ts";
 import type { Progress } from "./progress.ts";
 import { runForOutput, runOnTerminal, runProgram } from "./run_program.ts";
 import { findUnreachableHosts, readBuildNeed } from "./source_facts.ts";
+import { buildNotice, mirrorReason } from "./texts.ts";
 
 /** The demo cannot create a cluster on this machine. */
 export class NotPossibleError extends Error {
@@ -43,12 +44,13 @@ export async function chooseState(
     }
     choice = chooseSource(unreachable, build);
     if (choice === "public") return "public package servers";
-    if (choice === "mirror") return "local mirror, built from source";
+    if (choice === "mirror") return "chose a local mirror";
     throw new NotPossibleError(
       choice.problems,
       "The demo needs the public package servers, or Go and a Go module proxy.",
     );
   });
+  if (build !== undefined) progress.printLines(mirrorReason(unreachable));
   return { state: stateFor(choice), build: build ?? "nothing" };
 }
 
@@ -63,8 +65,8 @@ export async function installPackages(
   { source }: DemoState,
   assumeYes: boolean,
 ): Promise<void> {
-  const scope = source === "public" ? ["machines"] : [];
-  const packages = (await runForOutput([labProgram, "packages", ...scope])).trim().split(/\s+/);
+  const scope = source === "public" ? "machines" : "demo";
+  const packages = (await runForOutput([labProgram, "packages", scope])).trim().split(/\s+/);
   if (packages[0] === "") return;
   progress.print(`\n  The demo needs these packages: ${packages.join(" ")}`);
   await confirm("Install them with apt-get?", assumeYes);
@@ -75,18 +77,14 @@ export async function installPackages(
   });
 }
 
-/** Asks before a build that takes a quarter of an hour. @throws NotConfirmedError */
+/** Explains what must be built, and asks if that takes a quarter of an hour. @throws NotConfirmedError */
 export async function confirmBuild(
   progress: Progress,
   build: BuildNeed,
   assumeYes: boolean,
 ): Promise<void> {
-  if (build !== "programs") return;
-  progress.print(
-    "\n  The demo will build Kubernetes and everything it needs from source. On 2 CPU",
-  );
-  progress.print("  cores, the first build takes about 15 minutes and 3 GiB of memory.");
-  await confirm("Start the build?", assumeYes);
+  progress.printLines(buildNotice(build));
+  if (build === "programs") await confirm("Build the mirror?", assumeYes);
 }
 
 /** Builds the local mirror if necessary, and starts it. @throws ProgramError */
@@ -95,15 +93,16 @@ export async function startMirror(
   { machines, env }: DemoState,
   build: BuildNeed,
 ): Promise<void> {
+  const words = [machines, "build", "--demo"];
   // The build prints a line for each program, with its number and time.
   if (build === "programs") {
     await progress.stageOnTerminal("build", async () => {
-      await runOnTerminal({ words: [machines, "build"], env });
+      await runOnTerminal({ words, env });
       return "all programs are built";
     });
   }
   await progress.stage("mirror", async (report) => {
-    if (build === "mirror") await runProgram({ words: [machines, "build"], env }, report);
+    if (build === "mirror") await runProgram({ words, env }, report);
     await runProgram({ words: [machines, "serve"], env }, report);
     return build === "nothing" ? "running" : "built from source, running";
   });

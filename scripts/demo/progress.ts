@@ -29,6 +29,10 @@ export class Progress {
     printLine(line);
   }
 
+  printLines(lines: readonly string[]): void {
+    for (const line of lines) printLine(line);
+  }
+
   /**
    * Runs a stage and shows its progress.
    * @param work gets a function that shows what it is doing; returns the result to show at the end

@@ -36,7 +36,7 @@ export async function readBuildNeed(
   env: Readonly<Record<string, string>>,
 ): Promise<BuildNeed> {
   try {
-    const missing = (await runForOutput([lab, "build", "--check"], env)).trim();
+    const missing = (await runForOutput([lab, "build", "--demo", "--check"], env)).trim();
     return missing === "nothing" || missing === "mirror" ? missing : "programs";
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;

@@ -1,5 +1,5 @@
 import { formatCount } from "../../src/text.ts";
-import type { Obstacle } from "./choose_way.ts";
+import type { BuildNeed, Obstacle } from "./choose_way.ts";
 import type { DemoOptions } from "./demo_options.ts";
 
 /** Explains what the demo is about to do. */
@@ -16,6 +16,37 @@ export function introduction(
     "",
   ];
 }
+
+/**
+ * Explains why the demo does not use the public package servers.
+ * @param unreachable those that do not answer; none if the user gave `--from-source`
+ */
+export function mirrorReason(unreachable: readonly string[]): string[] {
+  const reason = unreachable.length === 0
+    ? ["  You chose --from-source, so the nodes install from a mirror on this machine."]
+    : [
+      "  Nodes normally download Kubernetes from public servers. These do not answer:",
+      `    ${unreachable.join(", ")}`,
+      "  So the nodes install from a mirror on this machine instead.",
+    ];
+  return ["", ...reason, ""];
+}
+
+/** Says what the demo must build for its mirror, and how long that takes. */
+export function buildNotice(build: BuildNeed): string[] {
+  if (build === "mirror") {
+    return ["  The demo must first pack the mirror's programs. That takes a minute or two.", ""];
+  }
+  return build !== "programs" ? [] : [
+    "  To fill the mirror, the demo compiles Kubernetes, etcd and containerd from",
+    "  their source code. That takes about 15 minutes on 2 CPU cores, and 3 GiB of",
+    "  memory. The next demo uses the same mirror, and does not build again.",
+  ];
+}
+
+/** Follows the advice that `hakube install` prints for a new cluster. */
+export const adviceNotice =
+  "  Those commands are for your own clusters. The demo does not need them.";
 
 /**
  * Suggests commands to try in the finished cluster.

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { stageLine } from "./progress.ts";
-import { introduction, nextSteps, notPossible, resumeHint, sampleOnly } from "./texts.ts";
+import {
+  adviceNotice,
+  buildNotice,
+  introduction,
+  mirrorReason,
+  nextSteps,
+  notPossible,
+  resumeHint,
+  sampleOnly,
+} from "./texts.ts";
 
 const npx = "npx --yes deno@2.9.6 task demo";
 
@@ -12,6 +21,11 @@ Deno.test("all texts of the demo fit into 80 columns", () => {
         ...nextSteps(1234, { masters, workers }, `${npx}:down`),
       ])
     ),
+    ...mirrorReason([]),
+    ...mirrorReason(["pkgs.k8s.io", "download.docker.com", "registry.k8s.io", "github.com"]),
+    ...buildNotice("mirror"),
+    ...buildNotice("programs"),
+    adviceNotice,
     ...notPossible(["there is no disk"], "Add a disk."),
     ...resumeHint(npx, `${npx}:down`),
     ...(["system", "distribution", "root"] as const).flatMap((why) => sampleOnly(why, npx)),
@@ -27,6 +41,17 @@ Deno.test("introduction() counts the nodes, and leaves out workers if there are 
     /: 3 masters and 1 worker\.$/,
   );
   assert.match(introduction({ masters: 1, workers: 0 })[0] ?? "", /: 1 master\.$/);
+});
+
+Deno.test("mirrorReason() names the servers that do not answer, or the option", () => {
+  assert.match(mirrorReason(["pkgs.k8s.io"]).join("\n"), /do not answer:\n +pkgs\.k8s\.io\n/);
+  assert.match(mirrorReason([]).join("\n"), /You chose --from-source/);
+});
+
+Deno.test("buildNotice() announces a compilation only if programs are missing", () => {
+  assert.match(buildNotice("programs").join("\n"), /compiles Kubernetes/);
+  assert.doesNotMatch(buildNotice("mirror").join("\n"), /compiles/);
+  assert.deepEqual(buildNotice("nothing"), []);
 });
 
 Deno.test("stageLine() keeps its columns, whatever a program prints", () => {

@@ -14,10 +14,12 @@ make_mirror() {
   mkdir -p "$site"
   make_signing_keys
   step 'Kubernetes packages' each_release kubernetes_of_release
-  expired_packages
-  extended_packages
+  if is_for_tests; then
+    expired_packages
+    extended_packages
+  fi
   step 'containerd packages' containerd_of_release
-  step 'Rocky Linux packages' rocky_packages
+  if is_for_tests; then step 'Rocky Linux packages' rocky_packages; fi
   step "$distribution packages" distribution_packages
   step 'etcd releases' each_etcd etcd_release
   step 'flannel manifests' flannel_manifests
@@ -49,6 +51,7 @@ mirror_recipe() {
   printf '%s\n' "$*" "$(<"$base.recipe")"
   if has_conformance_tests; then echo 'with the images of the conformance tests'; fi
   if has_cilium; then echo 'with Cilium'; fi
+  if ! is_for_tests; then echo 'only for the demo'; fi
   cd "$lab" && sha256sum build lib/* files/*
 }
 
@@ -71,12 +74,12 @@ each_etcd() {
 
 kubernetes_of_release() {
   kubernetes_packages "$1" "$2"
-  kubernetes_rpms "$1"
+  if is_for_tests; then kubernetes_rpms "$1"; fi
 }
 
 containerd_of_release() {
   containerd_packages
-  containerd_rpms
+  if is_for_tests; then containerd_rpms; fi
 }
 
 all_images() {

@@ -4,12 +4,18 @@
 
 go_minor=26 # the oldest version that can build these programs
 
+audience=tests # or demo
+
+# is_for_tests: whether the mirror gets the parts that only tests use, such as the packages for dnf. A mirror that has
+# them keeps them, because the demo and the tests share it.
+is_for_tests() { [ "$audience" = tests ] || [ -d "$mirror/rocky" ]; }
+
 programs_to_compile() { printf '%s\n' 'gcc gcc' 'pkg-config pkg-config'; }
 
 programs_to_build() {
   programs_to_compile
-  printf '%s\n' 'apt-ftparchive apt-utils' 'bzip2 bzip2' 'createrepo_c createrepo-c' 'curl curl' 'docker-registry docker-registry' \
-    'gpg gpg' 'make make' 'rpmbuild rpm'
+  printf '%s\n' 'apt-ftparchive apt-utils' 'curl curl' 'docker-registry docker-registry' 'gpg gpg'
+  if is_for_tests; then printf '%s\n' 'bzip2 bzip2' 'createrepo_c createrepo-c' 'make make' 'rpmbuild rpm'; fi
 }
 
 programs_to_serve() {
@@ -57,10 +63,11 @@ require_module_proxy() {
     die "Go's module proxy ($(go env GOPROXY)) does not answer; set GOPROXY to use another one"
 }
 
-# print_packages [machines]: prints the packages that are missing on this host, one per line. With
-# `machines`, only those for machines with internet access.
+# print_packages [machines | demo]: prints the packages that are missing on this host, one per line. With
+# `machines`, only those for machines with internet access. With `demo`, only those for `build --demo`.
 print_packages() {
   local program package
+  if [ "${1:-}" = demo ]; then audience=demo; fi
   {
     if [ "${1:-}" = machines ]; then
       uplink=yes

@@ -35,7 +35,8 @@ print_mirrors() {
   [ -f "$archive" ] || die "the mirror has no etcd $etcd: run lab build with an older release of Kubernetes"
   require mirrors
   kubernetes_key=$(fingerprint_in <"$mirror/kubernetes/core:/stable:/v${kubernetes%.*}/deb/Release.key")
-  docker_key=$(fingerprint_in <"$mirror/docker/linux/rhel/gpg")
+  read_release
+  docker_key=$(fingerprint_in <"$mirror/docker/linux/$distribution/gpg")
   sum=$(sha256sum "$archive")
   cat <<END_OF_JSON
 {
