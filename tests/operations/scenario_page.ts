@@ -1,13 +1,29 @@
 import { median } from "../bench/median.ts";
 import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { labScenarios } from "./lab_scenarios.ts";
-import type { Metric, Scenario } from "./scenario.ts";
+import type { Metric } from "./scenario.ts";
 import type { RecordedRun } from "./scenario_record.ts";
 import type { SoakRecord, SoakTotals } from "./soak_record.ts";
 import { soakSteps } from "./soak_steps.ts";
 
-/** The metrics of the API client, which share one column in this order. */
-const clientMetrics = ["failed API requests", "lost writes", "longest time without a response"];
+/** The metrics of the API client, which have a table of their own with these columns. */
+const clientMetrics = [
+  "failed API requests",
+  "lost writes",
+  "missed watch events",
+  "longest time without a response",
+];
+
+/** Scenarios name a release by its commit, but users know it by its version. */
+const releaseNames: Readonly<Record<string, string>> = {
+  "950bc4c": "the first build of 0.1.0",
+  "efc52e53": "the second build of 0.1.0",
+  "32fa728d": "0.2.0",
+};
+const releaseCommit = new RegExp(Object.keys(releaseNames).join("|"));
+
+/** A cause of a failure that starts like this can still affect users. */
+const limitMark = "**Limit:** ";
 
 /** Writes both records into `docs/test-results.md`. */
 export async function writeScenarioPage(): Promise<void> {
@@ -21,35 +37,65 @@ export async function writeScenarioPage(): Promise<void> {
   await writeSection(resultsPage, "soak", soakSection(await read("soak_record.json")));
 }
 
+/** A scenario with its recorded runs, oldest first. */
+interface Result {
+  readonly id: string;
+  readonly title: string;
+  readonly runs: readonly RecordedRun[];
+}
+
 /**
- * Returns a table with one row per scenario, and the cause of each failed run.
+ * Returns the outcome of each scenario, the failures that are still limits, and the measurements.
  * @param record the last runs of each scenario, oldest first
  */
 export function scenarioSection(record: readonly RecordedRun[]): string {
-  const runsOf = ({ id }: Scenario) => record.filter(({ scenario }) => scenario === id);
-  const failures = labScenarios.flatMap((scenario) => runsOf(scenario).filter(({ ok }) => !ok))
-    .map(({ scenario, failure = "**Limit:** the cause is not known." }) =>
-      `- \`${scenario}\`. ${failure}`
-    );
+  const results = labScenarios.map(({ id, title }): Result => ({
+    id,
+    title: title.replace(releaseCommit, (commit) => releaseNames[commit] ?? commit),
+    runs: record.filter(({ scenario }) => scenario === id),
+  }));
+  const limits = [...new Set(results.flatMap(limitLines))];
   return [
-    "| scenario | passed | API | other results |",
-    "| --- | --- | --- | --- |",
-    ...labScenarios.map((scenario) => row(scenario, runsOf(scenario))),
-    ...failures.length === 0 ? [] : ["", "Why runs failed:", "", ...new Set(failures)],
-  ].join("\n");
+    table(["scenario", "name", "last run", "runs that passed"], results.map(outcomeRow)),
+    ...limits.length === 0 ? [] : ["### Failures that are not resolved", limits.join("\n")],
+    "### The API during an operation",
+    table(["scenario", ...clientMetrics], results.flatMap(clientRows)),
+    "### Measurements",
+    table(["scenario", "what is measured", "result"], results.flatMap(measurementRows)),
+  ].join("\n\n");
 }
 
-function row({ id, title }: Scenario, runs: readonly RecordedRun[]): string {
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+}
+
+function outcomeRow({ id, title, runs }: Result): string[] {
+  const name = releaseCommit.test(id) ? "`from-COMMIT`" : `\`${id}\``;
+  const last = runs.at(-1);
+  if (last === undefined) return [title, name, "not run", ""];
+  const passed = runs.filter(({ ok }) => ok).length;
+  return [title, name, last.ok ? "passed" : "**failed**", `${passed} of ${runs.length}`];
+}
+
+/** A failure without a recorded cause is a limit too. */
+function limitLines({ title, runs }: Result): string[] {
+  return runs.filter(({ ok }) => !ok)
+    .map(({ failure = `${limitMark}a run failed, and the cause is not known.` }) => failure)
+    .filter((failure) => failure.startsWith(limitMark))
+    .map((failure) => `- **${title}:** ${failure.slice(limitMark.length)}`);
+}
+
+function clientRows({ title, runs }: Result): string[][] {
   const metrics = metricsOf(runs);
-  const client = clientMetrics.map((name) => metrics.get(name) ?? "–");
-  const others = [...metrics].filter(([name]) => !clientMetrics.includes(name));
-  const cells = [
-    `\`${id}\`: ${title}`,
-    outcomeOf(runs),
-    clientMetrics.some((name) => metrics.has(name)) ? client.join("; ") : "",
-    others.map(([name, text]) => `${name}: ${text}`).join("; "),
-  ];
-  return `| ${cells.join(" | ")} |`;
+  if (!clientMetrics.some((name) => metrics.has(name))) return [];
+  return [[title, ...clientMetrics.map((name) => metrics.get(name) ?? "not measured")]];
+}
+
+/** Leaves out what a scenario measures of an earlier release, for comparison. */
+function measurementRows({ title, runs }: Result): string[][] {
+  return [...metricsOf(runs)]
+    .filter(([name]) => !clientMetrics.includes(name) && !releaseCommit.test(name))
+    .map(([name, text], index) => [index === 0 ? title : "", name, text]);
 }
 
 /** Returns the totals of the soak test. */
@@ -80,18 +126,12 @@ function metricsOf(runs: readonly RecordedRun[]): Map<string, string> {
   );
 }
 
-function outcomeOf(runs: readonly RecordedRun[]): string {
-  if (runs.length === 0) return "not run";
-  const passed = runs.filter(({ ok }) => ok).length;
-  return passed === runs.length ? `${passed} of ${passed}` : `**${passed} of ${runs.length}**`;
-}
-
 /** Formats the values of one metric from one or several runs. */
 export function formatMetric(values: readonly Metric[]): string {
   const times = values.filter((value) => typeof value === "number").sort((a, b) => a - b);
   const [min, max] = [times[0], times.at(-1)];
   if (min !== undefined && max !== undefined) {
-    const range = times.length === 1 ? "" : ` (${digits(min)}–${digits(max)})`;
+    const range = times.length === 1 ? "" : ` (${digits(min)} to ${digits(max)} s)`;
     return `${digits(median(times))} s${range}`;
   }
   const failures = values.filter((value) => typeof value === "object");

@@ -8,7 +8,7 @@ import { addSoakResult, type SoakRecord } from "./soak_record.ts";
 const here = import.meta.url;
 const [scenario] = labScenarios;
 assert.ok(scenario !== undefined);
-const { id } = scenario;
+const { id, title } = scenario;
 const noSoak = { runs: 0, date: "", seconds: 0, steps: {} };
 
 function run(seconds: number, ok = true): RecordedRun {
@@ -16,35 +16,53 @@ function run(seconds: number, ok = true): RecordedRun {
   return { scenario: id, date: "2026-11-28", ok, seconds, metrics };
 }
 
+function assertHas(section: string, ...lines: readonly string[]): void {
+  assert.ok(`${section}\n`.includes(`\n${lines.join("\n")}\n`), section);
+}
+
 Deno.test("scenarioSection() shows medians of times, sums of failures, and the latest text", () => {
   const section = scenarioSection([run(9), run(30), run(20)]);
-  const cells = "| 3 of 3 |  | back: 20 s (9.0–30); requests: 3 of 59; what: in 20 |\n";
-  assert.ok(section.includes(cells), section);
-  assert.doesNotMatch(section, /2026|Limit/);
-  assert.match(scenarioSection([run(10), run(30)]), /back: 20 s \(10–30\)/);
+  assertHas(section, `| ${title} | \`${id}\` | passed | 3 of 3 |`);
+  assertHas(
+    section,
+    `| ${title} | back | 20 s (9.0 to 30 s) |`,
+    "|  | requests | 3 of 59 |",
+    "|  | what | in 20 |",
+  );
+  assert.doesNotMatch(section, /2026|not resolved/);
+  assert.match(scenarioSection([run(10), run(30)]), /back \| 20 s \(10 to 30 s\)/);
   assert.match(scenarioSection([]), /\| not run \|/);
 });
 
-Deno.test("scenarioSection() has one column for the results of the API client", () => {
+Deno.test("scenarioSection() has a column for each result of the API client", () => {
   const metrics = { "lost writes": "0", "failed API requests": { failed: 1, of: 9 } };
-  assert.match(scenarioSection([{ ...run(1), metrics }]), /\| 1 of 1 \| 1 of 9; 0; – \| {2}\|/);
+  const section = scenarioSection([{ ...run(1), metrics }]);
+  assertHas(section, `| ${title} | 1 of 9 | 0 | not measured | not measured |`);
 });
 
 Deno.test("scenarioSection() states failed runs as a limit, and ignores their metrics", () => {
   const section = scenarioSection([run(20), { ...run(5, false), metrics: { back: 5 } }]);
-  assert.ok(section.endsWith(`\n- \`${id}\`. **Limit:** the cause is not known.`), section);
-  assert.match(section, /\| \*\*1 of 2\*\* \| {2}\| back: 20 s; requests: 1 of 20;/);
+  assertHas(section, `- **${title}:** a run failed, and the cause is not known.`);
+  assertHas(section, `| ${title} | \`${id}\` | **failed** | 1 of 2 |`);
+  assertHas(section, `| ${title} | back | 20 s |`, "|  | requests | 1 of 20 |");
 });
 
-Deno.test("scenarioSection() names a known cause once, and does not use it for another run", () => {
-  const explained = { ...run(5, false), failure: "Fixed: a typo." };
-  const list = scenarioSection([explained, explained, run(6, false)]).split("\n").slice(-3);
-  const unknown = `- \`${id}\`. **Limit:** the cause is not known.`;
-  assert.deepEqual(list, ["", `- \`${id}\`. Fixed: a typo.`, unknown]);
+Deno.test("scenarioSection() names a limit once, and only counts a failure that is fixed", () => {
+  const limit = { ...run(5, false), failure: "**Limit:** it is slow." };
+  const section = scenarioSection([limit, limit, { ...run(6, false), failure: "Fixed: a typo." }]);
+  assertHas(section, "", `- **${title}:** it is slow.`, "");
+  assertHas(section, `| ${title} | \`${id}\` | **failed** | 0 of 3 |`);
+  assert.doesNotMatch(section, /typo/);
 });
 
 Deno.test("scenarioSection() shows the metrics of failed runs if no run passed", () => {
-  assert.match(scenarioSection([run(5, false)]), /back: 5\.0 s; requests: 1 of 5;/);
+  assertHas(scenarioSection([run(5, false)]), `| ${title} | back | 5.0 s |`);
+});
+
+Deno.test("scenarioSection() names releases by their versions, not by their commits", () => {
+  const section = scenarioSection([{ ...run(1), metrics: { "apply, 32fa728d": 2 } }]);
+  assert.match(section, /Update hakube from 0\.2\.0/);
+  assert.doesNotMatch(section, /\b(?=[a-f]*\d)[\da-f]{7,8}\b/);
 });
 
 Deno.test("addRun() keeps the last three runs of a scenario, and all runs of others", () => {

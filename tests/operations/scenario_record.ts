@@ -7,7 +7,7 @@ export interface RecordedRun {
   /** ISO 8601 date without a time. */
   readonly date: string;
   readonly ok: boolean;
-  /** The cause of a failure, and whether it is fixed or a limit. Add it by hand, in Markdown. */
+  /** The cause of a failure, added by hand. If it starts with `**Limit:** `, the page of results shows it. */
   readonly failure?: string;
   /** Duration. */
   readonly seconds: number;
