@@ -1,5 +1,5 @@
 import xterm from "@xterm/headless";
-import { parse } from "jsonc-parser";
+import { parse, stringify } from "yaml";
 import {
   lineWidth,
   type ScreenLine,
@@ -18,38 +18,8 @@ import {
 import { outputOf } from "../../tests/run_program.ts";
 import { cleanEnvironment, hakubeCommand } from "../hakube_command.ts";
 import { repositoryRoot } from "../repository_files.ts";
+import { type Scene, sessionPicture, sessionScenes } from "./session_scenes.ts";
 import { svgScreen } from "./svg_screen.ts";
-
-interface Scene {
-  readonly command: string;
-  /** When the cursor's line contains a text, these keys are pressed. */
-  readonly keys?: Readonly<Record<string, string>>;
-  /** Selects the lines of the output that the picture shows. Default: all. */
-  readonly shown?: RegExp;
-}
-
-const network = loadBalancer.replace(/\.\d+$/, "");
-
-const session: readonly Scene[] = [
-  {
-    command: "hakube init --yes --cluster-name demo \\\n" +
-      `    --masters ${network}.10-12 --workers ${network}.20-21`,
-  },
-  { command: "hakube render cluster.json", shown: /^wrote|^Next|^ +hakube/ },
-  { command: "less assets/scripts/master0.sh", keys: { "master0.sh": "q" } },
-  {
-    command: "hakube install cluster.json",
-    keys: { "Trust them": "y\r", "Run these scripts": "y\r" },
-    shown: /^New cluster|assets\/scripts|Run these scripts|nodes ok/,
-  },
-  { command: "hakube kubeconfig cluster.json --merge", shown: /^Next/ }, // without a temporary path
-  { command: "kubectl get nodes" },
-  {
-    command: "hakube drill cluster.json",
-    keys: { "Stop these masters": "y\r" },
-    shown: /^STOPPED|^master\d|^demo:/,
-  },
-];
 
 const columns = 100;
 const rows = 30;
@@ -63,28 +33,35 @@ const colors: Readonly<Record<number, SpanStyle>> = {
 };
 
 /**
- * Updates `docs/images/session.svg`. It runs the commands above at a terminal, with new machines in the lab, and draws
- * what the terminal showed at the end. Lines are left out, but never changed.
+ * Updates the picture in the README. It types the commands of the session at a terminal, with new machines in the lab,
+ * and draws what the terminal showed at the end. Lines are left out, but never changed.
  */
 if (import.meta.main) {
   const home = await Deno.makeTempDir({ prefix: "hakube-session-" });
   try {
+    await Deno.mkdir(clusterDirectory(home));
     await startMachines(home);
     const lines: ScreenLine[] = [];
-    for (const scene of session) {
-      if (lines.length > 0) lines.push([]);
-      lines.push(...typedLines(scene.command), ...excerpt(await play(scene, home), scene.shown));
+    for (const scene of sessionScenes(loadBalancer.replace(/\.\d+$/, ""))) {
+      const output = await play(scene, home);
+      const shown = output.filter((line) => scene.shown?.test(plainText(line)));
+      lines.push([span("$ ", "dim"), span(scene.command, "bold")], ...shown);
       if (scene.command.startsWith("hakube init")) await addLabSettings(home);
     }
     const picture = svgScreen(lines, {
       columns: Math.max(...lines.map(lineWidth)),
-      title: "A terminal session: create, review and install a cluster, then test it",
+      title: "A terminal session, from hakube init to kubectl get nodes",
     });
-    await Deno.writeTextFile(`${repositoryRoot}docs/images/session.svg`, picture);
+    await Deno.writeTextFile(`${repositoryRoot}${sessionPicture}`, picture);
   } finally {
     await lab("down");
     await Deno.remove(home, { recursive: true });
   }
+}
+
+/** `hakube init` names the cluster after this directory. */
+function clusterDirectory(home: string): string {
+  return `${home}/demo`;
 }
 
 /** Starts machines with the names that `hakube init` gives them. They accept the SSH key in the home directory. */
@@ -107,13 +84,13 @@ function sshKey(home: string): string {
 
 /** Adds settings that only the lab needs: its mirrors, and exceptions for this host's kernel. */
 async function addLabSettings(home: string): Promise<void> {
-  const path = `${home}/cluster.json`;
+  const path = `${clusterDirectory(home)}/cluster.yaml`;
   const definition = {
     ...await labDefinition(sshKey(home), []),
     masterFQDNs: undefined,
     ...parse(await Deno.readTextFile(path)),
   };
-  await Deno.writeTextFile(path, JSON.stringify(definition));
+  await Deno.writeTextFile(path, stringify(definition));
 }
 
 /**
@@ -129,7 +106,7 @@ async function play({ command, keys = {} }: Scene, home: string): Promise<Screen
   const script = ["script", "--quiet", "--return", "--command", shell, "/dev/null"];
   const process = new Deno.Command("nsenter", {
     args: [`--net=/run/netns/${networkNamespace}`, ...script],
-    cwd: home,
+    cwd: clusterDirectory(home),
     clearEnv: true,
     env: {
       ...cleanEnvironment(home),
@@ -181,21 +158,6 @@ function cellStyle(cell: xterm.IBufferCell): SpanStyle {
   const color = cell.isFgPalette() ? colors[cell.getFgColor()] : undefined;
   if (cell.isBold()) return color === "red" ? "alarm" : color ?? "bold";
   return color ?? "plain";
-}
-
-/** Draws a command after its prompt. */
-function typedLines(command: string): ScreenLine[] {
-  return command.split("\n").map((line, index) => [
-    ...(index === 0 ? [span("$ ", "dim")] : []),
-    span(line, "bold"),
-  ]);
-}
-
-/** Replaces the lines between those to show with an ellipsis. */
-function excerpt(lines: readonly ScreenLine[], shown = /./): ScreenLine[] {
-  const ellipsis = [span("…", "dim")];
-  return lines.map((line) => shown.test(plainText(line)) ? line : ellipsis)
-    .filter((line, index, all) => line !== ellipsis || all[index - 1] !== ellipsis);
 }
 
 function plainText(line: ScreenLine): string {

@@ -13,7 +13,7 @@ const pictures = [
   { name: "install-500-nodes", nodes: manyNodes(), columns: 100, rows: 30 },
 ];
 
-const prompt: ScreenLine = [span("$ ", "dim"), span("hakube install cluster.json", "bold")];
+const prompt: ScreenLine = [span("$ ", "dim"), span("hakube install", "bold")];
 
 /** Renders the live view of example installations: as text for tests, and as pictures for the documentation. */
 export function screenFiles(): SourceFile[] {

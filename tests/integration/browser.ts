@@ -2,6 +2,8 @@ import { LineReader } from "../../src/runs/remote_script.ts";
 
 export interface PageView {
   readonly width: number;
+  /** The height of the window. A screenshot is as high as the page, but at least this high. Default: 900. */
+  readonly height?: number;
   readonly scheme: "light" | "dark";
   /** Show the page as on paper. */
   readonly isPrinted?: boolean;
@@ -159,12 +161,12 @@ export class Browser implements AsyncDisposable {
 }
 
 async function emulate(
-  { width, scheme, isPrinted, forPublication }: PageView,
+  { width, height = 900, scheme, isPrinted, forPublication }: PageView,
   call: (method: string, params: object) => Promise<unknown>,
 ): Promise<void> {
   const features = [{ name: "prefers-color-scheme", value: scheme }];
   await call("Emulation.setEmulatedMedia", { features, media: isPrinted ? "print" : "" });
-  const size = { width, height: 900, mobile: width < 600 };
+  const size = { width, height, mobile: width < 600 };
   const deviceScaleFactor = forPublication ? 2 : 1;
   await call("Emulation.setDeviceMetricsOverride", { ...size, deviceScaleFactor });
 }
