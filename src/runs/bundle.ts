@@ -122,6 +122,8 @@ export function isAvailable({ source }: PlannedSecret, secrets: UserSecrets): bo
 export interface SecretSources extends UserSecrets {
   readonly assets: Pick<CheckedAssets, "clusterRecord" | "directory" | "read" | "readLine">;
   readonly ports: Pick<Ports, "clock" | "random">;
+  /** false: the node gets no certificate for joining. Its file is empty then, because boot scripts demand that it exists. */
+  readonly mayJoin?: boolean;
 }
 
 /**
@@ -159,6 +161,7 @@ async function secretBytes(
         encryptsSecrets(assets.clusterRecord),
       ));
     case "discovery": {
+      if (sources.mayJoin === false) return new Uint8Array();
       const { clusterName, masterLoadBalancerAddress } = plan.definition;
       const kubeconfig = await createKubeconfig(assets, {
         clusterName,

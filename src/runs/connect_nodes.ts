@@ -7,7 +7,13 @@ import { quoteAll } from "../text.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Ports, SshConnection } from "../ports.ts";
-import { LauncherSession, type NodeFacts, type Runner } from "./launcher.ts";
+import {
+  type LauncherOptions,
+  LauncherSession,
+  type NodeFacts,
+  type Runner,
+  type RunSession,
+} from "./launcher.ts";
 import type { OnProgress } from "./run_events.ts";
 
 export interface ConnectOptions {
@@ -61,8 +67,37 @@ export class ConnectedNode {
 
   /** Returns an unused launcher. Each launcher serves one run. */
   async session(): Promise<LauncherSession> {
-    const session = this.#session ??
-      await openLauncher(this.#connection, this.node, this.#options);
+    return this.#takeSession() ??
+      await LauncherSession.open(this.#connection, launcherOptions(this.node, this.#options));
+  }
+
+  /** Like {@link session}, for a caller that needs no other facts than those about runs. */
+  async runSession(): Promise<RunSession> {
+    return this.#takeSession() ??
+      await LauncherSession.openForRun(this.#connection, launcherOptions(this.node, this.#options));
+  }
+
+  /**
+   * See {@link LauncherSession.describe}. A launcher that waits for its run answers it, because a new session is expensive.
+   * @returns undefined if the node did not answer
+   */
+  async describe(patterns: readonly string[]): Promise<string | undefined> {
+    const waiting = this.#takeSession();
+    let session: RunSession | undefined;
+    let text: string | undefined;
+    try {
+      session = waiting ?? await this.runSession();
+      text = await session.describe(patterns);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+    }
+    if (waiting !== undefined && text !== undefined) this.#session = waiting;
+    else session?.detach();
+    return text;
+  }
+
+  #takeSession(): LauncherSession | undefined {
+    const session = this.#session;
     this.#session = undefined;
     return session;
   }
@@ -123,19 +158,19 @@ async function open(
 ): Promise<{ readonly connection: SshConnection; readonly session: LauncherSession }> {
   const connection = await options.connect(node);
   try {
-    return { connection, session: await openLauncher(connection, node, options) };
+    const session = await LauncherSession.open(connection, launcherOptions(node, options));
+    return { connection, session };
   } catch (error) {
     await connection[Symbol.asyncDispose]();
     throw error;
   }
 }
 
-async function openLauncher(
-  connection: SshConnection,
-  node: NodeDefinition,
+function launcherOptions(
+  { nodeName }: NodeDefinition,
   { launcher, runner }: ConnectOptions,
-): Promise<LauncherSession> {
-  return await LauncherSession.open(connection, { launcher, runner, nodeName: node.nodeName });
+): LauncherOptions {
+  return { launcher, runner, nodeName };
 }
 
 export interface ReconnectOptions {

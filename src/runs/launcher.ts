@@ -13,15 +13,15 @@ export interface LauncherOptions {
 }
 
 /** A launcher that has reported the state of its node and waits for a request. */
-export class LauncherSession {
-  readonly facts: NodeFacts;
+export class LauncherSession<Facts extends RunFacts = NodeFacts> {
+  readonly facts: Facts;
   readonly #channel: SshChannel;
   readonly #reader: LineReader;
   readonly #stderr: Promise<string>;
   readonly #nodeName: string;
 
   private constructor(
-    facts: NodeFacts,
+    facts: Facts,
     { channel, reader, stderr }: RemoteSession,
     nodeName: string,
   ) {
@@ -33,18 +33,30 @@ export class LauncherSession {
   }
 
   /** @throws ConnectionError `sudo` when the launcher cannot run as root, `lost` */
-  static async open(
+  static open(connection: SshConnection, options: LauncherOptions): Promise<LauncherSession> {
+    return LauncherSession.#open(connection, options, "facts", parseFacts);
+  }
+
+  /** Like {@link open}, but quicker, because the launcher asks neither etcd nor the package manager. */
+  static openForRun(connection: SshConnection, options: LauncherOptions): Promise<RunSession> {
+    const parse = (line: string): RunFacts | undefined => runFacts.safeParse(parseJson(line)).data;
+    return LauncherSession.#open(connection, options, "run_facts", parse);
+  }
+
+  static async #open<Facts extends RunFacts>(
     connection: SshConnection,
     { launcher, runner, nodeName }: LauncherOptions,
-  ): Promise<LauncherSession> {
+    report: "facts" | "run_facts",
+    parse: (line: string) => Facts | undefined,
+  ): Promise<LauncherSession<Facts>> {
     const session = await startAsRoot(connection, {
       name: "hakube-launcher",
       text: launcher,
-      args: [runner],
+      args: [runner, report],
       greeting: '{"hakube":"ready"',
     }, nodeName);
     const { channel, greeting } = session;
-    const facts = parseFacts(greeting);
+    const facts = parse(greeting);
     if (facts !== undefined) return new LauncherSession(facts, session, nodeName);
     channel.end();
     throw new ConnectionError(
@@ -52,6 +64,18 @@ export class LauncherSession {
       `"${nodeName}" sent an invalid answer: ${greeting.slice(0, 300)}`,
       ["check whether a shell startup file or a forced command on the node prints this"],
     );
+  }
+
+  /**
+   * Asks for the node's services, the entries of its key `host`, and these files. Another request may follow.
+   * @param patterns paths without spaces, which may contain `*`
+   * @returns the lines that `describe` in `lib/launcher/facts.sh` prints; undefined if the answer is invalid
+   * @throws ConnectionError `lost`
+   */
+  async describe(patterns: readonly string[]): Promise<string | undefined> {
+    await this.#channel.write(new TextEncoder().encode(`describe ${patterns.join(" ")}\n`));
+    const line = await withTimeout(this.#reader.line(maxDescriptionLength), this.#nodeName);
+    return description.safeParse(parseJson(line ?? "")).data?.text;
   }
 
   /** Uploads a bundle and starts its script. The run continues when we disconnect. */
@@ -191,6 +215,8 @@ const nodeFacts = z.object({
   removedNodes: z.array(z.string().regex(/^[a-z0-9.-]{1,253}$/)).max(10_000),
   controlPlane: z.boolean(),
   joined: z.boolean(),
+  /** Whether the kubelet has the file with which it logs in to the API. A running kubelet stays ready without it. */
+  kubeletHasCertificate: z.boolean().default(false),
   /** SHA-256 of the first certificate in `/etc/kubernetes/pki/ca.crt`, in hex; empty if there is none. */
   caSha256: z.string().regex(/^([0-9a-f]{64})?$/),
   /** On masters: `KIND:SHA256 ` for each key that they share. */
@@ -214,6 +240,19 @@ const nodeFacts = z.object({
 
 /** The state of a node, as its launcher reports it. Versions are empty if nothing is installed. */
 export type NodeFacts = z.infer<typeof nodeFacts>;
+
+const runFacts = nodeFacts.pick({ hakube: true, protocol: true, run: true, lastRun: true });
+
+/** What hakube has to know about a node to start a run there, or to attach to it. */
+export type RunFacts = z.infer<typeof runFacts>;
+
+/** A launcher that may have reported only {@link RunFacts}. */
+export type RunSession = LauncherSession<RunFacts>;
+
+const description = z.object({ hakube: z.literal("described"), text: z.string() });
+
+/** In bytes. It is enough for a thousand files. */
+const maxDescriptionLength = 512 * 1024;
 
 const answer = z.discriminatedUnion("hakube", [
   z.object({ hakube: z.literal("started") }),

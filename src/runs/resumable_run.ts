@@ -19,7 +19,7 @@ import {
   type ReconnectOptions,
 } from "./connect_nodes.ts";
 import { NodeLog, type RunEnd, RunFollower } from "./follow_run.ts";
-import type { CurrentRun, LauncherAnswer, LauncherSession } from "./launcher.ts";
+import type { CurrentRun, LauncherAnswer, RunSession } from "./launcher.ts";
 import {
   detachedOutcome,
   errorOutcome,
@@ -65,6 +65,8 @@ export interface NodeRun {
   readonly code: () => Promise<RunCode>;
   /** The secrets of the node's plan that the script needs. */
   readonly secrets: readonly PlannedSecret[];
+  /** See `SecretSources`. */
+  readonly mayJoin?: boolean;
   readonly onFact: OnFact;
 }
 
@@ -82,7 +84,7 @@ export async function runOnNode(context: RunContext, run: NodeRun): Promise<Node
 }
 
 async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Promise<NodeOutcome> {
-  const { connected, settings, code, onFact } = run;
+  const { connected, settings, code, mayJoin = true, onFact } = run;
   const node = connected.node.nodeName;
   let follower: RunFollower | undefined;
   let mask = new SecretMask([]);
@@ -92,7 +94,7 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
   };
   try {
     const secrets = await context.signing(() =>
-      bundleSecrets(context.plan, run.secrets, { ...context, ...context.userSecrets })
+      bundleSecrets(context.plan, run.secrets, { ...context, ...context.userSecrets, mayJoin })
     );
     const history = await context.secretGuard.admit(connected, settings().phase, run.secrets);
     mask = createSecretMask(secrets, context.userSecrets);
@@ -145,7 +147,7 @@ export interface RunRequest {
 export class ResumableRun {
   readonly #context: RunContext;
   readonly #request: RunRequest;
-  #session: LauncherSession | undefined;
+  #session: RunSession | undefined;
   /** The id of the last run that we asked the node to start. We may not have received the answer. */
   #requestedRunId: string | undefined;
   /** The other user's run that we have reported to be waiting for. */
@@ -202,20 +204,20 @@ export class ResumableRun {
   }
 
   /** @returns a session that sends the run's output from where we stopped reading */
-  async #startOrAttach(): Promise<LauncherSession> {
+  async #startOrAttach(): Promise<RunSession> {
     const { connected, follower } = this.#request;
-    const session = await connected.session();
+    const session = await connected.runSession();
     const { run, lastRun } = session.facts;
     if (run !== null) return await this.#attachOrWait(session, run);
     const ours = this.#requestedRunId ?? follower.runId;
     if (ours === undefined || lastRun?.runId !== ours) return await this.#start(session);
     if (lastRun.ended) return await this.#attach(session, ours, true);
     await this.#readInterruptedRun(session, ours);
-    return await this.#start(await connected.session());
+    return await this.#start(await connected.runSession());
   }
 
   /** The machine was switched off during the run: read what it had written, so that a new run can do the rest. */
-  async #readInterruptedRun(session: LauncherSession, runId: string): Promise<void> {
+  async #readInterruptedRun(session: RunSession, runId: string): Promise<void> {
     const { follower } = this.#request;
     await this.#attach(session, runId, true);
     await follower.follow(session.output());
@@ -235,7 +237,7 @@ export class ResumableRun {
     );
   }
 
-  async #start(session: LauncherSession): Promise<LauncherSession> {
+  async #start(session: RunSession): Promise<RunSession> {
     const { connected, follower, bundle } = this.#request;
     const settings = this.#request.settings();
     // Each start has its own output file.
@@ -248,7 +250,7 @@ export class ResumableRun {
     });
     // Another user was faster.
     if (answer.hakube === "busy") {
-      return await this.#attachOrWait(await connected.session(), answer.run);
+      return await this.#attachOrWait(await connected.runSession(), answer.run);
     }
     this.#assertAccepted(answer);
     follower.switchTo(runId);
@@ -256,7 +258,7 @@ export class ResumableRun {
     return session;
   }
 
-  async #attachOrWait(session: LauncherSession, current: CurrentRun): Promise<LauncherSession> {
+  async #attachOrWait(session: RunSession, current: CurrentRun): Promise<RunSession> {
     const { follower, scriptSha256, mayAttach } = this.#request;
     const { runId } = current;
     const isOurs = runId === follower.runId || runId === this.#requestedRunId;
@@ -275,10 +277,10 @@ export class ResumableRun {
   }
 
   async #attach(
-    session: LauncherSession,
+    session: RunSession,
     runId: string,
     isOurs: boolean,
-  ): Promise<LauncherSession> {
+  ): Promise<RunSession> {
     const { follower } = this.#request;
     const isNew = follower.runId !== runId;
     this.#assertAccepted(await session.attach(runId, follower.switchTo(runId)));

@@ -47,7 +47,7 @@ interface Program {
   readonly greeting: object;
   /** Returns everything that the program prints after a request. */
   readonly answer: (request: string, args: readonly string[]) => string;
-  /** Whether it exits after its first answer. */
+  /** Whether it exits after its first answer, except that to `describe`. */
   readonly exits?: boolean;
 }
 
@@ -106,6 +106,7 @@ class HostileNode implements SshConnection {
       }),
       claim: start === "refuse" ? `recover ${word} lab-1 5 ${word} ${word}` : "",
     };
+    const description = `Id=containerd.service\nActiveState=${word}\n\nsysctl ${word} ${words}\n`;
     const records = [
       { event: "run", phase: words, of: 2 },
       { event: "start", step: words, number: 1, of: 2 },
@@ -123,6 +124,9 @@ class HostileNode implements SshConnection {
         (changed) => parseFacts(JSON.stringify(changed)) !== undefined,
       ),
       answer: (request) => {
+        if (request === "describe") {
+          return `${JSON.stringify({ hakube: "described", text: description })}\n`;
+        }
         if (start === "refuse") return refusal;
         const kind = { start: "started", attach: "attached", read: "reading" }[request] ?? request;
         return `{"hakube":"${kind}"}\n${request === "script" ? words : records}`;
@@ -284,7 +288,7 @@ function runProgram({ greeting, answer, exits = false }: Program): SshChannel {
       const [request = "", ...args] = line.split(" ");
       if (writes === 0) output.push(`${JSON.stringify(greeting)}\n`);
       else if (!isOver) output.push(answer(request, args));
-      if (writes++ > 0 && exits) end();
+      if (writes++ > 0 && exits && request !== "describe") end();
       wake();
       return Promise.resolve();
     },

@@ -19,6 +19,7 @@ export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
     removedNodes: [],
     controlPlane: false,
     joined: false,
+    kubeletHasCertificate: false,
     caSha256: "",
     sharedKeys: "",
     secretHistory: "",

@@ -457,6 +457,7 @@ export class SimulatedCluster {
       ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
       ...this.kept.get(name),
       joined: true,
+      kubeletHasCertificate: true,
       caSha256: this.ownState(name).facts?.caSha256 ??
         sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
       kubeadmVersion: kubernetesVersion,
@@ -503,8 +504,12 @@ export class SimulatedCluster {
   async #launcher(name: string): Promise<Program> {
     const greeting = await this.#facts(name);
     const answer = async (bytes: Uint8Array): Promise<Output> => {
+      if (requestIn(bytes) === "describe") {
+        const { units, files, host = "" } = this.#inEffect(name);
+        return { pieces: [{ hakube: "described", text: `${units}\n\n${files}\n${host}` }] };
+      }
       // The bundle follows the request.
-      if (new TextDecoder().decode(bytes).startsWith("start ")) return { pieces: [] };
+      if (requestIn(bytes) === "start") return { pieces: [] };
       const bundle = await unpack(bytes);
       const end = await this.#runScript(name, bundle)
         ? { event: "end", result: "success", exit: "0" }
@@ -554,7 +559,7 @@ export class SimulatedCluster {
     return { ...answer, etcd, cluster: { ...answer.cluster, nodes } };
   }
 
-  #inEffect(name: string): object {
+  #inEffect(name: string): Record<string, string> {
     const { plan, assets: { manifest } } = this.#loaded;
     const node = this.nodes.get(name);
     const secrets = new Map([[nodePaths.mirrorCA, manifest.files[mirrorAssets.ca] ?? ""]]);
@@ -566,7 +571,7 @@ export class SimulatedCluster {
     return this.#damaged({ ...answer, kubeletCertificate: btoa(pem ?? "") }, name);
   }
 
-  #damaged(answer: Readonly<Record<string, string>>, name?: string): object {
+  #damaged(answer: Readonly<Record<string, string>>, name?: string): Record<string, string> {
     const own = [...this.damages].filter(({ node }) => node === name);
     return Object.fromEntries(
       Object.entries(answer).map(([key, text]) => [

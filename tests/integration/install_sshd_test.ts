@@ -303,16 +303,13 @@ sshTest("a worker that is down does not delay the others", async () => {
 
 sshTest("install works on a node whose login prints a message", async () => {
   await using cluster = await SshdCluster.make(1);
-  await cluster.node("w0").shell(`
-    cat >/usr/local/bin/mkdir <<'END'
-#!/bin/sh
-[ -e /run/welcomed ] || { : >/run/welcomed; echo; echo welcome to this machine; }
-exec /bin/mkdir "$@"
-END
-    chmod 755 /usr/local/bin/mkdir`);
+  const { directory } = cluster.node("w0");
+  const login = await Deno.readTextFile(`${directory}/login.sh`);
+  const welcome = `: >${directory}/run/welcomed; echo; echo welcome to this machine\n`;
+  await Deno.writeTextFile(`${directory}/login.sh`, welcome + login);
   const { outcomes } = await cluster.install();
   assert.equal(states(outcomes), "m0 ok, m1 ok, m2 ok, w0 ok");
-  assert.ok((await Deno.stat(`${cluster.node("w0").directory}/run/welcomed`)).isFile);
+  assert.ok((await Deno.stat(`${directory}/run/welcomed`)).isFile);
 });
 
 sshTest("a node that joins later gets a certificate for its own name", async () => {

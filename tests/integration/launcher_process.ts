@@ -59,13 +59,14 @@ export class LauncherProcess implements AsyncDisposable {
   async start(
     runId: string,
     script: string,
-    { secrets = {}, phase = "node", inputs = {}, ...changes }: StartOptions = {},
+    { secrets = {}, phase = "node", inputs = {}, companions, ...changes }: StartOptions = {},
   ): Promise<LauncherAnswer> {
     const files = Object.entries(secrets).map(([path, text]) => [path, encode(text)] as const);
     const bundle = await packBundle(
       script,
       { ...decision(runId), phase, ...inputs },
       new Map(files),
+      companions,
     );
     const { bytes, sha256: bundleSha256, scriptSha256 } = bundle;
     const request = { runId, scriptSha256, bundleSha256, bundleLength: bytes.length };
@@ -80,6 +81,12 @@ export class LauncherProcess implements AsyncDisposable {
     await this.#send(encode(request));
     await this.#send(bytes);
     return await this.answer();
+  }
+
+  /** Asks for the node's services and these files. @returns the line of the answer */
+  async describe(...patterns: string[]): Promise<string> {
+    await this.#send(encode(`describe ${patterns.join(" ")}\n`));
+    return await this.#reader.line() ?? "";
   }
 
   async answer(): Promise<LauncherAnswer> {
@@ -126,6 +133,8 @@ export class LauncherProcess implements AsyncDisposable {
 export interface StartOptions {
   /** File contents by path. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** Other files next to the script. */
+  readonly companions?: ReadonlyMap<string, string>;
   /** The phase in `run.json`. */
   readonly phase?: string;
   /** More fields in `run.json`. */

@@ -233,6 +233,19 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
   await assertCleanedUp(node);
 });
 
+Deno.test("the launcher replaces its copy of the library if that differs from the one of the run", async () => {
+  await using node = await makeNodeNamespace();
+  const saved = "/var/lib/hakube/lib/steps/a.sh";
+  const companions = new Map([["lib/steps/a.sh", "true\n"]]);
+  for (const [index, damage] of ["true", `echo fals >${saved}`, `rm ${saved}`].entries()) {
+    await node.shell(damage);
+    await using launcher = await LauncherProcess.open(node);
+    await launcher.start(`run-${index}`, "true", { companions });
+    await launcher.rest();
+    assert.equal((await node.shell(`cat ${saved}`)).stdout, "true\n", damage);
+  }
+});
+
 Deno.test("the launcher keeps who started a change, and the secrets' history after a success", async () => {
   await using node = await makeNodeNamespace();
   const run = async (runId: string, script: string, startedBy: string) => {

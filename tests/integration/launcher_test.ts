@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { sha256 } from "../../src/assets/digest.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { nodeFacts } from "../fakes/node_facts.ts";
 import { Rendering } from "../fakes/rendering.ts";
@@ -77,6 +78,7 @@ Deno.test("the launcher reports a master's state, and whether etcd knows the clu
     removedNodes: [],
     controlPlane: true,
     joined: true,
+    kubeletHasCertificate: false,
     caSha256: "6959097001d10501ac7d54c0bdb8db61420f658f2922cc26e46d536119a31126",
     endedCertificates: [],
     kubeadmVersion: "1.37.2",
@@ -110,6 +112,22 @@ Deno.test("the launcher lists expired certificates, but not damaged or foreign o
   } finally {
     await Deno.remove(assets, { recursive: true });
   }
+});
+
+Deno.test("the launcher describes services, files and the key host, and then starts a run", async () => {
+  await using node = await makeNodeNamespace();
+  await addProgram(node, "systemctl", "echo Id=containerd.service; echo ActiveState=active");
+  await node.shell(`mkdir -p /etc/hakube /var/lib/hakube; touch /etc/hakube/host.list
+    printf a | tee /etc/a.conf '/etc/"\xe4.conf'; chmod 640 /etc/a.conf; touch --date=@7 /etc/a.conf
+    echo 'echo "sysctl kernel.core_pattern |/bin/%p"' >/var/lib/hakube/script.sh`);
+  await using launcher = await LauncherProcess.open(node);
+  const { text } = JSON.parse(await launcher.describe("/etc/*.conf", "/etc/missing"));
+  assert.match(text, /^Id=containerd.service\nActiveState=active\n\n/);
+  assert.ok(text.includes(`\n${sha256("a")}  /etc/a.conf\n`), text);
+  assert.match(text, /^0640 root 7 {2}\/etc\/a.conf$/m);
+  assert.match(text, /\nsysctl kernel.core_pattern \|\/bin\/%p$/);
+  assert.deepEqual(await launcher.start("run-1", "echo ran"), { hakube: "started" });
+  assert.match(await launcher.rest(), /^ran\n/);
 });
 
 Deno.test("the launcher refuses a script that differs from the announced one", async () => {

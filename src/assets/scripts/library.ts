@@ -45,7 +45,11 @@ export function libraryDigest(library: Library, parts: readonly string[]): strin
 
 /** Programs that hakube starts as the command of an SSH session, with their parts in the order in which bash reads them. */
 export const programParts = {
-  launcher: ["sessions/shared_keys.sh", "launcher/facts.sh", "launcher/run.sh", "launcher/main.sh"],
+  launcher: [
+    "sessions/shared_keys.sh",
+    "sessions/state/in_effect.sh",
+    ...["facts", "run", "main"].map((name) => `launcher/${name}.sh`),
+  ],
   preflight: ["json", "facts", "host", "disk", "sources", "reach", "firewall", "main"]
     .map((name) => `preflight/${name}.sh`),
   state: [

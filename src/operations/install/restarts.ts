@@ -2,13 +2,13 @@ import { posix } from "node:path";
 import { sha256 } from "../../assets/digest.ts";
 import { hasMissed } from "../../cluster/compare/compare_services.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { observe } from "../../cluster/observe.ts";
-import { answersTo } from "../../cluster/facts/facts.ts";
 import {
   type NodeInEffect,
   observedPaths,
   parseNodeInEffect,
 } from "../../cluster/facts/node_in_effect.ts";
+import { type StateAnswer, stateAnswers } from "../../cluster/facts/state_protocol.ts";
+import { mapLimit } from "../../concurrency.ts";
 import {
   type ClusterDefinition,
   namesOf,
@@ -22,34 +22,32 @@ import { getNodePlan, type NodePlan, sharedScriptPath } from "../../plan/plan.ts
 import { splitIntoBatches } from "../sequence.ts";
 import { hostChanges } from "./host_changes.ts";
 
-/** A node that has joined, and what it reports; undefined if it did not answer. */
+/** A node that has joined, and its units, files and entries of `host`; undefined if it did not answer. */
 type JoinedNode = readonly [NodePlan, NodeInEffect | undefined];
 
+/** The launcher reports only a part of what is in effect, and in the same form. The rest stays empty. */
+const emptyAnswer: StateAnswer<"in_effect"> = stateAnswers.in_effect.parse(
+  Object.fromEntries(Object.keys(stateAnswers.in_effect.shape).map((name) => [name, ""])),
+);
+
 async function observeJoined(
-  cluster: LiveCluster,
+  { plan, runs, concurrency }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<JoinedNode[]> {
-  const { plan, runs } = cluster;
   const joined = nodes.flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
     .filter(({ facts }) => facts.joined && facts.run === null);
-  // Comparing the control plane takes 20 seconds if the load balancer is down.
-  const words = (
-    { nodeName }: NodeDefinition,
-  ): string[] => [
-    "--node-only",
-    ...observedPaths(plan, nodeName),
-    `${lastLibrary}/services/*.sh`,
-    `${nodePaths.lastHooks}/*`,
-    nodePaths.hostChange,
-  ];
-  const { answers } = await observe(
-    cluster,
-    { answers: answersTo("nodes", "in_effect", words) },
-    joined.map(({ node }) => node),
-  );
-  return joined.map(({ node: { nodeName } }) => {
-    const answer = answers.get(nodeName);
-    return [getNodePlan(plan, nodeName), answer && parseNodeInEffect(answer)];
+  return await mapLimit(joined, concurrency, async (connected): Promise<JoinedNode> => {
+    const { nodeName } = connected.node;
+    const text = await connected.describe([
+      ...observedPaths(plan, nodeName),
+      `${lastLibrary}/services/*.sh`,
+      `${nodePaths.lastHooks}/*`,
+      nodePaths.hostChange,
+    ]);
+    const found = text === undefined
+      ? undefined
+      : parseNodeInEffect({ ...emptyAnswer, units: text, files: text, host: text });
+    return [getNodePlan(plan, nodeName), found];
   });
 }
 

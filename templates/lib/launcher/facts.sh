@@ -1,10 +1,11 @@
 # shellcheck shell=bash disable=SC2154 # the paths come from main.sh
 # Part of the launcher: reports the state of the node. See main.sh.
 
-# Only one of the two commands knows these packages.
+# Only one of the two commands knows these packages. Debian can have rpm too, but no database for it.
 packages() {
   # shellcheck disable=SC2016 # dpkg-query's own variables
   dpkg-query --show --showformat='${Package} ${db:Status-Status} ${Version}\n' kubeadm kubelet containerd.io 2>/dev/null || true
+  if [ ! -d /var/lib/rpm ] && [ ! -d /usr/lib/sysimage/rpm ]; then return 0; fi
   rpm --query --queryformat='%{NAME} installed %{VERSION}\n' kubeadm kubelet containerd.io 2>/dev/null || true
 }
 
@@ -70,10 +71,8 @@ current_claim() {
 has_control_plane() { [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; }
 # A kubelet whose certificate has expired cannot authenticate any more and has to join again.
 has_joined() { [ -e /etc/kubernetes/kubelet.conf ] && ! kubelet_certificate_has_expired; }
-kubelet_certificate_has_expired() {
-  local current=/var/lib/kubelet/pki/kubelet-client-current.pem
-  [ -e $current ] && ! openssl x509 -in $current -noout -checkend 0
-}
+readonly kubelet_login=/var/lib/kubelet/pki/kubelet-client-current.pem
+kubelet_certificate_has_expired() { [ -e $kubelet_login ] && ! openssl x509 -in $kubelet_login -noout -checkend 0; }
 # While the CA is being replaced, ca.crt has several certificates. The first one belongs to the CA that signs.
 ca_fingerprint() {
   local sha256='' ca=/etc/kubernetes/pki/ca.crt
@@ -119,14 +118,18 @@ last_changing_run() {
 }
 etcd_version() { if [ -x /usr/local/bin/etcd ]; then printf %s "$(/usr/local/bin/etcd --version | sed -n 's/^etcd Version: //p')"; fi; }
 
+run_facts() {
+  printf '"protocol":1,"run":' && current_run
+  printf ',"lastRun":' && last_run
+}
+
 # Printed piece by piece, because each $() starts a process and up to a hundred nodes may share a small
 # machine.
 facts() {
   local packages
   local -x SSL_CERT_FILE=/dev/null # loading the system's CAs takes most of the time of openssl
   packages=$(packages)
-  printf '"protocol":1,"run":' && current_run
-  printf ',"lastRun":' && last_run
+  run_facts
   printf ',"lastChange":' && last_changing_run
   printf ',"runs":[' && logged_runs
   printf '],"etcdData":' && yes_no has_etcd_data
@@ -138,6 +141,7 @@ facts() {
   printf '",' && cluster_keys
   printf ',"controlPlane":' && yes_no has_control_plane
   printf ',"joined":' && yes_no has_joined
+  printf ',"kubeletHasCertificate":' && yes_no [ -e $kubelet_login ]
   printf ',"caSha256":"' && ca_fingerprint
   printf '","sharedKeys":"' && shared_key_digests
   printf '","secretHistory":"' && sent_secrets
@@ -150,4 +154,12 @@ facts() {
   printf '","unfinished":' && yes_no [ -e "$unfinished" ]
   # The clock comes last, so that the installer can compare it with its own when the answer arrives.
   printf ',"clock":%s' "$EPOCHREALTIME"
+}
+
+# Tells hakube what a boot script would find, so that it can try a risky change on one node first.
+describe() { # PATTERN...
+  local text
+  text=$(exec 2>/dev/null </dev/null; unit_states "$@"; echo; describe_files "$@"; host_entries) || true
+  text=${text//[^[:print:]$'\n']/?} text=${text//[\"\\]/?} # JSON would have to escape these, and hakube expects none
+  answer described "\"text\":\"${text//$'\n'/\\n}\""
 }

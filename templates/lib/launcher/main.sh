@@ -6,6 +6,8 @@
 #
 # The protocol on standard input and output, one message per line:
 #   launcher   {"hakube":"ready",…}                           the state of the node
+#   installer  describe PATTERN...                            optional: its services, these files and the key host
+#   launcher   {"hakube":"described",…}
 #   installer  start RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO   then LENGTH bytes: the bundle, a tar archive
 #              attach RUN-ID OFFSET                           a run's output from byte OFFSET until it finishes
 #              read RUN-ID OFFSET                             a run's output from byte OFFSET as far as it exists
@@ -16,12 +18,13 @@
 #   launcher   the output of the run. Between its lines are those of the journal, each as an RFC 7464 record:
 #              the byte 0x1e, JSON, a line feed. The last record is {"event":"end",…}.
 #
-# hakube sends ../sessions/shared_keys.sh, facts.sh, run.sh and this file as one text.
+# hakube sends ../sessions/shared_keys.sh, ../sessions/state/in_effect.sh, facts.sh, run.sh and this file as one text.
 set -euo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 
 runner=$1                    # systemd; or setsid, where there is no systemd (in tests)
+greeting=${2-facts}          # facts; or run_facts, which is enough to start a run and much quicker
 run=/run/hakube              # lost at reboot
 bundle=$run/bundle           # the script and the secrets, during a run
 current=$run/current.json    # the current run; the run itself deletes this file
@@ -49,9 +52,11 @@ main() {
     echo 'the machine is shutting down' >&2
     exit 1
   fi
-  mkdir -p $run
-  answer ready "$(facts)"
-  read -r line || exit 0
+  answer ready "$("$greeting")"
+  while read -r line || exit 0; [[ $line == 'describe '* ]]; do
+    read -ra words <<<"$line"
+    describe "${words[@]:1}"
+  done
   # These words become file names, so accept only what hakube sends.
   [[ $line =~ ^(start\ [0-9a-z-]+\ [0-9a-f]{64}\ $number\ [0-9a-f]{64}\ [A-Za-z0-9@._-]+|(attach|read)\ [0-9a-z-]+\ $number|script|quit)$ ]] ||
     refuse 'unknown request'

@@ -4,7 +4,7 @@
 is_running() {
   if [ "$runner" = systemd ]; then
     # The unit is also active while its after-run script works.
-    systemctl is-active --quiet "$unit" || systemctl show --property=ActiveState "$unit" | grep -q '=\(activating\|deactivating\)$'
+    [[ $(systemctl show --property=ActiveState "$unit") =~ =(active|activating|deactivating)$ ]]
   else
     local pid
     [ -f "$run/pid" ] && read -r pid <"$run/pid" && kill -0 "$pid" 2>/dev/null
@@ -14,7 +14,7 @@ is_running() {
 # The run can delete this file at any moment.
 current_run() {
   local json
-  if is_running && read -r json 2>/dev/null <"$current"; then printf %s "$json"; else printf null; fi
+  if [ -e "$current" ] && is_running && read -r json 2>/dev/null <"$current"; then printf %s "$json"; else printf null; fi
 }
 
 # Prints the ID of the newest run with a log, and whether it ended. If it did not end and is not running
@@ -52,10 +52,23 @@ is_recorded_end() { # RUN-ID
   read -r json 2>/dev/null <"$ended" && [[ $json == *"\"runId\":\"$1\""* ]]
 }
 
+# The next two functions use bash itself where they can, because each program is a process, and up to a hundred nodes
+# may share a small machine.
+make_directories() { # DIRECTORY...
+  local directory
+  for directory; do [ -d "$directory" ] || mkdir -p "$directory"; done
+}
+
+is_same_text() { # FILE FILE
+  local one='' other=''
+  [ -f "$1" ] && [ -f "$2" ] || return 1
+  # read succeeds only if it finds a null byte, as in a file that a power cut has damaged.
+  ! IFS='' read -r -d '' one <"$1" && ! IFS='' read -r -d '' other <"$2" && [ "$one" = "$other" ]
+}
+
 take_bundle() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256
   # A ramfs stays in memory and is never swapped to disk. Only root can read it.
-  if [ -d "$bundle" ] && mountpoint --quiet "$bundle"; then umount "$bundle"; fi
-  mkdir -p "$bundle"
+  if [[ $(</proc/self/mounts) == *" $bundle "* ]]; then umount "$bundle"; fi
   mount -t ramfs -o mode=0700 hakube "$bundle" || refuse "cannot mount a ramfs at $bundle"
   timeout 600 head --bytes="$3" >"$bundle/bundle.tar"
   if ! sha256sum --check --status <<<"$4  $bundle/bundle.tar"; then
@@ -63,7 +76,6 @@ take_bundle() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256
     refuse 'the bundle arrived incomplete'
   fi
   tar --extract --no-same-owner --directory="$bundle" --file="$bundle/bundle.tar"
-  rm "$bundle/bundle.tar"
   # All operations on a node run the same script. Their parameters tell them apart.
   local identity=("$bundle/script.sh")
   if [ -f "$bundle/parameters.json" ]; then identity+=("$bundle/parameters.json"); fi
@@ -91,32 +103,37 @@ assert_claim_allows_run() {
   refuse "$reason"
 }
 
-# Writes the script that runs after each run, whatever its result. It records the result and deletes the
-# secrets. The result is also kept in memory, because a full disk accepts neither the log's last line nor
-# the journal's. A run that a shutdown interrupts gets no result, as after a power cut: hakube starts it again.
-write_after_run() { # RUN-ID LOG
-  cat >"$run/after-run.sh" <<END
-exec 2>/dev/null # standard error is the log, and the log must end with the end record
-if [ "\${EXIT_CODE-}" = killed ] && [ "\$(systemctl is-system-running)" = stopping ]; then exit 0; fi
-result=\${SERVICE_RESULT:-unknown}
-# systemd also calls a service successful that an administrator has stopped.
-if [ "\${EXIT_CODE-}" = killed ] && [ "\$result" = success ]; then result=signal; fi
-format_end() { TZ=UTC printf -v end '{"event":"end","runId":"$1","time":"%(%FT%TZ)T","result":"%s","exit":"%s"}' -1 "\$result" "\${EXIT_STATUS:-unknown}"; }
-format_end
-if ! printf '\036%s\n' "\$end" >>'$2'; then
-  : >$full
-  if [ "\$result" != success ]; then result=disk-full && format_end; fi
-fi
-printf '%s\n' "\$end" >>$journal
-sync $journal
-printf '%s\n' "\$end" >$ended
-if [ "\$result" = success ] && [[ $1 =~ ^[0-9a-z]+-[0-9a-f]+-node(-[0-9]+)?$ ]]; then rm -f $unfinished; fi
-if [ "\$result" = success ] && [ -f $bundle/secret-history ]; then
-  cp $bundle/secret-history $secret_history.new && sync $secret_history.new && mv $secret_history.new $secret_history
-fi
-umount --lazy $bundle
-rm -f $run/stop $run/after-run.sh $needrestart_rule $current
-END
+# Runs after each run, whatever its result. It records the result and deletes the secrets. The result is also kept
+# in memory, because a full disk accepts neither the log's last line nor the journal's. A run that a shutdown
+# interrupts gets no result, as after a power cut: hakube starts it again.
+after_run() { # RUN-ID LOG
+  local result=${SERVICE_RESULT:-unknown} end finished=()
+  exec 2>/dev/null # standard error is the log, and the log must end with the end record
+  if [ "${EXIT_CODE-}" = killed ] && [ "$(systemctl is-system-running)" = stopping ]; then return 0; fi
+  # systemd also calls a service successful that an administrator has stopped.
+  if [ "${EXIT_CODE-}" = killed ] && [ "$result" = success ]; then result=signal; fi
+  TZ=UTC printf -v end '{"event":"end","runId":"%s","time":"%(%FT%TZ)T","result":"%s","exit":"%s"}' \
+    "$1" -1 "$result" "${EXIT_STATUS:-unknown}"
+  if ! printf '\036%s\n' "$end" >>"$2"; then
+    : >"$full"
+    if [ "$result" != success ]; then end=${end/"\"result\":\"$result\""/'"result":"disk-full"'}; fi
+  fi
+  printf '%s\n' "$end" >>"$journal"
+  sync "$journal"
+  printf '%s\n' "$end" >"$ended"
+  if [ "$result" = success ] && [[ $1 =~ ^[0-9a-z]+-[0-9a-f]+-node(-[0-9]+)?$ ]]; then finished=("$unfinished"); fi
+  if [ "$result" = success ] && [ -f "$bundle/secret-history" ] && ! is_same_text "$bundle/secret-history" "$secret_history"; then
+    cp "$bundle/secret-history" "$secret_history.new" && sync "$secret_history.new" && mv "$secret_history.new" "$secret_history"
+  fi
+  umount --lazy "$bundle"
+  rm -f "${finished[@]}" "$run/stop" "$run/after-run.sh" "$needrestart_rule" "$current"
+}
+
+# The launcher may be gone when the run ends, so this prints a script that needs nothing else.
+after_run_script() { # RUN-ID LOG
+  declare -p run bundle current ended full journal unfinished secret_history needrestart_rule
+  declare -f is_same_text after_run
+  echo "after_run $1 $2"
 }
 
 # After an automatic update, needrestart restarts every service that uses a replaced library. A run would end there.
@@ -138,31 +155,30 @@ start_with_systemd() { # RUN-ID LOG
     /bin/bash "$bundle/script.sh" run </dev/null 9>&-
 }
 
-start_with_setsid() { # RUN-ID LOG
-  rm -f "$run/pid"
+start_with_setsid() ( # RUN-ID LOG
   # shellcheck disable=SC2016 # expanded by the shell that it starts
-  setsid --fork /bin/bash -c '
-    echo $$ >"$1/pid"
+  setsid /bin/bash -c '
     if /bin/bash "$1/bundle/script.sh" run; then rc=0; else rc=$?; fi
     if [ $rc = 0 ]; then result=success; else result=exit-code; fi
-    SERVICE_RESULT=$result EXIT_STATUS=$rc /bin/bash "$1/after-run.sh"' - "$run" </dev/null >>"$2" 2>&1 9>&- || return 1
-  until [ -s "$run/pid" ]; do sleep 0.05; done # from here on, other installers see this run
-}
+    SERVICE_RESULT=$result EXIT_STATUS=$rc /bin/bash "$1/after-run.sh"' - "$run" </dev/null >>"$2" 2>&1 9>&- &
+  echo $! >"$run/pid" # from here on, other installers see this run
+)
 
 # Keeps the boot script and its library, so that people can call its functions, and see what another run would
 # change. They contain no secrets. Operations are not kept. If the disk is full, no copy is better than an old one.
 save_boot_script() {
   local text
   if [ -e "$script.new" ]; then rm -f "$script.new" || true; fi
-  # Uses bash itself, because each program is a process and up to a hundred nodes may share a small
-  # machine.
   read -r -d '' text <"$bundle/run.json" || true
   [[ $text == *'"phase": "node"'* ]] || return 0
   : >"$unfinished" || true
   if [[ $text =~ \"hakubeVersion\":\ \"([^\"]*) ]]; then echo "${BASH_REMATCH[1]}" >"$version" || true; fi
-  IFS='' read -r -d '' text <"$bundle/script.sh" || true
-  printf %s "$text" >"$script.new" || rm -f "$script" "$script.new" || true
-  if [ -d "$bundle/lib" ]; then cp --recursive "$bundle/lib" "${script%/*}" 2>/dev/null || true; fi
+  if ! is_same_text "$bundle/script.sh" "$script"; then
+    cp --no-target-directory "$bundle/script.sh" "$script.new" || rm -f "$script" "$script.new" || true
+  fi
+  if [ -d "$bundle/lib" ] && ! diff --recursive --brief "$bundle/lib" "${script%/*}/lib" &>/dev/null; then
+    cp --recursive "$bundle/lib" "${script%/*}" 2>/dev/null || true
+  fi
 }
 
 show_script() {
@@ -173,16 +189,16 @@ show_script() {
 
 start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
   local log=$logs/$1.log running old
-  mkdir -p "$run" "$logs" "${journal%/*}"
+  make_directories "$bundle" "$logs" "${journal%/*}"
   if [ "$runner" = setsid ] && [ -d /run/systemd/system ]; then
     refuse 'the setsid runner cannot be used on machines with systemd'
   fi
   exec 9>"$run/launcher.lock"
   flock --timeout 60 9 || refuse 'another installer is starting a run on this node'
   # A run needs a moment to exit after its last line.
-  for _ in {1..100}; do
+  for _ in {1..300}; do
     if [ -e "$current" ] || ! is_running; then break; fi
-    sleep 0.1
+    sleep 0.03
   done
   running=$(current_run)
   if [ "$running" != null ]; then
@@ -198,8 +214,8 @@ start() { # RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO
       cut --delimiter=' ' --fields=2- | xargs --no-run-if-empty rm -f
   fi
   : >"$log"
-  rm -f "$full" "$run/stop" # a request to stop may have arrived after the last run had ended
-  write_after_run "$1" "$log"
+  rm -f "$bundle/bundle.tar" "$full" "$run/stop" # a request to stop may have arrived after the last run had ended
+  after_run_script "$1" "$log" >"$run/after-run.sh"
   TZ=UTC printf '{"runId":"%s","scriptSha256":"%s","startedAt":"%(%FT%TZ)T","startedBy":"%s"}\n' "$1" "$2" -1 "$5" >"$current"
   # The next plan names who changed the cluster last. `verify` changes nothing, and a reset leaves no files.
   if [[ ! $1 =~ -(verify|stop-control-plane|clean)- ]]; then printf '%s\n' "$(<"$current")" >"$last_change" || true; fi
@@ -229,13 +245,13 @@ show() { # RUN-ID OFFSET
   fi
   # tail exits soon after the process `keeper`, but only when it has shown everything. The keeper exits
   # when the pipe to it is closed. So both exit even if this shell is killed.
-  exec 8> >(exec cat >/dev/null)
+  exec 8> >(read -r _)
   keeper=$!
-  tail --bytes=+$(($2 + 1)) --follow --sleep-interval=0.2 --pid=$keeper "$log" 8>&- &
+  tail --bytes=+$(($2 + 1)) --follow --sleep-interval=0.1 --pid=$keeper "$log" 8>&- &
   tail=$!
   while [ -e "$current" ]; do
     rc=0
-    read -r -t 0.2 line || rc=$?
+    read -r -t 0.1 line || rc=$?
     if [ $rc = 0 ]; then
       if [ "$line" = stop ]; then : >"$run/stop"; fi # the run checks for this file at safe points
     elif [ $rc -le 128 ]; then # end of input: the installer has disconnected, but the run continues
