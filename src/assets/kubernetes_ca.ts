@@ -31,14 +31,21 @@ export async function issueNodeCertificate(
   return certificatePem + keyPem;
 }
 
+/** Parsing a CA is slow, and each node needs it. Its files are still read each time, because a rotation changes them. */
+const parsedCAs = new WeakMap<object, { readonly text: string; readonly ca: SigningCA }>();
+
 /** @returns the CA that signs, and the PEM text of all accepted CAs. @throws AssetsError when it is damaged */
 export async function readKubernetesCA(
   assets: Pick<CheckedAssets, "directory" | "readLine">,
 ): Promise<{ readonly ca: SigningCA; readonly caPem: string }> {
   const caPem = `${await assets.readLine(assetPaths.kubernetesCA)}\n`;
-  const ca = await readCA(caPem, await assets.readLine(assetPaths.kubernetesCAKey), {
+  const keyPem = await assets.readLine(assetPaths.kubernetesCAKey);
+  const known = parsedCAs.get(assets);
+  if (known?.text === caPem + keyPem) return { ca: known.ca, caPem };
+  const ca = await readCA(caPem, keyPem, {
     certificate: join(assets.directory, assetPaths.kubernetesCA),
     key: join(assets.directory, assetPaths.kubernetesCAKey),
   });
+  parsedCAs.set(assets, { text: caPem + keyPem, ca });
   return { ca, caPem };
 }

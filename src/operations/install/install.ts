@@ -1,11 +1,13 @@
 import { assertSameApiServerFiles } from "../../assets/api_server_files.ts";
 import { assertSameAddress } from "../../assets/cluster_settings.ts";
+import { readKubernetesCA } from "../../assets/kubernetes_ca.ts";
 import { recordTaints } from "../../assets/recorded_taints.ts";
-import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { factsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
+import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertNotBlocked, factsOfRules } from "../../cluster/rules/rules.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
-import { answersTo } from "../../cluster/facts/facts.ts";
+import { answersTo, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { parsePairs } from "../../cluster/facts/master_state.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
@@ -31,6 +33,7 @@ import {
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
+import { findMembers } from "./members.ts";
 import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
 
 /** This folder runs the boot scripts, and decides which master creates a new cluster. */
@@ -67,7 +70,11 @@ export function install(request: InstallRequest): Operation {
 async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Change> {
   const { plan, assets } = cluster;
   const nodes = selectNodes(plan, request.names);
-  const planned = await planInstallation(cluster, nodes, request.allowPartial);
+  const [planned] = await Promise.all([
+    planInstallation(cluster, nodes, request.allowPartial),
+    // Loading the CA takes a moment, which hakube has while it waits for the masters. The runs report a damaged one.
+    readKubernetesCA(assets).catch(() => {}),
+  ]);
   const { bootstrap, changed, joiningMasters } = planned;
   if (joiningMasters.length > 0) assertSameApiServerFiles(assets.clusterRecord ?? {}, plan);
   const isFirst = assets.clusterRecord === undefined;
@@ -88,7 +95,8 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...service.stages,
       ...release.stages,
       ...await joiningStages(cluster, nodes, joiningMasters),
-      bootScriptStage(cluster, "run the boot scripts", nodes, planned),
+      // The stages after it use only masters.
+      bootScriptStage(cluster, "run the boot scripts", nodes, { planned, isLastForWorkers: true }),
       ...repairStages(cluster, { onlyIfReady: true }),
       ...addons.stages,
     ],
@@ -123,13 +131,14 @@ export async function joiningStages(
 
 /**
  * Runs the boot scripts of these nodes in parallel.
- * @param planned without it, the stage decides at its start how the nodes form the cluster
+ * @param options.planned without it, the stage decides at its start how the nodes form the cluster
  */
 export function bootScriptStage(
   cluster: LiveCluster,
   title: string,
   nodes: readonly NodeDefinition[],
-  planned?: Installation,
+  { planned, isLastForWorkers = false }: { planned?: Installation; isLastForWorkers?: boolean } =
+    {},
 ): Stage {
   const { plan, assets: { directory } } = cluster;
   const known = planned ?? { inProgress: [], changed: [] };
@@ -137,7 +146,8 @@ export function bootScriptStage(
   const current = async () => planned ??= await planInstallation(cluster, nodes, false);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const installation = await current();
-    sequence.add(...await installation.run(await orderRiskyRuns(cluster, nodes)));
+    const turns = await orderRiskyRuns(cluster, nodes);
+    sequence.add(...await installation.run({ turns, isLastForWorkers }));
     await recordTaints(cluster.ports, cluster.assets, plan.definition);
     if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
     throw new InterruptedError("stopped before the final steps, which configure the cluster", [
@@ -170,8 +180,9 @@ async function planInstallation(
   if (clusterRecord === undefined) return installation;
   const joined = namesOf(nodes).filter((name) => cluster.runs.nodes.get(name)?.facts.joined);
   if (joined.length > 0) {
-    const seen = await observe(cluster, factsOfRules("boot-script"));
+    const seen = await observe(cluster, { ...factsOfRules("boot-script"), kubernetesNodes });
     assertNotBlocked(cluster, seen, { kind: "boot-script", nodes: joined });
+    installation.members = findMembers(factsOf(cluster.runs), knownOr(seen.kubernetesNodes, []));
   }
   if (clusterRecord.createdWith !== undefined) return installation;
   // After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd.

@@ -19,6 +19,14 @@ export interface InstallationOptions
   readonly onEvent: OnProgress;
 }
 
+/** How {@link Installation.run} treats the nodes. */
+export interface BootRuns {
+  /** Names of nodes that wait until those before them have succeeded. */
+  readonly turns?: readonly (readonly string[])[];
+  /** Whether the command has no more work for a worker after its boot script. hakube then logs out there. */
+  readonly isLastForWorkers?: boolean;
+}
+
 /** An installation whose bootstrap is planned. Nothing changes on the nodes until {@link run}. */
 export class Installation {
   readonly bootstrap: BootstrapPlan;
@@ -29,6 +37,8 @@ export class Installation {
   #recorded: Promise<void> | undefined;
   /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
   clusterPhaseSkipped = false;
+  /** See `findMembers`. */
+  members: ReadonlySet<string> = new Set();
 
   private constructor(options: InstallationOptions, bootstrap: BootstrapPlan, changed: string[]) {
     this.changed = changed;
@@ -90,10 +100,9 @@ export class Installation {
 
   /**
    * Runs the boot scripts on all nodes in parallel.
-   * @param turns names of nodes that wait until those before them have succeeded
    * @returns one outcome per node, in the definition's order
    */
-  async run(turns: readonly (readonly string[])[] = []): Promise<NodeOutcome[]> {
+  async run(how: BootRuns = {}): Promise<NodeOutcome[]> {
     const { nodes, runs } = this.#options;
     const { returning } = this.bootstrap;
     if (returning !== undefined) {
@@ -103,24 +112,33 @@ export class Installation {
     }
     const waiting = new Map<string, Promise<NodeOutcome>>();
     let before: Promise<NodeOutcome[]> = Promise.resolve([]);
-    for (const names of turns) {
-      const started = names.map((name) => [name, this.#runAfter(before, name)] as const);
+    for (const names of how.turns ?? []) {
+      const started = names.map((name) => [name, this.#runAfter(before, name, how)] as const);
       for (const [name, outcome] of started) waiting.set(name, outcome);
       before = Promise.all(started.map(([, outcome]) => outcome));
     }
-    const all = nodes.map(({ nodeName }) => waiting.get(nodeName) ?? this.#runAfter([], nodeName));
+    const all = nodes.map(({ nodeName }) =>
+      waiting.get(nodeName) ?? this.#runAfter([], nodeName, how)
+    );
     const [outcomes] = await Promise.all([Promise.all(all), before]);
     return await this.#finishCluster(outcomes);
   }
 
-  async #runAfter(before: Promise<NodeOutcome[]> | [], node: string): Promise<NodeOutcome> {
+  async #runAfter(
+    before: Promise<NodeOutcome[]> | [],
+    node: string,
+    how: BootRuns,
+  ): Promise<NodeOutcome> {
+    const { runs, plan, onEvent } = this.#options;
     const outcome = (await before).every(({ state }) => state === "ok")
       ? await this.#runPhase(node, "node")
       : skippedOutcome(
         node,
         "not started: another node has tried the change first, and has failed",
       );
-    this.#options.onEvent({ kind: "run-ended", node, outcome });
+    onEvent({ kind: "run-ended", node, outcome });
+    const isWorker = getNodePlan(plan, node).node.role === "worker";
+    if (how.isLastForWorkers && isWorker && outcome.state === "ok") await runs.disconnect(node);
     return outcome;
   }
 
@@ -133,6 +151,8 @@ export class Installation {
       inputs: () => this.#inputs(),
       code: () => runs.scripts.boot(nodeName),
       secrets,
+      // A master also joins again if it has lost its control plane.
+      mayJoin: phase === "node" && (node.role === "master" || !this.members.has(nodeName)),
       // A compromised worker must not decide whether the cluster exists.
       onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
     });

@@ -141,6 +141,21 @@ Deno.test("Installation.run() learns only from masters that the cluster exists",
   }
 });
 
+Deno.test("Installation.run() logs out of a worker only if it has succeeded, and has no more work", async () => {
+  const cases = [["success", true, false], ["exit-code", true, true], [
+    "success",
+    false,
+    true,
+  ]] as const;
+  for (const [result, isLastForWorkers, staysConnected] of cases) {
+    const output = `{"hakube":"started"}\n\x1e{"event":"end","result":"${result}","exit":"0"}\n`;
+    await using planned = await planInstallation({}, {}, undefined, { m0: output, w0: output });
+    await planned.installation.run({ isLastForWorkers });
+    assert.equal(planned.runs.nodes.has("w0"), staysConnected);
+    assert.ok(planned.runs.nodes.has("m0"));
+  }
+});
+
 /** Assets with the record of the first release, which has no settings. */
 async function earlierAssets(): Promise<Rendering<MemoryFiles>> {
   const rendering = new Rendering(new MemoryFiles());
