@@ -5,6 +5,7 @@ import { planCluster } from "../plan/plan_cluster.ts";
 import type { StateAnswer } from "./facts/state_protocol.ts";
 import { checkCluster } from "./status.ts";
 import { certificateEnding } from "../../tests/fakes/node_certificate.ts";
+import { appending, type ListedNode, nodeJson } from "../../tests/fakes/api_lists.ts";
 
 type Answer = StateAnswer<"status">;
 
@@ -37,6 +38,13 @@ function replacing(part: keyof Answer, from: string | RegExp, to: string, only?:
   };
 }
 
+function addingNode(name: string, node: ListedNode = {}) {
+  const added = nodeJson(name, { version: "1.37.2", ...node });
+  return ({ cluster, ...answer }: Answer): Answer => (
+    { ...answer, cluster: { ...cluster, nodes: cluster.nodes.replace(...appending(added)) } }
+  );
+}
+
 Deno.test("checkCluster() finds no problems in a healthy cluster", () => {
   const status = checkCluster(observedMasters(plan), { plan, now });
   assert.deepEqual(status.findings, []);
@@ -66,51 +74,51 @@ Deno.test("checkCluster() finds no problems in a healthy cluster", () => {
 const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, string[]][] = [
   [
     "a node that is not Ready",
-    replacing("cluster", /^(w1\t.*)True(.*)KubeletReady/gm, "$1False$2NetworkNotReady"),
+    replacing("cluster", /("name":"w1".*)True(.*)KubeletReady/g, "$1False$2NetworkNotReady"),
     ["w1 node-not-ready", "dns-on-one-node (note)"],
   ],
   [
     "a node whose kubelet has stopped reporting",
-    replacing("cluster", /^(w1\t.*)True/gm, "$1Unknown"),
+    replacing("cluster", /("name":"w1".*)True/g, "$1Unknown"),
     [
       "w1 node-silent",
       "dns-on-one-node (note)",
     ],
   ],
-  ["a cordoned node", replacing("cluster", /^(w1\t\S+\t)/gm, "$1true"), [
+  ["a cordoned node", replacing("cluster", /("name":"w1".*"unschedulable":)false/g, "$1true"), [
     "w1 cordoned (note)",
   ]],
-  ["another kubelet version", replacing("cluster", /^(w1\t.*)v1\.37\.2/gm, "$1v1.36.3"), [
+  ["another kubelet version", replacing("cluster", /("name":"w1".*)v1\.37\.2/g, "$1v1.36.3"), [
     "w1 version",
   ]],
-  ["a missing node", replacing("cluster", /^w1\t.*\n/gm, ""), [
+  ["a missing node", replacing("cluster", /.*"name":"w1".*/g, ""), [
     "w1 node-missing",
     "dns-on-one-node (note)",
   ]],
-  ["a node that joined by itself", replacing("cluster", /^w1\t(.*\n)/gm, "w1\t$1auto-1\t$1"), []],
+  ["a node that joined by itself", addingNode("auto-1"), []],
   [
     "a deleted node that had joined by itself",
-    replacing("cluster", /^w1\t(.*)True(.*\n)/gm, "w1\t$1True$2auto-1\t$1Unknown$2"),
+    addingNode("auto-1", { ready: "Unknown" }),
     ["auto-1 node-silent (note)"],
   ],
   [
     "an old node that joined by itself",
-    replacing("cluster", /^w1\t(.*)v1\.37\.2(.*\n)/gm, "w1\t$1v1.37.2$2auto-1\t$1v1.36.3$2"),
+    addingNode("auto-1", { version: "1.36.3" }),
     ["auto-1 version (note)"],
   ],
-  ["an extra node", replacing("cluster", /^w1\t(.*\n)/gm, "w1\t$1w9\t$1"), ["w9 node-extra"]],
+  ["an extra node", addingNode("w9"), ["w9 node-extra"]],
   [
     "a pod that is not ready",
-    replacing("cluster", /^(kube-scheduler-m1.*)0(.*)True/gm, "$17$2False"),
+    replacing("cluster", /(kube-scheduler-m1.*)True(.*)0/g, "$1False$27"),
     ["m1 pod-not-ready"],
   ],
-  ["a missing pod", replacing("cluster", /^kube-scheduler-m1.*\n/gm, ""), [
+  ["a missing pod", replacing("cluster", /.*kube-scheduler-m1.*/g, ""), [
     "m1 pod-missing",
   ]],
-  ["DNS on one node", replacing("cluster", /^(coredns.*)w0/gm, "$1w1"), [
+  ["DNS on one node", replacing("cluster", /(coredns.*)w0/g, "$1w1"), [
     "dns-on-one-node (note)",
   ]],
-  ["no DNS", replacing("cluster", /^(coredns.*)True/gm, "$1False"), ["dns"]],
+  ["no DNS", replacing("cluster", /(coredns.*)True/g, "$1False"), ["dns"]],
   [
     "another containerd version",
     replacing("master", "containerd 2.3.7", "containerd 1.7.0", "m1"),
@@ -222,8 +230,8 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     "a node that evicts pods",
     replacing(
       "cluster",
-      /^(w1\t.*)\t\t\{/gm,
-      '$1\t[{"effect":"NoSchedule","key":"node.kubernetes.io/disk-pressure"}]\t{',
+      /("name":"w1".*"taints":)\[\]/g,
+      '$1[{"key":"node.kubernetes.io/disk-pressure","effect":"NoSchedule"}]',
     ),
     ["w1 node-pressure"],
   ],
@@ -241,7 +249,7 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     "why a node is not ready",
     replacing(
       "cluster",
-      /(w1\t.*)"status":"True","reason":"KubeletReady"/g,
+      /("name":"w1".*)"status":"True","reason":"KubeletReady"/g,
       '$1"status":"False","reason":"KubeletNotReady","message":"x: cni plugin not initialized"',
     ),
     ["dns-on-one-node (note)", "w1 node-not-ready"],

@@ -41,6 +41,36 @@ export function measureJson(json: string, maxValues = maxJsonValues): JsonShape 
   return { ends, isComplete: level <= 0 };
 }
 
+/**
+ * Cuts a list of the Kubernetes API into the JSON of its objects, so that the limits apply to each one alone. Their
+ * `managedFields` are emptied, because whoever may write an object can nest these as deeply as they like.
+ * @returns undefined if the list is not complete
+ */
+export function splitApiList(json: string): string[] | undefined {
+  const [listLevel, itemLevel, fieldsLevel] = [2, 3, 5];
+  const items: string[] = [];
+  const structure = /["[\]{}]/g;
+  const follows = (key: string): boolean => json.endsWith(`"${key}":[`, structure.lastIndex);
+  let [level, isInList, isInFields, item, from] = [0, false, false, "", 0];
+  while (structure.test(json)) {
+    const end = structure.lastIndex;
+    const character = json[end - 1];
+    if (character === '"') structure.lastIndex = endOfString(json, end);
+    else if (character === "[" || character === "{") {
+      if (++level === listLevel) isInList = follows("items");
+      else if (level === itemLevel) [item, from] = ["", end - 1];
+      else if (level === fieldsLevel && follows("managedFields")) {
+        [item, isInFields] = [item + json.slice(from, end), true];
+      }
+    } else {
+      if (level === listLevel && isInList) return items;
+      if (level === itemLevel && isInList) items.push(item + json.slice(from, end));
+      if (level-- === fieldsLevel && isInFields) [from, isInFields] = [end - 1, false];
+    }
+  }
+  return undefined;
+}
+
 /** @returns the position after the closing quote */
 function endOfString(json: string, start: number): number {
   for (let end = json.indexOf('"', start); end >= 0; end = json.indexOf('"', end + 1)) {

@@ -3,7 +3,8 @@ import { nodePaths } from "../../src/plan/node_paths.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 import { quoteForShell } from "../../src/quote_for_shell.ts";
 import { storedAnswer } from "../fakes/nodes_in_effect.ts";
-import { healthyAnswer, healthyNetworkPods } from "../fakes/observed_masters.ts";
+import { healthyAnswer, healthyNetworkPods, systemPods } from "../fakes/observed_masters.ts";
+import { apiList, podJson } from "../fakes/api_lists.ts";
 
 /** A program that runs the commands of the first pattern that its arguments match. */
 function standIn(cases: Readonly<Record<string, string>>): string {
@@ -40,7 +41,7 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
   const { kubernetesVersion, etcdVersion, containerdVersion } = plan.definition;
   const { etcd, cluster } = healthyAnswer(plan, nodeName);
   const proxies = allNodes(plan.definition).map(({ nodeName }) =>
-    `kube-proxy-${nodeName}\t${nodeName}\t\tkube-proxy\t0\t{"status":"True"}\n`
+    podJson(`kube-proxy-${nodeName}`, nodeName, { "k8s-app": "kube-proxy" })
   );
   return {
     containerd: standIn({ "*": prints(`containerd containerd.io v${containerdVersion}\n`) }),
@@ -49,6 +50,8 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
     curl: standIn({
       "*/readyz": `for word; do case $word in *http_code*) echo "\${word%% *} 200" ;; esac; done`,
       "*includeObject=None": prints(healthyNetworkPods(plan).pods),
+      "*/v1/nodes": prints(cluster.nodes),
+      "*/kube-system/pods": prints(apiList([...systemPods(plan), ...proxies])),
       "*/configmaps/*": prints(
         JSON.stringify(JSON.parse(storedAnswer(plan).objects).items).slice(1, -1),
       ),
@@ -58,10 +61,6 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
       "*'endpoint health'*": prints(etcd.health),
       "*'endpoint status'*": prints(etcd.statuses),
       "*--keys-only*": prints("/hakube/initialised\n"),
-    }),
-    kubectl: standIn({
-      "*'get nodes'*": prints(cluster.nodes),
-      "*'get pods'*": prints(cluster.pods + proxies.join("")),
     }),
     // It starts the programs that connect to the load balancer, and to the ports of etcd.
     timeout: standIn({

@@ -6,6 +6,7 @@ import { definitionPath, installedSiteOf } from "../errors/installed_site.ts";
 import { runInProcess } from "../fakes/cli_context.ts";
 import { hostileSsh } from "../fakes/hostile_node.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
+import { apiList, nodeJson } from "../fakes/api_lists.ts";
 
 const plan = planCluster(resolvedDefinition());
 
@@ -14,7 +15,7 @@ const reports: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "a healthy worker": { apiServer: "", nodes: "" },
   "a compromised worker": {
     apiServer: "1.99.0",
-    nodes: "w9\t\t\t\t\t\t\t\t\n",
+    nodes: apiList([nodeJson("w9")]),
     upgrading: "1.99.0",
   },
 };

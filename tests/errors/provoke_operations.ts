@@ -34,6 +34,7 @@ import { nodeFacts } from "../fakes/node_facts.ts";
 import { inEffectAnswer } from "../fakes/nodes_in_effect.ts";
 import { resolvedDefinition } from "../fakes/resolved_definition.ts";
 import { byCall, byCommand, type Provocation } from "./provocation.ts";
+import { apiList, nodeJson } from "../fakes/api_lists.ts";
 
 const definition = resolvedDefinition();
 const { masters } = definition;
@@ -171,7 +172,10 @@ const renewals: readonly Provocation[] = [
 
 const rotations: readonly Provocation[] = [
   byCall("rotate ca --finish with a node that is not in the definition", () => {
-    const state = { listed: parseNodes("w9"), members: [] };
+    const state = {
+      listed: parseNodes(apiList([nodeJson("w9", { ready: "Unknown" })])),
+      members: [],
+    };
     return checkUndefinedNodes(definition, state, "locks out");
   }),
   operation("rotate ssh-keys with the installed ssh", [

@@ -3,6 +3,7 @@ import { certificateEnding } from "./node_certificate.ts";
 import { controlPlaneManifests, healthyAnswer, healthyNetworkPods } from "./observed_masters.ts";
 import type { Damage, SimulatedCluster } from "./simulated_cluster.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
+import { appending, lineOf, nodeJson } from "./api_lists.ts";
 
 /** The rows of the table in `tests/cli/damaged_states_test.ts`, which has the columns. */
 
@@ -190,12 +191,12 @@ const inNode = (
   name: string,
   from: string,
   to: string,
-): Replacement => ["nodes", new RegExp(`(?<=^${name}\t.*)${from}`, "m"), to];
+): Replacement => ["nodes", new RegExp(`(?<=${lineOf(name)}.*)${from}`, "m"), to];
 const inPod = (
   name: string,
   from: string,
   to: string,
-): Replacement => ["pods", new RegExp(`(?<=^${name}.*)${from}`, "gm"), to];
+): Replacement => ["pods", new RegExp(`(?<=${lineOf(`${name}[^"]*`)}.*)${from}`, "gm"), to];
 const unhealthy = (
   members: string,
 ): Replacement => ["health", new RegExp(`(?<=\\.1[${members}]:2379","health":)true`, "g"), "false"];
@@ -323,7 +324,7 @@ const workerStates: readonly DamagedState[] = [
     title: "a worker was deleted from the cluster",
     rules: ["node-missing"],
     words: /w0: is in the definition, but not in the cluster/,
-    answers: [["nodes", /^w0\t.*\n/m, ""]],
+    answers: [["nodes", new RegExp(`${lineOf("w0")}.*`, "m"), ""]],
     cells: { ...harmless, restart: "refuses", apply: "reports" },
   },
   {
@@ -389,7 +390,7 @@ const smallFaults: readonly DamagedState[] = [
     rules: ["pod-missing", "pod-not-ready", "dns", "webhook", "pods-unknown"],
     words: /m1: has no kube-scheduler pod/,
     answers: [
-      ["pods", /^kube-scheduler-m1.*\n/m, ""],
+      ["pods", /.*"kube-scheduler-m1".*/, ""],
       inPod("(kube-scheduler-m2|coredns)", "True", "False"),
       ["podRefusals", "", String.raw`failed calling webhook \"check.example\"`],
       ["network_pods", /.+/s, ""],
@@ -400,7 +401,7 @@ const smallFaults: readonly DamagedState[] = [
     title: "the cluster has another DNS server",
     rules: ["no-coredns"],
     words: /CoreDNS has no pods/,
-    answers: [["pods", /^coredns.*\n/gm, ""]],
+    answers: [["pods", /.*"coredns-.*/g, ""]],
     cells: harmless,
   },
   {
@@ -425,8 +426,10 @@ const smallFaults: readonly DamagedState[] = [
       ["members", /]}$/, ',{"ID":159,"peerURLs":["https://10.88.0.99:2380"],"isLearner":true}]}'],
       [
         "nodes",
-        /$/,
-        'w9\t\ttrue\t{"status":"True"}\t\t\t[{"effect":"NoSchedule","key":"node.kubernetes.io/disk-pressure"}]\n',
+        ...appending(nodeJson("w9", {
+          isCordoned: true,
+          taints: [{ key: "node.kubernetes.io/disk-pressure", effect: "NoSchedule" }],
+        })),
       ],
       ["versions", /containerd .*/, "containerd 1.7.0"],
       inPod("coredns-w0", "True", "False"),

@@ -1,4 +1,5 @@
 import type { StateAnswer } from "../../src/cluster/facts/state_protocol.ts";
+import { nodeJson } from "./api_lists.ts";
 
 const containerd = `[plugins.'io.containerd.cri.v1.runtime'.containerd]
 default_runtime_name = 'runc'
@@ -44,7 +45,5 @@ export function memberList(addresses: Readonly<Record<string, string>>): string 
 
 /** A node as `lib/sessions/state.sh` prints it. */
 export function nodeLine(name: string, address: string, taints: readonly object[] = []): string {
-  const addresses = JSON.stringify([{ type: "InternalIP", address }]);
-  const ready = '{"status":"True"}';
-  return [name, "", "", ready, "{}", addresses, JSON.stringify(taints), "{}", ""].join("\t");
+  return nodeJson(name, { address, taints });
 }

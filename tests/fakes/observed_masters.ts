@@ -7,6 +7,7 @@ import { allNodes, type NodeDefinition } from "../../src/definition/cluster_defi
 import { type StateAnswer, stateAnswers } from "../../src/cluster/facts/state_protocol.ts";
 import type { ConnectionError } from "../../src/errors.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
+import { apiList, nodeJson, podJson } from "./api_lists.ts";
 import { certificateEnding } from "./node_certificate.ts";
 
 type Answer = StateAnswer<"status">;
@@ -18,8 +19,7 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
   const { host, port } = definition.masterLoadBalancerAddress;
   const own = masters.findIndex((master) => master.nodeName === nodeName);
   const client = (index: number) => `https://${masters[index]?.privateIP}:2379`;
-  const tainted = '[{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane"}]';
-  const created = "2026-11-01T00:00:00Z";
+  const tainted = [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }];
   const annotations = { "hakube/masters": masters.map(({ privateIP }) => privateIP).join() };
   return {
     etcd: {
@@ -63,29 +63,28 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
       snapshots: "",
     },
     cluster: {
-      nodes: allNodes(definition).map(({ nodeName, role, privateIP }) =>
-        [
-          nodeName,
-          created,
-          "",
-          JSON.stringify({ status: "True", reason: "KubeletReady" }),
-          JSON.stringify({ kubeletVersion: `v${kubernetesVersion}` }),
-          JSON.stringify([{ type: "InternalIP", address: privateIP }]),
-          role === "master" ? tainted : "",
-          JSON.stringify(annotations),
-        ].join("\t") + "\n"
-      ).join(""),
-      pods:
-        masters.flatMap(({ nodeName }) =>
-          ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((component) =>
-            `${component}-${nodeName}\t${nodeName}\t${component}\t\t0\t{"status":"True"}\n`
-          )
-        ).join("") + allNodes(definition).slice(-2).map(({ nodeName }) =>
-          `coredns-${nodeName}\t${nodeName}\t\tkube-dns\t0\t{"status":"True"}\n`
-        ).join(""),
+      nodes: apiList(
+        allNodes(definition).map(({ nodeName, role, privateIP: address }) => {
+          const taints = role === "master" ? tainted : [];
+          return nodeJson(nodeName, { address, version: kubernetesVersion, taints, annotations });
+        }),
+      ),
+      pods: apiList(systemPods(plan)),
       podRefusals: "",
     },
   };
+}
+
+/** The pods of the control plane and of CoreDNS, in JSON. */
+export function systemPods({ definition }: ClusterPlan): string[] {
+  return [
+    ...definition.masters.flatMap(({ nodeName }) =>
+      ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+        .map((component) => podJson(`${component}-${nodeName}`, nodeName, { component }))
+    ),
+    ...allNodes(definition).slice(-2)
+      .map(({ nodeName }) => podJson(`coredns-${nodeName}`, nodeName, { "k8s-app": "kube-dns" })),
+  ];
 }
 
 /** The answer to `network_pods` in a healthy cluster with flannel. */

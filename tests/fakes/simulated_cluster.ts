@@ -41,6 +41,7 @@ import { healthyAnswer } from "./observed_masters.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
 import { SeededRandom } from "./seeded_random.ts";
 import { validHostKey } from "./valid_definition.ts";
+import { apiList, nodeJson } from "./api_lists.ts";
 
 const assetsDir = "/site/assets";
 const kubeletCertificate = "/var/lib/kubelet/pki/kubelet.crt";
@@ -531,20 +532,20 @@ export class SimulatedCluster {
       { ...plan, definition: { ...plan.definition, masters, workers } },
       name,
     );
-    const nodes = answer.cluster.nodes.replaceAll(/^(\S+)\t.*/gm, (line, name) => {
-      const { isLost, kubernetesVersion, installed, taints } = this.#node(name);
-      const objects = taints.map((taint) =>
-        /^(?<key>[^=:]+)=?(?<value>.*):(?<effect>\w+)$/.exec(taint)?.groups
-      );
+    const nodes = apiList([...masters, ...workers].map(({ nodeName, privateIP }) => {
+      const { isLost, kubernetesVersion, installed, taints } = this.#node(nodeName);
       const known = installed.definition.masters.map(({ privateIP }) => privateIP);
-      return line.split("\t").with(6, JSON.stringify(objects)).with(
-        2,
-        this.cordoned.has(name) ? "true" : "",
-      ).join("\t")
-        .replace(/"v[\d.]+"/, `"v${kubernetesVersion}"`)
-        .replace(/(?<="hakube\/masters":")[^"]*/, known.join())
-        .replace('"True"', isLost ? '"Unknown"' : '"True"');
-    });
+      return nodeJson(nodeName, {
+        address: privateIP,
+        ready: isLost ? "Unknown" : "True",
+        version: kubernetesVersion,
+        isCordoned: this.cordoned.has(nodeName),
+        taints: taints.map((taint) =>
+          /^(?<key>[^=:]+)=?(?<value>.*):(?<effect>\w+)$/.exec(taint)?.groups
+        ),
+        annotations: { "hakube/masters": known.join() },
+      });
+    }));
     const health = JSON.stringify(masters.map(({ nodeName, privateIP }) => ({
       endpoint: `https://${privateIP}:2379`,
       health: this.#isInstalled(nodeName),

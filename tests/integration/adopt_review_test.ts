@@ -11,6 +11,7 @@ import { kubeadmMachine, memberList, nodeLine } from "../fakes/kubeadm_machine.t
 import { resolvedDefinition, resolvedNode } from "../fakes/resolved_definition.ts";
 import { runProgram } from "../run_program.ts";
 import { labProgram } from "./lab_program.ts";
+import { apiList } from "../fakes/api_lists.ts";
 
 /** Edits the files that the real kubeadm and containerd write, as people do, and checks what `hakube adopt` says. */
 
@@ -102,7 +103,7 @@ function review(
   const { obstacles, notes } = reviewAdoption({
     plan,
     applied: [{ ...clusterSettings(plan), kubelet: kubeadm?.kubeletConfiguration ?? {} }],
-    nodes: parseNodes(nodes.join("\n")),
+    nodes: parseNodes(apiList(nodes)),
     machines: new Map([
       ["m0", { ...untouched, ...m0 }],
       ["w0", { ...untouched, etcd: "", staticPods: "", ...w0 }],

@@ -2,13 +2,16 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../src/assets/templates.ts";
 import { parseFailedWebhooks, parseNodes } from "../../src/cluster/facts/cluster_state.ts";
+import { stateAnswers } from "../../src/cluster/facts/state_protocol.ts";
+import { maxJsonLevels } from "../../src/formats/limits.ts";
+import { nodeJson } from "../fakes/api_lists.ts";
 import { runProgram } from "../run_program.ts";
 import { labProgram } from "./lab_program.ts";
 
 /**
- * Starts an API server, where a worker reports a kubelet version that contains the lines of other nodes. Prints the
- * nodes as `lib/sessions/state.sh` does, without its last line, which waits for requests. Then it adds a webhook without a
- * service, and writes the API server's refusals of new pods to a file.
+ * Starts an API server, where a worker reports a kubelet version that contains other nodes, and makes its own object
+ * large and deeply nested. Prints the answer to `versions` of `lib/sessions/state.sh`, without its last line, which waits
+ * for requests. Then it adds a webhook without a service, and writes the API server's refusals of new pods to a file.
  */
 const listNodes = `set -eu
 cd "$1"
@@ -38,7 +41,9 @@ for name in m0 w0; do
 done
 kubectl_admin patch node m0 --subresource=status --patch='{"status":{"conditions":[{"type":"Ready","status":"False"}]}}' >/dev/null
 kubectl_admin patch node w0 --subresource=status --patch-file=forged.json >/dev/null
-nodes
+kubectl_admin patch node w0 --type=merge --patch-file=bloated.json >/dev/null
+kubectl_admin get --raw=/api/v1/nodes/w0 >w0.json
+versions
 (pod_refusals) >before
 kubectl_admin create --filename=webhook.json >/dev/null
 for _ in {1..20}; do
@@ -61,18 +66,33 @@ const webhook = {
   }],
 };
 
-Deno.test("a worker cannot report the state of another node, and a webhook that refuses pods is named", async () => {
+const nested = `${'{"f:a":'.repeat(2 * maxJsonLevels)}{}${"}".repeat(2 * maxJsonLevels)}`;
+
+/** The API server compresses answers of more than 128 KiB. */
+const bloated = {
+  annotations: { large: "a".repeat(200_000) },
+  managedFields: [{
+    manager: "w0",
+    operation: "Update",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1: JSON.parse(nested),
+  }],
+};
+
+Deno.test("a worker cannot forge or hide the state of another node, and a webhook that refuses pods is named", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const ready = { type: "Ready", status: "True", reason: "KubeletReady" };
-    const forgedLine = `m0\t2026-01-01T00:00:00Z\t\t${JSON.stringify(ready)}\t{}`;
-    const kubeletVersion = `v1.36.3\x1b]0;title\x07\n${forgedLine}\nm0\tTrue\tv1.37.2\t\t\n`;
+    const forged = nodeJson("m0");
+    const kubeletVersion = `v1.36.3\x1b]0;title\x07\n\\"}}},\n${forged}]}`;
     const info = Object.fromEntries(
       ["architecture", "bootID", "containerRuntimeVersion", "kernelVersion", "kubeProxyVersion"]
         .concat("machineID", "operatingSystem", "osImage", "systemUUID").map((key) => [key, ""]),
     );
     const status = { conditions: [ready], nodeInfo: { ...info, kubeletVersion } };
     await Deno.writeTextFile(`${directory}/forged.json`, JSON.stringify({ status }));
+    await Deno.writeTextFile(`${directory}/bloated.json`, JSON.stringify({ metadata: bloated }));
     await Deno.writeTextFile(`${directory}/webhook.json`, JSON.stringify(webhook));
     await Deno.writeTextFile(`${directory}/state.sh`, await readStateScript(denoFiles));
     const programs = [
@@ -89,7 +109,9 @@ Deno.test("a worker cannot report the state of another node, and a webhook that 
       "-",
       directory,
     ]);
-    const nodes = parseNodes(stdout);
+    assert.ok((await Deno.readTextFile(`${directory}/w0.json`)).includes(nested));
+    assert.ok(stdout.length < 20_000, "the list is not compressed");
+    const nodes = parseNodes(stateAnswers.versions.parse(JSON.parse(stdout)).nodes);
     assert.deepEqual(nodes.map(({ name, ready }) => [name, ready]), [["m0", "False"], [
       "w0",
       "True",

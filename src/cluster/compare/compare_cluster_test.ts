@@ -143,14 +143,14 @@ Deno.test("compareCluster() finds load balancers on nodes with an old list of ma
   };
   const local = planWith({ loadBalancer: { type: "local" } });
   assert.deepEqual(await old(local, "", ""), []);
-  assert.deepEqual(await old(local, /^(w1.*10\.88\.0\.11),10\.88\.0\.12/gm, "$1"), [
+  assert.deepEqual(await old(local, /("w1".*10\.88\.0\.11),10\.88\.0\.12/gm, "$1"), [
     "w1 old-masters",
   ]);
-  assert.deepEqual(await old(local, /^(w0.*10\.88\.0\.11),/gm, "$1,10.88.0.99,"), [
+  assert.deepEqual(await old(local, /("w0".*10\.88\.0\.11),/gm, "$1,10.88.0.99,"), [
     "w0 old-masters",
   ]);
   // A master that has left the cluster, but not the definition, may be in the lists or not.
-  assert.deepEqual(await old(local, /^m2\t.*\n|,10\.88\.0\.12(?=")/gm, ""), []);
+  assert.deepEqual(await old(local, /^.*"name":"m2".*|,10\.88\.0\.12(?=")/gm, ""), []);
   // With keepalived, workers have no load balancer.
   const loadBalancer = { type: "keepalived", interface: undefined, virtualRouterId: 51 } as const;
   assert.deepEqual(await old(planWith({ loadBalancer }), /"hakube\/masters"/g, '"other"'), [

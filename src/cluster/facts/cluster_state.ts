@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../formats/read_json.ts";
+import { parseJson, splitApiList } from "../../formats/read_json.ts";
 import { formatTaint } from "../../plan/taints.ts";
 
 export interface KubernetesNode {
@@ -60,39 +60,71 @@ export const controlPlaneComponents = [
   "kube-scheduler",
 ] as const;
 
-const condition = z.object({
-  status: z.string(),
-  reason: z.string().default(""),
-  message: z.string().default(""),
-});
-
 /** Causes in the kubelet's messages that say more than its reason, `KubeletNotReady`. */
 const nodeProblems = /cni plugin not initialized|container runtime is down|PLEG is not healthy/;
-
-const taintList = z.array(z.object({
-  key: z.string(),
-  value: z.string().default(""),
-  effect: z.string(),
-}));
-
-const bootId = z.string().regex(/^[0-9a-f-]{1,64}$/).optional().catch(undefined);
-
-const nodeInfo = z.object({ kubeletVersion: z.string(), bootID: bootId });
-
-/** hakube's annotations. */
-const nodeNotes = z.object({
-  "hakube/upgrade": z.string().optional(),
-  "hakube/masters": z.string().optional(),
-});
 
 /** A node reports its own addresses, and they appear in messages. */
 const ipAddress = /^[0-9a-f.:]{2,45}$/i;
 
-const addressList = z.array(z.object({ type: z.string(), address: z.string() }));
+/** Names of nodes and pods. An attacker on a master could send others, which look like a message of hakube. */
+const objectName = /^[a-z0-9.-]{1,253}$/;
 
-/** Parses the pods that an API server lists, as `lib/sessions/state.sh` writes them. */
-export function parsePods(text: string): SystemPod[] {
-  return parseRows(text).map(systemPod);
+/** The API leaves out what is empty. A wrong value counts as empty too, so that it cannot hide the whole object. */
+const text = z.string().catch("");
+
+function listOf<Item>(item: z.ZodType<Item>): z.ZodType<Item[]> {
+  return z.array(item).catch([]);
+}
+
+const metadata = z.object({
+  name: text,
+  creationTimestamp: text,
+  labels: z.record(z.string(), text).catch({}),
+  annotations: z.record(z.string(), text).catch({}),
+});
+
+const conditions = listOf(z.object({ type: text, status: text, reason: text, message: text }));
+
+function findReady(all: z.infer<typeof conditions>): Partial<(typeof all)[number]> {
+  return all.find(({ type }) => type === "Ready") ?? {};
+}
+
+const nodeObject = z.object({
+  metadata,
+  spec: z.object({
+    unschedulable: z.boolean().catch(false),
+    taints: listOf(z.object({ key: text, value: text, effect: text })),
+  }),
+  status: z.object({
+    conditions,
+    addresses: listOf(z.object({ type: text, address: text })),
+    nodeInfo: z.object({
+      kubeletVersion: text,
+      bootID: z.string().regex(/^[0-9a-f-]{1,64}$/).catch(""),
+    }),
+  }),
+});
+
+const podObject = z.object({
+  metadata,
+  spec: z.object({ nodeName: text }),
+  status: z.object({
+    conditions,
+    containerStatuses: listOf(z.object({ restartCount: z.number().catch(0) })),
+  }),
+});
+
+/** Parses the pods that an API server lists. @returns none if the list is incomplete or damaged */
+export function parsePods(list: string): SystemPod[] {
+  return parseList(podObject, list).map(({ metadata: { name, labels }, spec, status }) => ({
+    name,
+    nodeName: spec.nodeName,
+    component: labels["component"] ?? "",
+    app: labels["k8s-app"] ?? "",
+    isReady: findReady(status.conditions).status === "True",
+    reason: findReady(status.conditions).reason ?? "",
+    restarts: status.containerStatuses[0]?.restartCount ?? 0,
+  }));
 }
 
 /** Finds the names of webhooks that do not answer in the messages with which an API server refuses pods. */
@@ -101,64 +133,49 @@ export function parseFailedWebhooks(messages: string): string[] {
   return [...new Set(failures.map(([, name = ""]) => name))];
 }
 
-/** Parses the nodes that an API server lists, as `lib/sessions/state.sh` writes them. */
-export function parseNodes(text: string): KubernetesNode[] {
-  return parseRows(text).map((fields) => {
-    const [name = "", created = "", unschedulable, ready, info, addresses, taints] = fields;
-    const createdAt = new Date(created);
-    const { status = "", reason = "", message = "" } = parseField(condition, ready) ?? {};
-    const { kubeletVersion, bootID } = parseField(nodeInfo, info) ?? {};
-    const notes = parseField(nodeNotes, fields[7]) ?? {};
-    const internal = (parseField(addressList, addresses) ?? [])
+/** Parses the nodes that an API server lists. @returns none if the list is incomplete or damaged */
+export function parseNodes(list: string): KubernetesNode[] {
+  return parseList(nodeObject, list).map(({ metadata, spec, status }) => {
+    const { name, creationTimestamp, labels, annotations } = metadata;
+    const createdAt = new Date(creationTimestamp);
+    const { status: ready = "", reason = "", message = "" } = findReady(status.conditions);
+    const internal = status.addresses
       .filter(({ type, address }) => type === "InternalIP" && ipAddress.test(address))
       .map(({ address }) => address);
     return {
       name,
       createdAt: Number.isNaN(createdAt.getTime()) ? undefined : createdAt,
-      ready: status === "True" || status === "False" ? status : "Unknown",
-      version: kubeletVersion?.replace(/^v/, "") ?? "",
-      isCordoned: unschedulable === "true",
+      ready: ready === "True" || ready === "False" ? ready : "Unknown",
+      version: status.nodeInfo.kubeletVersion.replace(/^v/, ""),
+      isCordoned: spec.unschedulable,
       address: internal[0] ?? "",
       addresses: internal,
       reason: nodeProblems.exec(message)?.[0] ?? reason,
-      isBeingUpgraded: notes["hakube/upgrade"] !== undefined,
-      bootId: bootID ?? "",
-      rebootMark: parseRebootMark(fields[8]),
-      knownMasters: notes["hakube/masters"]?.split(",") ?? [],
-      taints: (parseField(taintList, taints) ?? []).map(formatTaint),
+      isBeingUpgraded: annotations["hakube/upgrade"] !== undefined,
+      bootId: status.nodeInfo.bootID,
+      rebootMark: parseRebootMark(labels["node-restriction.kubernetes.io/hakube-reboot"]),
+      knownMasters: annotations["hakube/masters"]?.split(",") ?? [],
+      taints: spec.taints.map(formatTaint),
     };
   });
 }
 
-function parseRebootMark(text = ""): RebootMark | undefined {
-  const [, boot, hash, start] = /^([0-9a-f-]{1,36})\.([0-9a-f]{12})\.(\d{1,12})$/.exec(text) ?? [];
+function parseRebootMark(label = ""): RebootMark | undefined {
+  const [, boot, hash, start] = /^([0-9a-f-]{1,36})\.([0-9a-f]{12})\.(\d{1,12})$/.exec(label) ?? [];
   if (boot === undefined || hash === undefined) return undefined;
   return { boot, hash, start: Number(start) };
 }
 
-/** Names of nodes and pods. An attacker on a master could send others, which look like a message of hakube. */
-const objectName = /^[a-z0-9.-]{1,253}$/;
-
-function parseRows(text: string): string[][] {
-  return text.split("\n").map((line) => line.split("\t"))
-    .filter(([name = ""]) => objectName.test(name));
-}
-
-/** Parses a field with JSON. @returns undefined when it is missing or not valid */
-function parseField<Value>(schema: z.ZodType<Value>, text = ""): Value | undefined {
-  return schema.safeParse(parseJson(text)).data;
-}
-
-function systemPod(fields: readonly string[]): SystemPod {
-  const [name = "", nodeName = "", component = "", app = "", restarts, ready] = fields;
-  const { status = "", reason = "" } = parseField(condition, ready) ?? {};
-  return {
-    name,
-    nodeName,
-    component,
-    app,
-    isReady: status === "True",
-    reason,
-    restarts: Number(restarts) || 0,
-  };
+function parseList<Item extends { readonly metadata: { readonly name: string } }>(
+  schema: z.ZodType<Item>,
+  list: string,
+): Item[] {
+  const items: Item[] = [];
+  for (const json of splitApiList(list) ?? []) {
+    const item = schema.safeParse(parseJson(json)).data;
+    // Without this object, the list would say that it does not exist.
+    if (item === undefined) return [];
+    if (objectName.test(item.metadata.name)) items.push(item);
+  }
+  return items;
 }

@@ -70,7 +70,7 @@ export const etcd: ClusterFactReader<readonly EtcdMember[]> = {
   choose: (lists) => mostCurrentMemberList(lists.map(([node, members]) => ({ node, members }))),
 };
 
-/** kubectl prints nothing if it fails. A cluster whose API answers always has nodes, and pods in `kube-system`. */
+/** A list that cannot be read has no items. A cluster whose API answers always has nodes, and pods in `kube-system`. */
 function listed<Item>(items: readonly Item[]): Fact<readonly Item[]> {
   return items.length === 0 ? unreadable : parsed(items);
 }

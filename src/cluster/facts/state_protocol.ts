@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { z } from "zod";
+import { gunzipText } from "../../formats/gunzip_text.ts";
 import type { SshConnection } from "../../ports.ts";
 import type { RemoteScript } from "../../runs/remote_script.ts";
 import { type AnswerTypes, RequestSession } from "../../runs/request_session.ts";
@@ -9,12 +10,19 @@ import { type AnswerTypes, RequestSession } from "../../runs/request_session.ts"
  * base64-encoded, and parsed by the module that knows the program.
  */
 
-/** In bytes. This is enough for a cluster of thousands of nodes, which need about 2 KiB each. */
+/** In bytes. This is enough for a cluster of thousands of nodes, whose lists are compressed. */
 const maxAnswerLength = 16 * 2 ** 20;
 
 /** Output of a program; empty when it failed. */
 export const output = z.base64()
   .transform((text) => Buffer.from(text, "base64").toString("utf8"));
+
+/** In bytes. A node and its pods in `kube-system` need about 20 KiB. */
+const maxListLength = 128 * 2 ** 20;
+
+/** A list of the Kubernetes API in JSON; empty or incomplete when the request failed. */
+const apiList = z.base64()
+  .transform((text) => gunzipText(Buffer.from(text, "base64"), maxListLength) ?? "");
 
 const etcd = z.object({
   /** `etcdctl member list`, JSON. */
@@ -37,7 +45,7 @@ const master = z.object({
   versions: output,
   /** `FILE`, a tab, and its first certificate in base64, one per line. */
   certificates: output,
-  /** State of the timer that `hakube drill` sets. */
+  /** State of the timer that `hakube drill` sets; empty if there is none. */
   restore: output,
   /** `HOST:PORT STATUS` of `/readyz`, one per line, including the load balancer. */
   apiServers: output,
@@ -52,10 +60,9 @@ const master = z.object({
 });
 
 const cluster = z.object({
-  /** One node per line, fields separated by tabs, see {@link file://./cluster_state.ts}. */
-  nodes: output,
-  /** One pod of `kube-system` per line, in the same format. */
-  pods: output,
+  nodes: apiList,
+  /** Those of `kube-system`. */
+  pods: apiList,
   /** The API server's messages if it refuses new pods. */
   podRefusals: output,
 });
@@ -123,7 +130,7 @@ export const stateAnswers = {
     /** Version in the API server's manifest on this node; empty on workers. */
     apiServer: output,
     /** Like `nodes` of `status`; empty on workers, and when the API server does not answer. */
-    nodes: output,
+    nodes: apiList,
     /** `sha256sum` of etcd's configuration files. */
     etcdFiles: output,
     /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */

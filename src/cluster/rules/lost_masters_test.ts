@@ -45,7 +45,7 @@ function without(...gone: readonly number[]) {
       },
       cluster: hasLostQuorum ? { nodes: "", pods: "", podRefusals: "" } : {
         ...answer.cluster,
-        nodes: answer.cluster.nodes.replaceAll(/^(m2\t.*)True/gm, "$1Unknown"),
+        nodes: answer.cluster.nodes.replaceAll(/("name":"m2".*)True/g, "$1Unknown"),
       },
     };
   };

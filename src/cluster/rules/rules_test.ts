@@ -9,6 +9,7 @@ import { parsed } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 import type { Background, Work } from "./rule.ts";
 import { assertNotBlocked, findAll, findObstacles } from "./rules.ts";
+import { lineOf } from "../../../tests/fakes/api_lists.ts";
 
 /** `tests/cli/damaged_states_test.ts` tries whole commands. These tests are about work on only some of the nodes. */
 
@@ -33,9 +34,9 @@ const memberDown = (
 ): Replacement => [`${last}:2379","health":true`, `${last}:2379","health":false`];
 const notReady = (
   name: string,
-): Replacement => [new RegExp(`(?<=^${name}\t.*)"True"`, "m"), '"False"'];
+): Replacement => [new RegExp(`(?<=${lineOf(name)}.*)"True"`, "m"), '"False"'];
 const drained = (name: string): Replacement => [
-  new RegExp(`(?<=^${name}\t.*)"hakube/masters"`, "m"),
+  new RegExp(`(?<=${lineOf(name)}.*)"hakube/masters"`, "m"),
   '"hakube/upgrade":"","hakube/masters"',
 ];
 const expired = (path: string): Replacement => [
@@ -65,7 +66,12 @@ const restarts: readonly (readonly [string, Replacement[], Omit<Work, "kind">, s
   }, ""],
   ["a worker", [notReady("w1")], { nodes: all }, "node-not-ready w1"],
   ["a worker that does not restart", [notReady("w1")], { nodes: ["m0", "w0"] }, ""],
-  ["a worker that is not in the cluster", [[/^w1\t.*\n/m, ""]], { nodes: all }, "node-missing w1"],
+  [
+    "a worker that is not in the cluster",
+    [[/.*"name":"w1".*/, ""]],
+    { nodes: all },
+    "node-missing w1",
+  ],
   ["another etcd member", [memberDown(12)], { nodes: ["m0"] }, "no-tolerance"],
   ["the etcd member that restarts", [memberDown(12)], { nodes: ["m2", "w0"] }, ""],
   ["two etcd members", [memberDown(11), memberDown(12)], { nodes: all }, "etcd-slow"],

@@ -11,6 +11,7 @@ import {
   type KubeadmCluster,
   runningSettings,
 } from "./adopted_definition.ts";
+import { apiList } from "../../../tests/fakes/api_lists.ts";
 
 /** A part of what kubeadm 1.37 stores. */
 const clusterConfiguration = `
@@ -70,11 +71,11 @@ function kubeadmCluster(
       apiServer: "1.36.8\n",
       etcdFiles: "",
       upgrading: "",
-      nodes: [
+      nodes: apiList([
         nodeLine("a", "10.0.0.10", [masterTaint]),
         nodeLine("b", "10.0.0.11"),
         nodeLine("c", "10.0.0.20"),
-      ].join("\n"),
+      ]),
     },
     adoption: kubeadmMachine({
       etcdVersion: '{"etcdserver":"3.6.1","etcdcluster":"3.6.0"}',

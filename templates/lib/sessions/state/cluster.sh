@@ -18,17 +18,13 @@ own_api_server() {
   sed -n '/^ *- --advertise-address=/ { s///; s/.*:.*/[&]/; s|.*|https://&:6443|p }' /etc/kubernetes/manifests/kube-apiserver.yaml
 }
 
-# Prints one line per node, with fields separated by tabs. Whole documents would be a megabyte for a hundred
-# nodes. The API server checks names and labels. Everything else comes from the node itself, so it is JSON,
-# where a line feed cannot start the line of another node.
-nodes() {
-  kubectl_admin get nodes --output='jsonpath={range .items[*]}{.metadata.name}{"\t"}{.metadata.creationTimestamp}{"\t"}{.spec.unschedulable}{"\t"}{.status.conditions[?(@.type=="Ready")]}{"\t"}{.status.nodeInfo}{"\t"}{.status.addresses}{"\t"}{.spec.taints}{"\t"}{.metadata.annotations}{"\t"}{.metadata.labels.node-restriction\.kubernetes\.io/hakube-reboot}{"\n"}{end}'
+# Prints a list of objects in JSON. The API server compresses a long one, and hakube unpacks it. A long list may take
+# its time, but not a server that sends nothing for eight seconds.
+api_list() { # PATH
+  curl_admin --fail --connect-timeout 8 --speed-time 8 --max-time 40 --header 'Accept-Encoding: gzip' "$(own_api_server)/api/v1/$1"
 }
 
-# The same for the pods in a namespace.
-pods() { # NAMESPACE
-  kubectl_admin --namespace="$1" get pods --output='jsonpath={range .items[*]}{.metadata.name}{"\t"}{.spec.nodeName}{"\t"}{.metadata.labels.component}{"\t"}{.metadata.labels.k8s-app}{"\t"}{.status.containerStatuses[0].restartCount}{"\t"}{.status.conditions[?(@.type=="Ready")]}{"\n"}{end}'
-}
+nodes() { api_list nodes; }
 
 # Prints why the API server would refuse new pods, in a namespace of the cluster and in one of its users. With
 # dryRun it creates none. A webhook has 10 seconds to answer by default.
@@ -44,7 +40,7 @@ pod_refusals() {
 }
 
 cluster() {
-  answer nodes nodes -- pods pods kube-system -- podRefusals pod_refusals
+  answer nodes nodes -- pods api_list namespaces/kube-system/pods -- podRefusals pod_refusals
 }
 
 # Asks for the table that kubectl would print, which is much smaller than the pods.

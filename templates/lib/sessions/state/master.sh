@@ -39,8 +39,10 @@ etcd_counters() { # PROCESS
 
 program_versions() { containerd --version | awk '{ sub("^v", "", $3); print "containerd", $3 }'; }
 
-# The recovery timer of an unfinished `hakube drill`.
-pending_restore() { systemctl show --property=ActiveState --value hakube-restore.timer; }
+# The recovery timer of an unfinished `hakube drill`. Without its file, systemd would search for it in vain.
+pending_restore() {
+  if [ -e /run/systemd/transient/hakube-restore.timer ]; then systemctl show --property=ActiveState --value hakube-restore.timer; fi
+}
 
 # Prints each user for whom an earlier hakube made a kubeconfig, a tab, and its expiry date if the cluster accepts it.
 # The user owns the file, and could replace it with a pipe that never ends.
@@ -94,7 +96,7 @@ own_virtual_address() { ip -oneline -4 address show to "$1/32"; } # HOST
 
 # Prints the newest snapshot in S3, as this master knows it, and the error if its last backup failed.
 snapshot_state() {
-  if ! systemctl is-enabled --quiet hakube-snapshot.timer; then return; fi
+  if [ ! -e /etc/systemd/system/hakube-snapshot.timer ] || ! systemctl is-enabled --quiet hakube-snapshot.timer; then return; fi
   echo "newest $(cat /var/lib/hakube/backup/newest)"
   if systemctl is-failed --quiet hakube-snapshot; then
     echo "error $(journalctl _SYSTEMD_UNIT=hakube-snapshot.service --lines=1 --output=cat)"
