@@ -16,7 +16,6 @@ const reports: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "a compromised worker": {
     apiServer: "1.99.0",
     nodes: apiList([nodeJson("w9")]),
-    upgrading: "1.99.0",
   },
 };
 

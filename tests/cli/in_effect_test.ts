@@ -259,7 +259,7 @@ Deno.test("apply changes no setting while etcd has no quorum", async () => {
     master: { ...master, apiServers: "" },
     cluster: { nodes: "", pods: "", podRefusals: "" },
   };
-  const versions = { apiServer: "1.36.0", nodes: "", etcdFiles: "", upgrading: "" };
+  const versions = { apiServer: "1.36.0", nodes: "", etcdFiles: "" };
   Object.assign(cluster.answers, { status, master: status.master, etcd: status.etcd, versions });
   const { code, stderr } = await cluster.hakube("apply");
   assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []], stderr);

@@ -539,7 +539,7 @@ export function damage(
     etcd: status.etcd,
     ...Object.fromEntries(ofRules),
     ready: { apiServers: master.apiServers },
-    versions: { apiServer, nodes, etcdFiles: "", upgrading: "" },
+    versions: { apiServer, nodes, etcdFiles: "" },
   };
   cluster.damages.clear();
   for (const one of damages) cluster.damages.add(one);

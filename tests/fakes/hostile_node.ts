@@ -138,7 +138,7 @@ class HostileNode implements SshConnection {
   #state(): Program {
     const { plan, pem, words, replaces, versions } = this.#attack;
     const { etcd, master, cluster } = healthyAnswer(plan, this.#nodeName);
-    const known = { apiServer: "1.37.2", nodes: cluster.nodes, etcdFiles: "", upgrading: "" };
+    const known = { apiServer: "1.37.2", nodes: cluster.nodes, etcdFiles: "" };
     const inEffect = inEffectAnswer(this.#nodeName, {
       installed: plan,
       script: "",

@@ -607,7 +607,7 @@ export class SimulatedCluster {
         nodes: plan.nodes.filter(({ node }) => this.nodes.has(node.nodeName)),
       }),
       ready: { apiServers: master.apiServers },
-      versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles, upgrading: "" },
+      versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles },
       settings: {
         manifests: "compared",
         controlPlane: "",

@@ -9,7 +9,7 @@ const list = apiList([nodeJson("m0"), nodeJson("w0", { annotations: { text: '\\"
 
 /** The nodes that hakube finds if a master sends these bytes. */
 function namesIn(bytes: Buffer): string[] {
-  const answer = { apiServer: "", nodes: bytes.toString("base64"), etcdFiles: "", upgrading: "" };
+  const answer = { apiServer: "", nodes: bytes.toString("base64"), etcdFiles: "" };
   return parseNodes(stateAnswers.versions.parse(answer).nodes).map(({ name }) => name);
 }
 

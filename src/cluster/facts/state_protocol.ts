@@ -121,7 +121,7 @@ export const stateAnswers = {
   stored: z.object({
     /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */
     objects: output,
-    /** As in `versions`. */
+    /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
     upgrading: output,
   }),
   /** A list in JSON: the workloads and ConfigMaps in the namespace of the pod network. */
@@ -133,8 +133,6 @@ export const stateAnswers = {
     nodes: apiList,
     /** `sha256sum` of etcd's configuration files. */
     etcdFiles: output,
-    /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
-    upgrading: output,
   }),
   certificates: z.object({
     files: z.array(z.object({

@@ -14,7 +14,7 @@ function answering(greeting: object, answer: object) {
 
 Deno.test("openStateSession() reads the state of a thousand nodes", async () => {
   const nodes = "a node with all its labels\n".repeat(70_000);
-  const answer = { apiServer: "", nodes: btoa(nodes), etcdFiles: "", upgrading: "" };
+  const answer = { apiServer: "", nodes: btoa(nodes), etcdFiles: "" };
   const connection = answering({ hakube: "state", protocol: 1 }, answer);
   await using session = await openStateSession(connection, "", "m0");
   assert.equal((await session.ask("versions")).nodes, nodes);

@@ -70,7 +70,6 @@ function kubeadmCluster(
     versions: {
       apiServer: "1.36.8\n",
       etcdFiles: "",
-      upgrading: "",
       nodes: apiList([
         nodeLine("a", "10.0.0.10", [masterTaint]),
         nodeLine("b", "10.0.0.11"),

@@ -41,7 +41,7 @@ stored_settings() { # CONFIGMAP KEY
   kubectl_admin --namespace=kube-system get configmap "$1" --output="jsonpath={.data.$2}"
 }
 
-stored() { answer objects stored_objects -- upgrading unfinished_upgrade; }
+stored() { answer objects stored_objects -- upgrading own_etcd get --print-value-only /hakube/upgrading; }
 
 # Prints a list in JSON. For an object that does not exist, it has the API server's error.
 stored_objects() {
