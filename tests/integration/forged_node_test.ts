@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../src/assets/templates.ts";
-import { parseFailedWebhooks, parseNodes } from "../../src/cluster/facts/cluster_state.ts";
+import {
+  parseFailedWebhooks,
+  parseNodes,
+  parsePods,
+} from "../../src/cluster/facts/cluster_state.ts";
 import { stateAnswers } from "../../src/cluster/facts/state_protocol.ts";
 import { maxJsonLevels } from "../../src/formats/limits.ts";
 import { nodeJson } from "../fakes/api_lists.ts";
@@ -11,7 +15,8 @@ import { labProgram } from "./lab_program.ts";
 /**
  * Starts an API server, where a worker reports a kubelet version that contains other nodes, and makes its own object
  * large and deeply nested. Prints the answer to `versions` of `lib/sessions/state.sh`, without its last line, which waits
- * for requests. Then it adds a webhook without a service, and writes the API server's refusals of new pods to a file.
+ * for requests. It writes the list of pods to a file. Then it adds a webhook without a service, and writes the API
+ * server's refusals of new pods to a file.
  */
 const listNodes = `set -eu
 cd "$1"
@@ -43,6 +48,10 @@ kubectl_admin patch node m0 --subresource=status --patch='{"status":{"conditions
 kubectl_admin patch node w0 --subresource=status --patch-file=forged.json >/dev/null
 kubectl_admin patch node w0 --type=merge --patch-file=bloated.json >/dev/null
 kubectl_admin get --raw=/api/v1/nodes/w0 >w0.json
+kubectl_admin --namespace=kube-system run dns --image=none --labels=k8s-app=kube-dns,component=dns \
+  --overrides='{"spec":{"nodeName":"w0"}}' >/dev/null
+kubectl_admin --namespace=kube-system patch pod dns --subresource=status --patch-file=pod.json >/dev/null
+answer pods api_list namespaces/kube-system/pods -- refused api_list unknown >pods.json
 versions
 (pod_refusals) >before
 kubectl_admin create --filename=webhook.json >/dev/null
@@ -64,6 +73,14 @@ const webhook = {
     clientConfig: { service: { namespace: "policy", name: "webhook" } },
     rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
   }],
+};
+
+const podStatus = {
+  conditions: [
+    { type: "Initialized", status: "True" },
+    { type: "Ready", status: "False", reason: "ContainersNotReady" },
+  ],
+  containerStatuses: [{ name: "dns", image: "none", imageID: "", ready: false, restartCount: 7 }],
 };
 
 const nested = `${'{"f:a":'.repeat(2 * maxJsonLevels)}{}${"}".repeat(2 * maxJsonLevels)}`;
@@ -93,6 +110,7 @@ Deno.test("a worker cannot forge or hide the state of another node, and a webhoo
     const status = { conditions: [ready], nodeInfo: { ...info, kubeletVersion } };
     await Deno.writeTextFile(`${directory}/forged.json`, JSON.stringify({ status }));
     await Deno.writeTextFile(`${directory}/bloated.json`, JSON.stringify({ metadata: bloated }));
+    await Deno.writeTextFile(`${directory}/pod.json`, JSON.stringify({ status: podStatus }));
     await Deno.writeTextFile(`${directory}/webhook.json`, JSON.stringify(webhook));
     await Deno.writeTextFile(`${directory}/state.sh`, await readStateScript(denoFiles));
     const programs = [
@@ -117,6 +135,17 @@ Deno.test("a worker cannot forge or hide the state of another node, and a webhoo
       "True",
     ]]);
     assert.equal(nodes[1]?.version, kubeletVersion.slice(1));
+    const { pods, refused } = JSON.parse(await Deno.readTextFile(`${directory}/pods.json`));
+    assert.deepEqual(parsePods(atob(pods)), [{
+      name: "dns",
+      nodeName: "w0",
+      component: "dns",
+      app: "kube-dns",
+      isReady: false,
+      reason: "ContainersNotReady",
+      restarts: 7,
+    }]);
+    assert.equal(refused, "");
     assert.equal(await Deno.readTextFile(`${directory}/before`), "");
     const refusals = await Deno.readTextFile(`${directory}/after`);
     assert.deepEqual(parseFailedWebhooks(refusals), ["check.policy.example"], refusals);
