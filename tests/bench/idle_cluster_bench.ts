@@ -49,7 +49,7 @@ function goal(command: IdleCommand, one: Contestant, other: Contestant): Goal {
   return {
     what: `\`${command}\`, relative to ${comparedCommit}`,
     unit: "x",
-    atMost: 1,
+    atMost: 0.6,
     measured: (samples) => ratio(samples, nameOf([command, one]), nameOf([command, other])),
   };
 }
