@@ -264,7 +264,10 @@ export const operationErrors: readonly Provocation[] = [
     "reboot while two API servers are down",
     () => attempt("restart", /(?<=1[12]:6443 )200/g, "000"),
   ),
-  byCall("apply while no API server lists the nodes", () => attempt("compare", /^\w\d\t.*/gm, "")),
+  byCall(
+    "apply while no API server lists the nodes",
+    () => attempt("compare", /.*"KubeletReady".*/g, ""),
+  ),
   byCall(
     "apply after a worker has got a new address",
     () => attempt("boot-script", '"10.88.0.20"', '"10.88.0.99"'),
