@@ -3,7 +3,6 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { publishedSchemas } from "../scripts/reference/json_schema.ts";
 import { allDocuments } from "../scripts/reference/json_documents.ts";
 import { withOlderNames } from "../src/cli/output/json_names.ts";
-import { olderRelease } from "../src/cli/output/older_names.ts";
 import olderSchema from "./compatibility/surfaces/950bc4c.schema.json" with { type: "json" };
 
 /** A JSON document that hakube printed. */
@@ -47,7 +46,7 @@ export function documentsIn(stdout: string): PrintedDocument[] {
     // zod removes fields that are not described.
     const current = described.schema.parse(document) as PrintedDocument;
     deepEqual(withOlderNames(current, "current"), document);
-    assertOlderDocument(withOlderNames(current, olderRelease));
+    assertOlderDocument(withOlderNames(current, "legacy"));
     return current;
   });
 }

@@ -1,4 +1,4 @@
-import { olderNames, olderRelease } from "../../src/cli/output/older_names.ts";
+import { olderNames } from "../../src/cli/output/older_names.ts";
 import { joinEqualRows, table } from "./markdown.ts";
 import { olderSetting } from "./older_schemas.ts";
 
@@ -6,15 +6,15 @@ import { olderSetting } from "./older_schemas.ts";
 export function olderNamesSection(): string[] {
   return [
     "## Older names",
-    `The release ${olderRelease} had other names for some fields, kinds and values. They are ` +
+    "The first release of hakube had other names for some fields, kinds and values. They are " +
     "deprecated: they keep working, but use the current names in new programs.",
     "### Deprecated fields",
     "hakube always prints these fields under both names, with the same content.",
     table(["kind", "field (deprecated name)"], fieldRows()),
     "### Deprecated kinds and values",
     `A field can have only one value. If your program expects the older one, set \`${olderSetting}\`. ` +
-    "hakube then prints it. A value that is newer than " +
-    "that release becomes the one that the release printed in the same case.",
+    "hakube then prints it. If the first release did not have a value at all, hakube prints " +
+    "what that release printed in the same situation.",
     table(["field", "current value (older value)"], valueRows()),
   ];
 }

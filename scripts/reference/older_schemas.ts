@@ -1,14 +1,13 @@
 import {
   jsonNamesVariable,
   type OlderNames,
-  olderRelease,
   type Renames,
   splitPath,
 } from "../../src/cli/output/older_names.ts";
 import type { JsonSchema } from "./json_schema.ts";
 
 /** Selects the older kinds and values. */
-export const olderSetting = `${jsonNamesVariable}=${olderRelease}`;
+export const olderSetting = `${jsonNamesVariable}=legacy`;
 
 /**
  * Adds the older fields and values to the schema of a document, as deprecated.

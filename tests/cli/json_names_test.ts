@@ -32,7 +32,7 @@ function site(): (line: string, names: string) => Promise<ProgramResult> {
 Deno.test("--json prints a renamed field under both names, whatever the variable says", async () => {
   const run = site();
   await run("render /site/cluster.json", "");
-  for (const names of ["", "950bc4c"]) {
+  for (const names of ["", "legacy", "950bc4c"]) {
     const report = JSON.parse((await run("render /site/cluster.json --json", names)).stdout);
     ok(report.unchanged > 0);
     deepEqual([report.kept, report.closed], [report.unchanged, report.restricted]);
@@ -45,9 +45,11 @@ Deno.test("HAKUBE_JSON_NAMES selects the older values in errors, in JSON and YAM
   for (const format of ["json", "yaml"]) {
     const line = `validate /site/invalid.json --output ${format}`;
     equal(parse((await run(line, "")).stdout).problems.at(-1).rule, "node-address");
-    const error = parse((await run(line, "950bc4c")).stdout);
-    equal(error.problems.at(-1).rule, "ipv4-address");
-    assertOlderDocument(error);
+    for (const names of ["legacy", "950bc4c"]) {
+      const error = parse((await run(line, names)).stdout);
+      equal(error.problems.at(-1).rule, "ipv4-address");
+      assertOlderDocument(error);
+    }
   }
 });
 
@@ -56,14 +58,14 @@ Deno.test("a wrong HAKUBE_JSON_NAMES stops a command with --json before it does 
   const { code, stdout } = await run("render /site/cluster.json --json", "old");
   const { error, message, hints } = JSON.parse(stdout);
   deepEqual([code, error, message], [2, "usage", 'HAKUBE_JSON_NAMES "old" is not a valid value']);
-  match(hints[0], /export HAKUBE_JSON_NAMES=950bc4c$/);
+  match(hints[0], /export HAKUBE_JSON_NAMES=legacy$/);
   equal(JSON.parse((await run("render /site/cluster.json --json", "")).stdout).unchanged, 0);
   equal((await run("validate /site/cluster.json", "old")).code, 0);
 });
 
 Deno.test("events, summaries and logs have the older kinds and values, once each", () => {
   const output = new FakeTerminal();
-  const terminal = withJsonNames(output, "950bc4c");
+  const terminal = withJsonNames(output, "legacy");
   const view = new JsonRunView(terminal, new FixedClock(), "run-1");
   const outcome = {
     node: "m0",
@@ -99,7 +101,7 @@ Deno.test("events, summaries and logs have the older kinds and values, once each
 Deno.test("withOlderNames() gives both names of a field the selected values", () => {
   const document = { kind: "Migration", remaining: [{ rule: "ca-file" }, { rule: "constructor" }] };
   const problems = [{ rule: "authority-file" }, { rule: "constructor" }];
-  deepEqual(withOlderNames(document, "950bc4c"), {
+  deepEqual(withOlderNames(document, "legacy"), {
     ...document,
     remaining: problems,
     left: problems,

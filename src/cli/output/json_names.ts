@@ -14,15 +14,16 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns the names that the user selected. A wrong value selects the current ones, so that its error can be printed. */
 export function selectedJsonNames(environment: Environment): JsonNames {
-  return environment(jsonNamesVariable) === olderRelease ? olderRelease : "current";
+  const value = environment(jsonNamesVariable);
+  return value === "legacy" || value === olderRelease ? "legacy" : "current";
 }
 
 /** Checks the variable that selects the names. @throws UsageError for a wrong value */
 export function assertJsonNames(environment: Environment): void {
   const value = environment(jsonNamesVariable);
-  if (!value || value === olderRelease) return;
+  if (!value || selectedJsonNames(environment) === "legacy") return;
   throw new UsageError(`${jsonNamesVariable} ${quote(value)} is not a valid value`, [
-    `for the kinds and values of that release: export ${jsonNamesVariable}=${olderRelease}`,
+    `for the kinds and values of hakube's first release: export ${jsonNamesVariable}=legacy`,
     `for the current ones: unset ${jsonNamesVariable}`,
   ]);
 }
@@ -32,7 +33,7 @@ export function withOlderNames(document: Fields, names: JsonNames): Fields {
   const { kind, fields = {}, values = {} } = olderNames[String(document["kind"])] ?? {};
   let result = document;
   // Values come first, so that both names of a field have the same content.
-  if (names === olderRelease) {
+  if (names === "legacy") {
     if (kind !== undefined) result = { ...result, kind };
     for (const [path, renames] of Object.entries(values)) {
       result = changeField(result, path, (value, name) => {

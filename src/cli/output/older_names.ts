@@ -1,11 +1,11 @@
-/** The variable that selects the kinds and values of {@link olderRelease}. */
+/** With the value `legacy`, this variable selects the kinds and values of the first release. */
 export const jsonNamesVariable = "HAKUBE_JSON_NAMES";
 
-/** The release that had the names in {@link olderNames}. */
+/** The commit of the first release, which had the names in {@link olderNames}. As a value, it means `legacy`. */
 export const olderRelease = "950bc4c";
 
 /** Whose kinds and values a document has. Fields always have both names. */
-export type JsonNames = "current" | typeof olderRelease;
+export type JsonNames = "current" | "legacy";
 
 /** The older name for each current one. */
 export type Renames = Readonly<Record<string, string>>;

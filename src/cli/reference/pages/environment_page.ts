@@ -1,12 +1,12 @@
 import { configurableOptions, variableFor } from "../../options.ts";
-import { jsonNamesVariable, olderRelease } from "../../output/older_names.ts";
+import { jsonNamesVariable } from "../../output/older_names.ts";
 import type { ReferencePage } from "../reference_page.ts";
 
 const otherVariables = [
   [
     `\`${jsonNamesVariable}\``,
-    `With \`${olderRelease}\`, JSON output has the ` +
-    "[older kinds and values](json.md#older-names) of that release.",
+    "With `legacy`, JSON output has the " +
+    "[older kinds and values](json.md#older-names) of hakube's first release.",
   ],
   ["`NO_COLOR`", "If it is set, hakube prints no colors."],
   ["`CI`", "If it is set, long-running commands print plain lines instead of a live view."],
