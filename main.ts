@@ -32,6 +32,8 @@ const context: CliContext = {
 
 /** Runs hakube and exits. The npm package calls it too (scripts/package/start.js). */
 export async function main(): Promise<never> {
+  // With these variables, the library `yaml` prints all that it parses, such as the keys in a kubeconfig.
+  for (const name of ["LOG_TOKENS", "LOG_STREAM"]) Deno.env.delete(name);
   Deno.exit(await runProgram(Deno.args, context));
 }
 
