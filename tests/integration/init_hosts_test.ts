@@ -76,6 +76,7 @@ sshTest(
         ["(host or host:port): (10.40.0.1)", ""],
         ["Pod network:", ""],
         ["Address range for pods", ""],
+        ["Address range for services", ""],
         ["Kubernetes version:", ""],
         ["Add-ons (", ""],
         ["Write cluster.yaml?", ""],

@@ -80,6 +80,8 @@ const dialogue: readonly (readonly [question: string, keys: string])[] = [
   ["Should the masters run applications too?", "\r"],
   ["Address of the Kubernetes API (host or host:port): (10.88.0.1)", "\r"],
   ["Pod network:", "\r"],
+  ["Address range for pods", "\r"],
+  ["Address range for services", "\r"],
   ["Kubernetes version:", "\r"],
   ["Add-ons (", "\r"],
   ["SSH user on the nodes (root, or a user with sudo): (ann)", "\r"],

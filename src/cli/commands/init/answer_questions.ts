@@ -1,5 +1,5 @@
 import { HakubeError, UsageError } from "../../../errors.ts";
-import type { Prompter } from "../../../ports.ts";
+import type { Choice, Prompter } from "../../../ports.ts";
 import type { Draft } from "../../../importers/draft.ts";
 import { hostsWithoutAddress } from "../../../importers/node_names.ts";
 import type { DraftChecker } from "./draft_checker.ts";
@@ -12,6 +12,7 @@ export interface AnswerOptions {
   readonly prompter: Prompter | undefined;
   readonly clusterName: Known["clusterName"];
   readonly hosts: Known["hosts"];
+  readonly today: Known["today"];
   readonly checker: DraftChecker;
   /** Finds the addresses of hosts. undefined: a host without a known address is an error. */
   readonly lookUp?:
@@ -27,10 +28,16 @@ export interface AnswerOptions {
 export async function answerQuestions(
   questions: readonly Question[],
   draft: Draft,
-  { answers, prompter, clusterName, hosts: configured, checker, lookUp }: AnswerOptions,
+  { answers, prompter, clusterName, hosts: configured, today, checker, lookUp }: AnswerOptions,
 ): Promise<Draft> {
   const hosts = [...configured];
-  const known: Known = { clusterName, hosts, answers, isInteractive: prompter !== undefined };
+  const known: Known = {
+    clusterName,
+    hosts,
+    today,
+    answers,
+    isInteractive: prompter !== undefined,
+  };
   const missing: InitOption[] = [];
   let current = draft;
   for (const question of questions) {
@@ -43,9 +50,12 @@ export async function answerQuestions(
     // A login asks its own questions, so an answer with new hosts is checked after the prompt.
     const check: Apply = async (answer) =>
       newHosts(answer).length > 0 ? { draft: current } : await apply(answer);
-    const initial = question.choices?.[0]?.value ?? question.initial?.(current, known);
+    const choices = question.choices?.(known);
+    const initial = choices?.[0]?.value ?? question.initial?.(current, known);
     const answer = givenAnswer ??
-      (prompter === undefined ? initial : await ask(question, initial, prompter, check));
+      (prompter === undefined
+        ? initial
+        : await ask(question.text, choices, initial, prompter, check));
     if (answer === undefined) {
       missing.push(option);
       continue;
@@ -86,7 +96,8 @@ function createApply(question: Question, draft: Draft, known: Known, checker: Dr
 }
 
 async function ask(
-  { text, choices }: Question,
+  text: string,
+  choices: readonly Choice<string>[] | undefined,
   initial: string | undefined,
   prompter: Prompter,
   apply: Apply,

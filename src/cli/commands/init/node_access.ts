@@ -108,13 +108,15 @@ export async function readAddresses(
   );
 }
 
+type SudoProblem = "sudo is not installed" | "sudo needs a password";
+
 /** The result of a test login. */
 export interface LoginTest {
   readonly nodeName: string;
   /** undefined when the login failed. */
   readonly user?: string;
   /** Why the user cannot become root without a question; undefined if that works. */
-  readonly sudoProblem?: string | undefined;
+  readonly sudoProblem?: SudoProblem | undefined;
   /** The machine's hostname without its domain, if it could be the name of a node. */
   readonly hostname?: string | undefined;
   /** undefined if it is unknown. */
@@ -160,7 +162,7 @@ function packageManagerIn(output: string): PackageManager | undefined {
 }
 
 /** @param code exit code of `sudo -n true` */
-function sudoProblem(code: number | undefined): string | undefined {
+function sudoProblem(code: number | undefined): SudoProblem | undefined {
   if (code === 0) return undefined;
   // A shell exits with 127 if there is no such program. Minimal installations of Debian have no sudo.
   return code === 127 ? "sudo is not installed" : "sudo needs a password";
@@ -210,10 +212,18 @@ export function printLoginTests(tests: readonly LoginTest[], terminal: Terminal)
     const { nodeName, user = "", sudoProblem } of tests.filter((test) => !failed.includes(test))
   ) {
     const root = sudoProblem === undefined ? "" : `; ${sudoProblem}`;
-    const ok = styled(terminal, "green", "ok");
+    const label = sudoProblem === "sudo is not installed"
+      ? styled(terminal, "yellow", "warning")
+      : styled(terminal, "green", "ok");
     terminal.err(
-      safe`  ${nodeName.padEnd(width)}  ${ok}  logged in as ${user}${root}\n`,
+      safe`  ${nodeName.padEnd(width)}  ${label}  logged in as ${user}${root}\n`,
     );
+  }
+  if (tests.some(({ sudoProblem }) => sudoProblem === "sudo is not installed")) {
+    terminal.err(
+      safe`    hint: hakube needs root; install sudo there, and allow this user to run it\n`,
+    );
+    terminal.err(safe`    hint: or log in as root: set sshLoginUser to root in the definition\n`);
   }
   for (const { nodeName, error } of failed) {
     const label = styled(terminal, "red", "failed");

@@ -6,7 +6,8 @@ import { FixedClock } from "../../../../tests/fakes/fixed_clock.ts";
 import { MemoryFiles } from "../../../../tests/fakes/memory_files.ts";
 import { lockAssets } from "../../../assets/assets_lock.ts";
 import { OverlayFiles } from "../../../assets/overlay_files.ts";
-import { saveAcceptedKeys, testLogins } from "./node_access.ts";
+import { FakeTerminal } from "../../../../tests/fakes/fake_terminal.ts";
+import { printLoginTests, saveAcceptedKeys, testLogins } from "./node_access.ts";
 
 const clock = new FixedClock();
 const path = "assets/known_hosts";
@@ -79,4 +80,14 @@ Deno.test("testLogins() tells a missing sudo from one that asks for a password",
     "sudo needs a password",
     "sudo is not installed",
   ]);
+});
+
+Deno.test("printLoginTests() does not call a node without sudo ok, and says what to do", () => {
+  const terminal = new FakeTerminal();
+  printLoginTests([
+    { nodeName: "m0", user: "ann", sudoProblem: "sudo needs a password" },
+    { nodeName: "m1", user: "ann", sudoProblem: "sudo is not installed" },
+  ], terminal);
+  assert.match(terminal.stderr, /^ {2}m0 {2}ok {2}logged in as ann; sudo needs a password$/m);
+  assert.match(terminal.stderr, /^ {2}m1 {2}warning {2}.*not installed\n {4}hint: .*install sudo/m);
 });

@@ -14,6 +14,8 @@ export interface Known {
   /** A suggestion for the name of the cluster, if there is one. */
   readonly clusterName: string | undefined;
   readonly hosts: readonly SshConfigHost[];
+  /** The date in the form `2026-01-31`. */
+  readonly today: string;
   /** Whether a person answers the questions. */
   readonly isInteractive: boolean;
   /** The answers so far, including those from the command line. */
@@ -28,7 +30,7 @@ export interface Question {
   /** The default answer. An empty string is an answer too. */
   readonly initial?: (draft: Draft, known: Known) => string | undefined;
   /** The possible answers, if they are limited. The first is the default. */
-  readonly choices?: readonly Choice<string>[];
+  readonly choices?: (known: Pick<Known, "today">) => readonly Choice<string>[];
   /** Whether the question is needed at all. */
   readonly isAsked: (draft: Draft, known: Known) => boolean;
   /** Whether the answer is a list of nodes, which can have host names. */
@@ -61,10 +63,17 @@ export const initOptions = [
 
 export type InitOption = typeof initOptions[number];
 
-/** The first one is the default. */
-const versions = [
-  ...new Set([defaultKubernetes, ...releases.map(({ newestPatch }) => newestPatch).toReversed()]),
-];
+/** The default comes first, and then the others from new to old. */
+function versionChoices({ today }: Pick<Known, "today">): Choice<string>[] {
+  const choices = releases.toReversed().map(({ newestPatch, endOfLife }) => ({
+    value: newestPatch,
+    name: today <= endOfLife
+      ? newestPatch
+      : `${newestPatch}: end of life, no security fixes since ${endOfLife}`,
+  }));
+  const isDefault = ({ value }: Choice<string>): number => Number(value === defaultKubernetes);
+  return choices.toSorted((one, other) => isDefault(other) - isDefault(one));
+}
 
 /** The first one is the default. Weave is missing because new clusters should not start with a discontinued network. */
 const networks: Readonly<Record<string, string>> = {
@@ -89,7 +98,7 @@ export const questions: readonly Question[] = [
   {
     option: "schedulable",
     text: "Should the masters run applications too?",
-    choices: [
+    choices: () => [
       { value: "yes", name: "yes: there are no workers" },
       { value: "no", name: "no: I will add workers later" },
     ],
@@ -104,7 +113,7 @@ export const questions: readonly Question[] = [
   {
     option: "loadBalancer",
     text: "How will the nodes reach the Kubernetes API?",
-    choices: [
+    choices: () => [
       { value: "local", name: "through a small load balancer on each node, which hakube installs" },
       { value: "external", name: "through an existing load balancer" },
       { value: "keepalived", name: "through a virtual IP on the masters (keepalived)" },
@@ -133,7 +142,7 @@ export const questions: readonly Question[] = [
   {
     option: "network",
     text: "Pod network:",
-    choices: Object.entries(networks).map(([value, name]) => ({ value, name })),
+    choices: () => Object.entries(networks).map(([value, name]) => ({ value, name })),
     isAsked: (draft) => draft.hooks?.networkProvider === undefined,
     apply: (draft, answer) =>
       answer === defaultNetworkProvider
@@ -143,17 +152,17 @@ export const questions: readonly Question[] = [
   rangeQuestion(
     "podNetwork",
     "podNetworkCIDR",
-    "Address range for pods (must not contain any node):",
+    "Address range for pods (unused in your network; cannot change later):",
   ),
   rangeQuestion(
     "serviceNetwork",
     "serviceCIDR",
-    "Address range for services (must not contain any node):",
+    "Address range for services (unused too; cannot change later):",
   ),
   {
     option: "kubernetesVersion",
     text: "Kubernetes version:",
-    choices: versions.map((version) => ({ value: version, name: version })),
+    choices: versionChoices,
     isAsked: lacks("kubernetesVersion"),
     // Also the default, because the next hakube has another one.
     apply: (draft, answer) => ({ ...draft, kubernetesVersion: answer }),
@@ -253,7 +262,10 @@ function nodeQuestions(
   ];
 }
 
-/** Asks for a range only if the default contains a node, or is too small. */
+/**
+ * A person is always asked, because only they know the rest of their network. Without one, the range is chosen only if
+ * the default contains a node, or is too small.
+ */
 function rangeQuestion(
   option: "podNetwork" | "serviceNetwork",
   key: RangeKey,
@@ -263,7 +275,8 @@ function rangeQuestion(
     option,
     text,
     initial: (draft) => findFreeRange(draft, key),
-    isAsked: (draft) => lacks(key)(draft) && findFreeRange(draft, key) !== draftRange(draft, key),
+    isAsked: (draft, { isInteractive }) =>
+      lacks(key)(draft) && (isInteractive || findFreeRange(draft, key) !== draftRange(draft, key)),
     apply: (draft, answer) => {
       // Without the key, the checks would take a free range in place of a default that does not fit.
       const fits = findFreeRange(draft, key) === draftRange(draft, key);

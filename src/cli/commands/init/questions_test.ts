@@ -1,9 +1,23 @@
 import assert from "node:assert/strict";
 import { knownNetworks } from "../../../plan/network/network_providers.ts";
-import { questions, suggestClusterName } from "./questions.ts";
+import type { Choice } from "../../../ports.ts";
+import { defaultKubernetes } from "../../../catalog/kubernetes.ts";
+import { type InitOption, questions, suggestClusterName } from "./questions.ts";
+
+function choicesOf(wanted: InitOption, today: string): readonly Choice<string>[] {
+  return questions.find(({ option }) => option === wanted)?.choices?.({ today }) ?? [];
+}
+
+Deno.test("the question about the version starts with the default, and marks the end of life", () => {
+  const nameOn = (today: string): string | undefined =>
+    choicesOf("kubernetesVersion", today).find(({ value }) => value.startsWith("1.34."))?.name;
+  assert.match(nameOn("2026-10-27") ?? "", /^1\.34\.\d+$/);
+  assert.match(nameOn("2026-10-28") ?? "", /: end of life, no security fixes since 2026-10-27$/);
+  assert.equal(choicesOf("kubernetesVersion", "2026-10-28")[0]?.value, defaultKubernetes);
+});
 
 Deno.test("init says which pod networks hakube has not been tested with", () => {
-  const { choices = [] } = questions.find(({ option }) => option === "network") ?? {};
+  const choices = choicesOf("network", "2026-01-01");
   assert.ok(choices.length > 2);
   for (const { value, name } of choices) {
     const isUntested = knownNetworks[value]?.isTested === false;

@@ -145,6 +145,7 @@ async function askQuestions(init: InitContext): Promise<FirstAnswers> {
     prompter,
     clusterName: suggestClusterName(await absolutePath(context.ports.files, checkedPath(file))),
     hosts: await sshConfigHosts(context),
+    today: context.ports.clock.now().toISOString().slice(0, 10),
     checker,
   };
   let chosenKey: Promise<LoginKeyChoice> | undefined;
@@ -278,11 +279,6 @@ async function confirmDefinition({ text, checked }: Answers, init: InitContext):
     (_, indent, comment) => `${indent}${styled(context.terminal, "dim", comment)}`,
   );
   context.terminal.err(safe`\n${safeDocument(shown)}\n`);
-  const { podNetworkCIDR: pods, serviceCIDR: services } = checked.definition;
-  context.terminal.err(
-    safe`Pods get addresses in ${pods}, and services in ${services}. You cannot change this later.\n`,
-  );
-  context.terminal.err(safe`If your network uses them, add --pod-network and --service-network.\n`);
   if (await prompter.confirm(`Write ${file}?`, true)) return;
   throw new InterruptedError("nothing was written");
 }
