@@ -53,14 +53,23 @@ export function assertSameCluster(
   if (known.size === 0 || allNodes(definition).some(({ privateIP }) => known.has(privateIP))) {
     return;
   }
+  const addresses = listNames([...known], 3);
+  const movedHint = "if it is the same cluster and all its addresses have changed, delete " +
+    `${join(directory, assetPaths.manifest)}, then run: hakube render DEFINITION`;
+  if (cluster !== undefined) {
+    throw new AssetsError(
+      `${directory} contains the assets of another cluster "${name}", with the nodes ${addresses}`,
+      [...otherDirectoryHints(directory), movedHint],
+    );
+  }
+  // A cluster may exist without a record, for example one from user data. So the old keys are only moved, by the user.
+  const move = `mv ${quoteForShell(directory)} ${quoteForShell(`${directory}-old`)}`;
   throw new AssetsError(
-    `${directory} contains the assets of another cluster "${name}", with the nodes ${
-      listNames([...known], 3)
-    }`,
+    `${directory} was rendered for other addresses than those in the definition: ${addresses}`,
     [
-      ...otherDirectoryHints(directory),
-      "if it is the same cluster and all its addresses have changed, delete " +
-      `${join(directory, assetPaths.manifest)}, then run: hakube render DEFINITION`,
+      `if you have only corrected the addresses and installed nothing yet, run: ${move} && hakube render DEFINITION`,
+      `for a second cluster, ${newDirectoryHint(directory)}`,
+      movedHint,
     ],
   );
 }
@@ -100,11 +109,14 @@ export async function assertNoForeignFiles(
   }
 }
 
+function newDirectoryHint(directory: string): string {
+  const other = quoteForShell(`${directory}-new`);
+  return `use another directory: hakube render --assets-dir ${other} DEFINITION`;
+}
+
 function otherDirectoryHints(directory: string): string[] {
   return [
-    `use another directory: hakube render --assets-dir ${
-      quoteForShell(`${directory}-new`)
-    } DEFINITION`,
+    newDirectoryHint(directory),
     "or keep each definition in its own directory, because the assets are next to it",
   ];
 }

@@ -65,7 +65,7 @@ Deno.test("two definitions in one directory never share assets", async () => {
   for (const command of [["render"], ["render", "--overwrite-secrets"], ["diff"], ["kubeconfig"]]) {
     assert.match(
       await refused(files, ...command, "two.json"),
-      /^error: assets contains the assets of another cluster "same", with the nodes 10\.0\.0\.11,.*\n {2}hint: use another directory: hakube render --assets-dir assets-new two\.json\n/,
+      /^error: assets was rendered for other addresses than those in the definition: 10\.0\.0\.11,.*\n.*\n {2}hint: for a second cluster, use another directory: hakube render --assets-dir assets-new two\.json\n/,
     );
     assert.match(
       await refused(files, ...command, "three.json"),
@@ -74,6 +74,29 @@ Deno.test("two definitions in one directory never share assets", async () => {
   }
   const { stderr } = await succeed(files, "render", "--assets-dir", "assets-new", "two.json");
   assert.match(stderr, / {2}hakube install two\.json --assets-dir assets-new\n$/);
+});
+
+Deno.test("render suggests new keys for corrected addresses only if no cluster was installed", async () => {
+  const files = new ProgramFiles();
+  await succeed(files, "init", ...masters("10.0.0"), "cluster.json");
+  await succeed(files, "render", "cluster.json");
+  await succeed(files, "init", "--force", ...masters("10.9.0"), "cluster.json");
+  assert.match(
+    await refused(files, "render", "cluster.json"),
+    /installed nothing yet, run: mv assets assets-old && hakube render cluster\.json\n/,
+  );
+  const { clusterName, clusterId } = JSON.parse(files.text("assets/manifest.json") ?? "");
+  const record = {
+    clusterName,
+    clusterId,
+    etcdClusterId: "1",
+    initialisedAt: "",
+    initialisedBy: "",
+  };
+  files.edit("assets/cluster.json", JSON.stringify(record));
+  const installed = await refused(files, "render", "cluster.json");
+  assert.match(installed, /^error: assets contains the assets of another cluster /);
+  assert.doesNotMatch(installed, /mv /);
 });
 
 Deno.test("a cluster can move to new addresses, as the hint says", async () => {
