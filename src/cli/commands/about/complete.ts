@@ -15,9 +15,12 @@ export interface Completion {
   readonly continues: boolean;
 }
 
+/** The keys of a definition whose entries have names. */
+export type ListKey = "masters" | "workers" | "addons";
+
 export interface CompletionFacts {
-  /** Names of the nodes in a definition; empty when it is unreadable. */
-  readonly nodeNames: (definition: string) => Promise<readonly string[]>;
+  /** Names of the entries below these keys of a definition; empty when it is unreadable. */
+  readonly names: (definition: string, keys: readonly ListKey[]) => Promise<readonly string[]>;
   /** All values of a kind, for example of checks or hooks. */
   readonly listed: (kind: ValueKind) => Promise<readonly string[]>;
 }
@@ -81,15 +84,28 @@ async function completeValue(
   const { typed } = parsed;
   if (target.argChoices !== undefined) return matching(named(target.argChoices), typed);
   const kind = valueKind(target);
+  const isOption = "flags" in target;
   switch (kind) {
     case "file":
     case "directory":
       return { ...nothing, paths: kind === "file" ? "files" : "directories" };
     case "node":
-      return matching(named(await otherNodes(parsed, facts)), typed);
+      return matching(named(await otherNames(["masters", "workers"], parsed, facts)), typed);
+    case "master": {
+      const masters = await otherNames(["masters"], parsed, facts);
+      return isOption ? listCompletion(masters, typed) : matching(named(masters), typed);
+    }
+    case "addon":
+      return matching(named(await otherNames(["addons"], parsed, facts)), typed);
+    case "preset": {
+      const presets = (await facts.listed(kind)).filter((one) => !parsed.positionals.includes(one));
+      return isOption ? listCompletion(presets, typed) : matching(named(presets), typed);
+    }
     case "topic":
       return matching([...commandCandidates(program), ...topicCandidates()], typed);
     case "check":
+    case "architecture":
+    case "system":
       return listCompletion(await facts.listed(kind), typed);
     case "hook":
     case "network":
@@ -107,15 +123,16 @@ function topicCandidates(): Candidate[] {
   return Object.entries(helpTopics).map(([value, description]) => ({ value, description }));
 }
 
-/** Names of the nodes that are not on the command line yet. */
-async function otherNodes(
+/** Names from the definition that are not on the command line yet. */
+async function otherNames(
+  keys: readonly ListKey[],
   { command, positionals }: ParsedWords,
-  { nodeNames }: CompletionFacts,
+  facts: CompletionFacts,
 ): Promise<string[]> {
   const index = command.registeredArguments.findIndex((each) => each.name() === "definition");
   const definition = positionals[index];
   if (definition === undefined) return [];
-  const names = await nodeNames(definition);
+  const names = await facts.names(definition, keys);
   return names.filter((name) => !positionals.includes(name));
 }
 
@@ -239,7 +256,19 @@ function takesValue(option: Option): boolean {
 }
 
 /** Kinds of values that can be completed. */
-export type ValueKind = "file" | "directory" | "node" | "topic" | "check" | "hook" | "network";
+export type ValueKind =
+  | "file"
+  | "directory"
+  | "node"
+  | "master"
+  | "addon"
+  | "preset"
+  | "topic"
+  | "check"
+  | "hook"
+  | "network"
+  | "architecture"
+  | "system";
 
 /** By the placeholder in the help text, for example `<file>` or `[nodes...]`. */
 const kinds: Readonly<Record<string, ValueKind>> = {
@@ -249,7 +278,13 @@ const kinds: Readonly<Record<string, ValueKind>> = {
   directory: "directory",
   node: "node",
   nodes: "node",
-  masters: "node",
+  master: "master",
+  masters: "master",
+  addons: "addon",
+  presets: "preset",
+  architectures: "architecture",
+  systems: "system",
+  source: "file",
   topic: "topic",
   checks: "check",
   hook: "hook",

@@ -4,6 +4,7 @@ import { ProgramFiles, runInProcess } from "../../../../tests/fakes/cli_context.
 const definition = `{
   // Names are completed even if the definition is invalid.
   "masters": [{ "nodeName": "m0" }, { "nodeName": "m1" }, { "nodeName": "$(reboot)" }],
+  "addons": [{ "name": "shop" }, { "name": "db" }],
   "workers": [{ "nodeName": "w0", }, 5],
 `;
 
@@ -37,6 +38,17 @@ const lines: readonly (readonly [line: string, completions: readonly string[]])[
   ["install none.json ", []],
   ["install - ", []],
   ["known-hosts forget cluster.json m", ["m0", "m1"]],
+  ["etcd recover cluster.json ", ["m0", "m1"]],
+  ["etcd recover m", ["m0", "m1", ":files"]],
+  ["etcd recover m0 --lost ", ["m1", ":goes-on"]],
+  ["addons add me", ["metrics-server", "metallb", ":files"]],
+  ["addons add metallb me", ["metrics-server"]],
+  ["addons add web --manifest ", [":files"]],
+  ["addons pin ", ["shop", "db", ":files"]],
+  ["addons outdated shop ", ["db"]],
+  ["init --addons metallb,tr", ["metallb,traefik", ":goes-on"]],
+  ["pack --system debian-12,debian", ["debian-12,debian-13", ":goes-on"]],
+  ["pack --architecture ar", ["arm64", ":goes-on"]],
   ["ssh cluster.json m0 -- l", []],
   ["install --log", ["--log-dir"]],
   ["install --log-dir logs --log", []],

@@ -2,28 +2,33 @@ import { bundledHooks } from "../../../assets/templates.ts";
 import { expandDefinition } from "../../../definition/expand_definition.ts";
 import { valueAt } from "../../../definition/json_path.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
+import { presetNames } from "../../../importers/presets/presets.ts";
+import { systems } from "../../../plan/sources/systems.ts";
 import { checkIds } from "../../../preflight/preflight_checks.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import type { CliContext } from "../../cli_context.ts";
-import type { CompletionFacts, ValueKind } from "./complete.ts";
+import type { CompletionFacts, ListKey, ValueKind } from "./complete.ts";
 
 const lists: Partial<Readonly<Record<ValueKind, readonly string[]>>> = {
+  architecture: ["amd64", "arm64"],
   check: checkIds,
   hook: bundledHooks.preinstall,
   network: bundledHooks.networkProvider,
+  preset: [...presetNames, "all"],
+  system: systems.map(({ name }) => name),
 };
 
 /** Provides values from files on this machine for completions. */
 export function completionFacts({ ports, environment }: CliContext): CompletionFacts {
   return {
     listed: (kind) => Promise.resolve(lists[kind] ?? []),
-    async nodeNames(definition) {
+    async names(definition, keys) {
       const path = expandHome(removeQuotes(definition), environment("HOME") ?? "~");
       // Ignore unreadable files. `hakube validate` reports them.
       const bytes = await ports.files.read(path).catch(() => undefined);
       if (bytes === undefined) return [];
       const { value } = parseDefinition(new TextDecoder().decode(bytes), path);
-      return findNodeNames(expandDefinition(value));
+      return findNames(expandDefinition(value), keys);
     },
   };
 }
@@ -34,9 +39,11 @@ function removeQuotes(word: string): string {
 }
 
 /** Finds names in an incomplete definition. Names that are unsafe in a shell are skipped. */
-function findNodeNames(definition: unknown): string[] {
-  const nodes = ["masters", "workers"].flatMap((key) => valueAt(definition, [key]));
-  const names = nodes.map((node) => valueAt(node, ["nodeName"]));
+function findNames(definition: unknown, keys: readonly ListKey[]): string[] {
+  const names = keys.flatMap((key) =>
+    [valueAt(definition, [key])].flat()
+      .map((entry) => valueAt(entry, [key === "addons" ? "name" : "nodeName"]))
+  );
   return names.filter((name) =>
     typeof name === "string" && /^[A-Za-z0-9.-]+$/.test(name)
   ) as string[];

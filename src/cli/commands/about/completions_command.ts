@@ -15,8 +15,8 @@ export function addCompletionsCommand(program: Program, context: CommandContext)
     .alias("completion")
     .summary("print a completion script for bash, zsh or fish")
     .description(
-      "Print a completion script for bash, zsh or fish. It completes commands, options and names " +
-        "of nodes.\n\n" +
+      "Print a completion script for bash, zsh or fish. It completes commands, options, presets, " +
+        "and the names of nodes and add-ons.\n\n" +
         "If the directory in an example does not exist, create it first with mkdir -p. For zsh, add fpath+=~/.zfunc to ~/.zshrc before compinit is called.",
     )
     .addArgument(new Argument("<shell>", "name of your shell").choices(completedShells))

@@ -37,11 +37,11 @@ function addAdd(addons: ParentCommand, context: CommandContext): void {
     .argument("<presets...>", "presets, or the name for --chart or --manifest")
     .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
     .option(
-      "--chart <address>",
+      "--chart <source>",
       "REPOSITORY/CHART, oci://REGISTRY/CHART, or a URL or path of a chart",
     )
     .option("--version <version>", "version of the chart (default: the newest stable one)")
-    .option("--manifest <address>", "URL, file or directory with Kubernetes objects")
+    .option("--manifest <source>", "URL, file or directory with Kubernetes objects")
     .option("--namespace <name>", "namespace of the add-on")
     .option(
       "--values <file>",

@@ -149,7 +149,7 @@ function addRecover(etcd: ParentCommand, context: CommandContext): void {
     )
     .argument("<master>", "surviving master; if there are several, the one that lost contact last")
     .option("--confirm <name>", "name of the cluster, to confirm that recent changes may be lost")
-    .option("--lost <nodes>", "unreachable masters that will not return with their old data")
+    .option("--lost <masters>", "unreachable masters that will not return with their old data")
     .option("--take-over", takeOver)
     .addHelpText("after", example("hakube etcd recover master1 --confirm prod"))
     .action((path, master, { takeOver = false }, command) =>

@@ -18,8 +18,8 @@ export function addPackCommand(program: Program, context: CommandContext): void 
     )
     .option("-o, --output <file>", "file to write; default: CLUSTER-VERSION.tar")
     .option("--force", "replace the file if it exists")
-    .addOption(new Option("--architecture <names>", "only amd64 or arm64").argParser(list))
-    .addOption(new Option("--system <names>", `only ${names}`).argParser(list))
+    .addOption(new Option("--architecture <architectures>", "only amd64 or arm64").argParser(list))
+    .addOption(new Option("--system <systems>", `only ${names}`).argParser(list))
     .addOption(
       new Option(
         "--distribution-mirror <urls>",
