@@ -111,6 +111,6 @@ export async function keepVersions(
     `write ${
       missing.join(" and ")
     } into the definition; otherwise the cluster would get other versions`,
-    "to see them: kubectl get nodes --output=wide",
+    "to see which versions it runs: kubectl get nodes --output=wide",
   ]);
 }

@@ -33,7 +33,9 @@ export function assertNotRenamed(
     } in the definition`,
     [
       ...renamed.map(({ name, privateIP }) =>
-        `write its name: { "nodeName": ${quote(name)}, "privateIP": ${quote(privateIP)} }`
+        `a node cannot be renamed; write its current name into the definition: { "nodeName": ${
+          quote(name)
+        }, "privateIP": ${quote(privateIP)} }`
       ),
       "if you have reset the machine, first render a definition without it",
     ],

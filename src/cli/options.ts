@@ -29,7 +29,10 @@ export function clusterCommand(
   name: string,
   { group = "Options:", definition = "cluster definition, or - for standard input" } = {},
 ): Command<[string], Omit<ClusterFlags, keyof GlobalOptions>, GlobalOptions> {
-  const assets = new Option("--assets-dir <directory>", "assets directory");
+  const assets = new Option(
+    "--assets-dir <directory>",
+    "directory with the cluster's keys and scripts",
+  );
   return (parent as Program).command(name).argument("<definition>", definition).optionsGroup(group)
     .addOption(assets.default("assets", "assets, next to the definition"))
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
@@ -98,13 +101,16 @@ export function addSecretsOptions(parent: CommandUnknownOpts): void {
     const has = (option: string): boolean => command.options.some(({ long }) => long === option);
     if (!has("--assets-dir") || command.name() === "init") continue;
     if (!has("--identity-file")) {
-      command.option("--identity-file <file>", "age identity for encrypted secrets");
+      command.option(
+        "--identity-file <file>",
+        "your private key from age-keygen, to decrypt secrets",
+      );
     }
     // Nothing about recipients may stop a restore.
     if (command.name() !== "render" && (!has("--log-dir") || parent.name() === "etcd")) continue;
     command.option(
       "--approve-recipient <key>",
-      "give the secrets to this new recipient (repeatable)",
+      "confirm that this new public key in recipients may decrypt the cluster's secrets (repeatable)",
       (value: string, before: string[] = []) => [...before, value],
     );
   }
@@ -193,7 +199,10 @@ export function parseCount(text: string): number {
 
 /** The option `--allow-old-secrets`. */
 export function allowOldSecretsOption(): Option<"--allow-old-secrets"> {
-  return new Option("--allow-old-secrets", "bring back keys and logins that were replaced");
+  return new Option(
+    "--allow-old-secrets",
+    "install your keys and passwords, even if the cluster has replaced them with newer ones",
+  );
 }
 
 /** The option `--ignore-preflight`. */

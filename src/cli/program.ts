@@ -195,8 +195,8 @@ async function yamlTerminal(terminal: Terminal): Promise<Terminal> {
 function applyOutput(program: Program, command: CommandUnknownOpts, json: boolean): void {
   const { output } = program.opts();
   if (output !== undefined && runsProgram(command)) {
-    throw new UsageError(`--output is an option of hakube, which ${command.name()} does not have`, [
-      "if it belongs to the command on the node, add -- before this command",
+    throw new UsageError(`hakube ${command.name()} has no option --output`, [
+      "if it belongs to the command on the node, write -- before that command",
     ]);
   }
   if (json) program.setOptionValue("json", true);

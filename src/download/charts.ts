@@ -119,7 +119,7 @@ async function readEntries(place: ChartPlace, servers: Servers): Promise<ChartIn
   const index = readChartIndex(new TextDecoder().decode(content), name);
   if (index === undefined) {
     throw new NoIndexError(`${url} is not the index of a Helm repository`, [
-      'use the URL that "helm repo add" gets',
+      'use the URL that you would give to "helm repo add"',
     ]);
   }
   if (index.names.includes(name)) return index.entries;

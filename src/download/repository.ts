@@ -147,7 +147,7 @@ export class Repository {
   #parse(content: Uint8Array, reference: string, expected: string | null): Manifest {
     const url = `${this.place.url}/manifests/${reference}`;
     const fields = manifestShape.safeParse(parseJson(content)).data;
-    if (fields === undefined) throw unusableError(url, "it is no manifest of an image");
+    if (fields === undefined) throw unusableError(url, "it is not the manifest of an image");
     const digest = digestOf(content, expected?.startsWith("sha512:") ? "sha512" : "sha256");
     if (expected !== null && digest !== expected) throw checksumError(url, digest, expected);
     const mediaType = fields.mediaType ?? ("config" in fields ? ociManifest : ociIndex);

@@ -20,6 +20,6 @@ export function assertUserName(user: string, group: string, allowReserved: boole
   if (allowReserved || !(isReservedGroup || reservedUsers.test(user))) return;
   const name = isReservedGroup ? `--group ${quote(group)}` : `--user ${quote(user)}`;
   throw new UsageError(`${name} is reserved for the cluster itself`, [
-    "choose another name; to get the rights of this one, add --allow-reserved-name",
+    "choose another name; if you really want this name and its rights, add --allow-reserved-name",
   ]);
 }

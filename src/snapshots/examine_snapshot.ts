@@ -52,7 +52,7 @@ export function describeMissingKeys(
     hints: [
       ...(plan.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
       "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
-      `if it is older, ${old} needs the key: take this file, or the lines of encryption.key, from an export`,
+      `if the snapshot is older, add its key to ${old}: copy that file from an old backup of the assets, or append the lines of that backup's encryption.key`,
       "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
     ],
   };

@@ -51,14 +51,14 @@ Deno.test("addons add leaves the file alone if it finds nothing, or a range", as
   const { run, text, http } = await site();
   http.files.edit("/site/other.yaml", "sops: { mac: a }");
   const mistakes = [
-    ["--manifest /site/other.yaml", /is no Kubernetes object/],
+    ["--manifest /site/other.yaml", /is not a Kubernetes object/],
     [`--chart ${repository} --values /site/other.yaml`, /SOPS/],
     [`--chart ${repository} --version latest`, /is not an exact version/],
     [`--chart ${registry}/shop --version ^1.9.0`, /is not an exact version/],
     [`--chart ${registry}/shop --version 1.9.0`, /write "v1.9.0"/],
     [`--chart ${repository}/shops`, /did you mean "shop"/],
     ["--chart jetstack/cert-manager", /helm repo add/],
-    ["--manifest https://charts.example/page/index.yaml", /is no manifest/],
+    ["--manifest https://charts.example/page/index.yaml", /is not a manifest/],
     ["--manifest https://charts.example/a.yaml?private_token=MARKER", /secret in its query/],
     ["--chart https://me:MARKER@charts.example", /credentialsFile/],
   ] as const;

@@ -59,7 +59,7 @@ Deno.test("validate refuses the manifests that kubectl cannot read, or would mis
     [object("ConfigMap").replaceAll(/^/gm, "# "), /has no Kubernetes objects/],
     [
       `${object("ConfigMap")}---\nreplicas: 2`,
-      /document in line 5 that is no Kubernetes object: it has no apiVersion/,
+      /document in line 5 that is not a Kubernetes object: it has no apiVersion/,
     ],
     ["apiVersion: v1\nkind: Pod\nmetadata: { name: no }", /it has no metadata.name/],
     ["apiVersion: v1\nkind: Pod\nmetadata: { name: {{ .Release.Name }} }", /line 3/],
@@ -240,7 +240,7 @@ Deno.test("a secret inside the archive of a chart is not copied either", async (
     texts,
     "render",
   );
-  assert.match(said, /"app\/charts\/db.tgz\/db\/copy.yaml" in the chart of app has the secret/);
+  assert.match(said, /"app\/charts\/db.tgz\/db\/copy.yaml" in the chart of app contains the secret/);
 });
 
 Deno.test("validate warns about a secret file that apply would refuse", async () => {

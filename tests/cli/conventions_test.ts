@@ -49,7 +49,7 @@ Deno.test("logs -f follows the log, as in kubectl", async () => {
 Deno.test("ssh does not take options that belong to the command on the node", async () => {
   const get = await run("ssh master0 kubectl get pods -o yaml");
   assert.deepEqual([get.code, parse(get.stdout).error], [2, "usage"]);
-  assert.match(get.stdout, /add -- before this command/);
+  assert.match(get.stdout, /write -- before that command/);
   const tail = await run("ssh master0 tail -f /var/log/syslog");
   assert.deepEqual([tail.code, /unknown option '-f'/.test(tail.stderr)], [2, true], tail.stderr);
 });

@@ -47,7 +47,7 @@ Deno.test("no command copies or shows a secret that is in a chart, a manifest or
     for (const command of ["render", "diff", "inspect"]) {
       const { code, stdout, stderr } = await run(command);
       assert.equal(code, 2, `${keys}\n${stderr}`);
-      assert.match(stderr, /has the secret in .*, and would be copied/);
+      assert.match(stderr, /contains the secret from .*, so hakube would copy/);
       assert.doesNotMatch(stdout + stderr, /MARKER/);
     }
     assert.deepEqual(await files.list("/site/assets"), []);
@@ -61,7 +61,7 @@ Deno.test("a chart around the assets gets none of their keys", async () => {
   assert.equal((await run("render")).code, 0);
   assert.match(
     (await run("render")).stderr,
-    /"assets\/pki\/.*" in the chart of web has the secret/,
+    /"assets\/pki\/.*" in the chart of web contains the secret/,
   );
   files.edit("/site/.helmignore", "assets/\n");
   assert.equal((await run("render")).code, 0);

@@ -108,7 +108,7 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
       await site.check(small, { containerdPackages: { url } }),
       /gpg: not checked: .*refused/,
       /InRelease: not checked: .*refused/,
-      /kube-proxy\/manifests\/v1.36.8: it is no manifest of an image/,
+      /kube-proxy\/manifests\/v1.36.8: it is not the manifest of an image/,
     );
   },
   "logs in to a mirror with its own CA": async (site) => {

@@ -162,18 +162,21 @@ function divergedError(file: string, isOlder: boolean): AssetsError {
       `otherwise write the newer keys into the file: ${mergeCommand}`,
     ]);
   }
-  return new AssetsError(`someone has changed ${file} without the latest keys of this computer`, [
-    `check that it was a colleague: git log --all -- ${quoteForShell(file)}`,
-    `then keep the changes of both, and commit the result: ${mergeCommand}`,
-  ]);
+  return new AssetsError(
+    `someone has changed ${file}, and did not have the latest keys that this computer has`,
+    [
+      `check that it was a colleague: git log --all -- ${quoteForShell(file)}`,
+      `then keep the changes of both, and commit the result: ${mergeCommand}`,
+    ],
+  );
 }
 
 function sameKeysError(file: string, keys: readonly string[]): AssetsError {
   return new AssetsError(
     `${file} and this computer have different new keys for ${listNames(keys, 4)}`,
     [
-      `if the nodes have got those of your colleague last: ${mergeCommand} --prefer theirs`,
-      `if they have got yours last: ${mergeCommand} --prefer mine`,
+      `if your colleague was the last to send keys to the nodes: ${mergeCommand} --prefer theirs`,
+      `if you were the last: ${mergeCommand} --prefer mine`,
       "hakube keeps a copy of both",
     ],
   );

@@ -18,16 +18,19 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .summary("change the cluster to match the definition")
     .description(
       "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
-        "Then it repairs services and files, installs missing nodes, changes settings of Kubernetes, upgrades versions, changes the pod network and taints, runs changed " +
-        "boot scripts, renews certificates after half of their life, and applies add-ons.\n\n" +
-        "If the definition has changed since the last render, the plan starts with the changed scripts. " +
-        "Without a terminal, or with --yes, run hakube render first or add --render.\n\n" +
+        "Then it does what is needed: it repairs services and files, installs missing nodes, " +
+        "changes settings of Kubernetes, and upgrades versions. It also changes the pod network " +
+        "and taints, runs changed boot scripts, renews certificates after half of their life, and " +
+        "applies add-ons.\n\n" +
+        "If you have edited the definition since the last hakube render, apply renders it for " +
+        "you, and shows the changed scripts first. Without a terminal, or with --yes, it does " +
+        "that only if you add --render.\n\n" +
         "The cluster stays in use. If the command is interrupted, run it again to continue.",
     )
     .option("--render", "if the definition has changed, render it first, even without a terminal")
     .option(
       "--allow-outside-files",
-      "for the render: allow files that are not in the definition's directory",
+      "when rendering, allow hooks and secrets that are not in the definition's directory",
     )
     .addOption(ignorePreflightOption())
     .addOption(allowOldSecretsOption())
@@ -35,9 +38,13 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .option("--remove-settings", "remove settings that were added to the cluster by hand")
     .option(
       "--remove-addons",
-      "remove add-ons that are not in the definition, and old objects that can hold data",
+      "remove add-ons that are not in the definition; also delete objects that an add-on no " +
+        "longer has, even if they can hold data",
     )
-    .option("--undo-edits", "reset the objects of add-ons that someone has edited")
+    .option(
+      "--undo-edits",
+      "if someone has edited objects of add-ons in the cluster, undo these edits",
+    )
     .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))

@@ -26,7 +26,8 @@ export function addResetCommand(program: Program, context: CommandContext): void
     )
     .option(
       "--no-clean",
-      "do not log in to workers or clean machines, for example because an intruder could block it",
+      "only remove the nodes from the cluster: do not clean their machines, and do not log in " +
+        "to workers; use it for a machine that an intruder controls",
     )
     .option("--other-cluster", "also clean nodes that belong to another cluster")
     .option("--purge-packages", "also uninstall Kubernetes, containerd and etcd")

@@ -49,7 +49,7 @@ export async function confirmLost(
   const names = quoteAll(missing);
   if (!prompter.interactive) {
     throw new UsageError(
-      `not confirmed: ${names} did not answer, and could continue the old cluster next to the new one`,
+      `not confirmed: ${names} did not answer; a master that returns with its old data could run the old cluster next to the new one`,
       [
         `switch them off or wipe them, then add --lost ${unreachable.join(",")}`,
       ],

@@ -54,7 +54,7 @@ export async function assertNoSecretIsCopied(
     );
     if (copy === undefined) continue;
     throw new UsageError(
-      `${copy.name} has the secret in "${file}", and would be copied into the reviewed assets`,
+      `${copy.name} contains the secret from "${file}", so hakube would copy this secret into assets that are not kept secret`,
       [
         "keep secrets and the assets outside of charts, or list them in the chart's .helmignore",
       ],

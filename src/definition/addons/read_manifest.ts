@@ -88,7 +88,7 @@ function describeMissing(
     };
   }
   const cause = isObject(value) ? `it has no ${missing}` : "it has no keys";
-  return { problem: `has a document in line ${line} that is no Kubernetes object: ${cause}` };
+  return { problem: `has a document in line ${line} that is not a Kubernetes object: ${cause}` };
 }
 
 /** The first field that `kubectl apply` needs, but that is missing. */

@@ -16,7 +16,11 @@ Deno.test("findSecretProblem() names the cause, and never the content", () => {
     ["chart", "$ANSIBLE_VAULT;1.1;AES256\nMARKER", /still encrypted/],
     ["chart", "-----BEGIN AGE ENCRYPTED FILE-----\nMARKER", /still encrypted/],
     ["chart", secret, /has a Kubernetes object, but a chart needs values/],
-    ["manifest", "password: MARKER", /line 1 that is no Kubernetes object: it has no apiVersion/],
+    [
+      "manifest",
+      "password: MARKER",
+      /line 1 that is not a Kubernetes object: it has no apiVersion/,
+    ],
     ["manifest", secret + secret, /line 5: the object has this key twice/],
   ] as const;
   for (const [kind, text, expected] of cases) {

@@ -250,7 +250,7 @@ export function checkTexts(path: JsonPath, value: unknown): Finding[] {
 function checkIgnored(draft: DefinitionDraft): Finding[] {
   return (draft.kubeadm?.ignorePreflightErrors ?? []).flatMap((name, index) => {
     if (name?.toLowerCase() !== "all") return [];
-    const message = `${quote(name)} would hide every problem of a machine`;
+    const message = `${quote(name)} would turn off all of kubeadm's checks of a machine`;
     const path = ["kubeadm", "ignorePreflightErrors", index];
     return [errorAt(path, "ignore-all", message, "list the checks to ignore by name")];
   });

@@ -98,9 +98,9 @@ function checkRelease(
     network.release(version, other).kubernetes.includes(minorVersion(version))
   );
   const hint = tested &&
-    `for a version that is, write ${
+    `for a version that its authors test with this Kubernetes, write ${
       quote(tested)
-    } in podNetwork.version; hakube may not have run with it`;
+    } in podNetwork.version; hakube itself may not be tested with it`;
   return [warningAt(providerPath(draft), "network-untested", message, hint)];
 }
 

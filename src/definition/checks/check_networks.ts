@@ -109,7 +109,7 @@ function checkForm(draft: DefinitionDraft, network: Network, facts: DefinitionFa
   const canonical = networkOf(range);
   const findings: Finding[] = [];
   if (range !== canonical) {
-    const message = `${key} ${quote(range)} has host bits set`;
+    const message = `${key} ${quote(range)} does not start at the first address of its range`;
     findings.push(errorAt([key], "not-canonical", message, `write ${quote(canonical)}`));
   }
   const [prefix, shortest, longest] = prefixesOf(draft, network);
@@ -149,8 +149,10 @@ function checkPodNetworkSize(draft: DefinitionDraft, networks: readonly Network[
     const message =
       `podNetworkCIDR ${quote(networkOf(pods.range))} has room for only ${capacity} ` +
       `of ${nodes} nodes, which need a /${longest} each`;
-    const hint = `use at least a /${longest - Math.ceil(Math.log2(nodes))}, or in a running ` +
-      "cluster, give new nodes less with the argument node-cidr-mask-size";
+    const hint =
+      `use a /${longest - Math.ceil(Math.log2(nodes))} or a larger range; in a running ` +
+      "cluster, give new nodes smaller ranges with the controller manager's argument " +
+      "node-cidr-mask-size";
     return [errorAt(["podNetworkCIDR"], "pod-network-too-small", message, hint)];
   });
 }

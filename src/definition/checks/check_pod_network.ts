@@ -40,8 +40,8 @@ function checkUnused({ podNetwork = {} }: DefinitionDraft): Finding[] {
     errorAtKey(
       ["podNetwork", key],
       "network-setting",
-      `hakube does not configure this pod network, so it cannot give it ${quote(key)}`,
-      "remove it, and set it in your own network",
+      `hakube does not configure this pod network, so ${quote(key)} would have no effect`,
+      "remove this key, and make the setting where you install your pod network",
     )
   );
 }
@@ -120,7 +120,7 @@ function checkValues(
       errorAtKey(
         [...path, key],
         "network-setting",
-        `the values of ${name} are environment variables, but ${quote(key)} is none`,
+        `the values of ${name} are environment variables, but ${quote(key)} is not one`,
         "write NAME: VALUE",
       )
     );

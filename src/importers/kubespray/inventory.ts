@@ -26,7 +26,8 @@ export class Inventory {
       // A JSON file may be the one that this command writes.
       const isOutput = /\.json$|^standard input$/.test(source);
       const file = isOutput ? "inventory.ini" : quoteForShell(source);
-      const cause = reason ?? (isExport ? "its groups have variables" : "it is other JSON");
+      const cause = reason ??
+        (isExport ? "its groups have variables" : "it is JSON, but has another structure");
       throw new UsageError(`${source} is not the output of ansible-inventory --list: ${cause}`, [
         `run: ansible-inventory -i ${file} --list >inventory.json`,
       ]);

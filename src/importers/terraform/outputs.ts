@@ -30,7 +30,9 @@ export function parseOutputs(text: string, source: string): Output[] {
   );
   if (isObject(document) && outputs.length === entries.length) return outputs;
   const isState = isObject(document) && Object.hasOwn(document, "terraform_version");
-  const cause = isState ? "it is a state or a plan" : reason ?? "it is other JSON";
+  const cause = isState
+    ? "it is a state or a plan"
+    : reason ?? "it is JSON, but has another structure";
   throw new UsageError(`${source} is not the output of terraform output -json: ${cause}`, [
     "run it without the name of an output: terraform output -json >outputs.json",
   ]);

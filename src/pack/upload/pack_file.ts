@@ -38,13 +38,13 @@ export async function checkPackFile(
   const info = await files.stat(await files.realPath(path) ?? path);
   if (info?.kind !== "file") {
     throw new PreconditionError(`the pack ${path} ${info ? "is not a file" : "does not exist"}`, [
-      "copy the file of hakube pack there, or correct pack.file in the definition",
+      "copy the file that hakube pack wrote to this path, or correct pack.file in the definition",
     ]);
   }
   const reader = new PackReader(path);
   const sha256 = await reader.read(info.size, context);
   const { index, entries } = reader;
-  if (index === undefined) throw refusal(path, "is not a file of hakube pack");
+  if (index === undefined) throw refusal(path, "was not written by hakube pack");
   if (!await hasEnd(path, info.size, files)) throw refusal(path, "is incomplete");
   const wrong = index.parts.find(({ path, size, sha256 }) =>
     entries.get(path)?.sha256 !== sha256 || entries.get(path)?.size !== size
@@ -104,7 +104,7 @@ class PackReader {
       // The parts that are missing then say more than the library's error.
       const error = await reading;
       if (error instanceof HakubeError) throw error;
-      if (error instanceof ArchiveError) throw refusal(this.path, "is not a file of hakube pack");
+      if (error instanceof ArchiveError) throw refusal(this.path, "was not written by hakube pack");
       return hash.digest("hex");
     } finally {
       archive.destroy();
@@ -138,7 +138,7 @@ class PackReader {
 
   #assertInside(name: string): void {
     if (name.split("/").every((word) => /^(?!\.\.?$)[!-[\]-~]{1,255}$/.test(word))) return;
-    if (this.index === undefined) throw refusal(this.path, "is not a file of hakube pack");
+    if (this.index === undefined) throw refusal(this.path, "was not written by hakube pack");
     throw refusal(this.path, `has the path ${quote(name)}, which could leave its directory`);
   }
 }

@@ -9,7 +9,10 @@ export function addManCommand(program: Program, { terminal }: CommandContext): v
   program
     .command("man")
     .summary("print the manual page, in the format of man")
-    .description("Print the manual page, in the format of man. install.sh installs it.")
+    .description(
+      "Print the manual page, in the format that the program man reads. If you installed hakube " +
+        "with install.sh, man hakube works already.",
+    )
     .addHelpText(
       "after",
       example("hakube man | man -l -", "hakube man >~/.local/share/man/man1/hakube.1"),

@@ -21,14 +21,18 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
   clusterCommand(program, "kubeconfig")
     .summary("create a kubeconfig with a new client certificate")
     .description(
-      "Create a kubeconfig with a new client certificate. It uses the address of the load balancer, or " +
-        "of a master if each node has its own load balancer.\n\n" +
+      "Create a kubeconfig for kubectl, with a new client certificate. It points to the " +
+        "cluster's load balancer. If each node has its own load balancer, it points to a master " +
+        "instead.\n\n" +
         "--merge keeps all other entries, and saves the old file as FILE.hakube-backup. Each file may " +
         `have ${kubeconfigLimits.mebibytes} MiB and ${kubeconfigLimits.tokens} YAML tokens.`,
     )
     .option("--merge", "add it to ~/.kube/config (or KUBECONFIG), and make it the current context")
     .option("-o, --output <file>", "write to this file, with mode 0600; with --merge: add it there")
-    .option("--force", "replace an existing file; with --merge: a cluster of the same name")
+    .option(
+      "--force",
+      "replace an existing file; with --merge: replace a cluster of the same name in it",
+    )
     .option("--server <url>", "URL of the Kubernetes API; default: the load balancer or a master")
     .option("--ttl <duration>", "validity of the certificate, for example 90m or 30d", "24h")
     .option(

@@ -23,7 +23,10 @@ export function addUserDataCommand(program: Program, context: CommandContext): v
         "workers to the cluster.",
     )
     .option("--ttl <duration>", `how long machines can use it to join, at most ${maxHours}h`, "1h")
-    .option("--short", "fit the 32 KiB of Hetzner, even if EC2 would not accept the result")
+    .option(
+      "--short",
+      "print the shortest text, for Hetzner's limit of 32 KiB; AWS EC2 may refuse this form",
+    )
     .addHelpText(
       "after",
       example(
@@ -57,7 +60,7 @@ async function runUserData(
   const { plan, assets } = await loadCluster(path, { ...options, allowEdited: true }, context);
   if (plan.definition.autoscaling === undefined) {
     throw new UsageError(
-      `the definition of "${plan.definition.clusterName}" has no autoscaling`,
+      `the definition of "${plan.definition.clusterName}" has no key autoscaling, which machines need to join by themselves`,
       [
         'add "autoscaling": { "namePrefix": "auto-" } to the definition',
         "then run: hakube apply DEFINITION",

@@ -98,7 +98,7 @@ export async function currentChecksum(
   );
   const problem = await findContentProblem(addon, content);
   if (problem !== undefined) {
-    throw new PreconditionError(`${download.origin} is no ${addon.kind}: it ${problem}`, [
+    throw new PreconditionError(`${download.origin} is not a ${addon.kind}: it ${problem}`, [
       "use the address of the file itself, not that of a page that shows it",
     ]);
   }

@@ -4,10 +4,13 @@ import { example } from "../../output/help_configuration.ts";
 
 /** This folder has the `addons` commands, which edit the add-ons in a definition. */
 
-const publicOption = ["--public", "ignore the mirrors and the proxy of the definition"] as const;
+const publicOption = [
+  "--public",
+  "download from the public servers, without the definition's mirrors and proxy",
+] as const;
 const outsideOption = [
   "--allow-outside-files",
-  "send files and logins that are outside of the definition's directory",
+  "allow the definition to use files outside of its directory, such as passwords for servers",
 ] as const;
 const namesArgument = ["[addons...]", "names of add-ons (default: all)"] as const;
 
@@ -28,14 +31,20 @@ function addAdd(addons: ParentCommand, context: CommandContext): void {
   clusterCommand(addons, "add")
     .summary("add a chart, a manifest or presets to the definition")
     .description(
-      "Write add-ons into the definition, with fixed versions and checksums. This does not change the cluster.\n\n" +
-        "With --chart or --manifest, the argument is the name of the new add-on. Otherwise, name presets: " +
-        "metrics-server is for kubectl top, local-storage for volumes on the disks of the nodes, metallb for " +
-        "services of the type LoadBalancer, and traefik for HTTP and HTTPS. The word all means these four. " +
-        "cert-manager issues certificates, and flux applies a Git repository.",
+      "Write add-ons into the definition, with fixed versions and checksums. This does not " +
+        "change the cluster: run hakube apply afterwards.\n\n" +
+        "With --chart or --manifest, the argument is the name of the new add-on. Otherwise, name " +
+        "presets, which are add-ons that hakube has prepared.\n\n" +
+        "The preset metrics-server is for kubectl top, local-storage for volumes on the disks of " +
+        "the nodes, metallb for services of the type LoadBalancer, and traefik for HTTP and " +
+        "HTTPS. To add these four, write all. There are two more: cert-manager issues " +
+        "certificates, and flux applies a Git repository.",
     )
     .argument("<presets...>", "presets, or the name for --chart or --manifest")
-    .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
+    .option(
+      "--metallb-addresses <ranges>",
+      "for the preset metallb: unused addresses in the network of the nodes, which services will get",
+    )
     .option(
       "--chart <source>",
       "REPOSITORY/CHART, oci://REGISTRY/CHART, or a URL or path of a chart",
@@ -103,12 +112,17 @@ function addImages(addons: ParentCommand, context: CommandContext): void {
   withLoginOptions(clusterCommand(addons, "images"))
     .summary("find the images of add-ons, for a pack or a mirror")
     .description(
-      "Render the add-ons, and write their images into the definition.\n\n" +
-        "This computer downloads the charts and Helm. A master renders them, in memory. It needs no " +
-        "cluster and no internet. If you cannot reach the masters, name any Linux machine with --host.",
+      "Find the container images that the add-ons use, and write them into the definition. " +
+        "hakube pack and hakube images can then include them.\n\n" +
+        "This computer downloads the charts and Helm. hakube then logs in to a master, and runs " +
+        "Helm there, in memory. That machine needs no running cluster and no internet access. If " +
+        "you cannot reach the masters, name any Linux machine with --host.",
     )
     .argument(...namesArgument)
-    .option("--host <address>", "render on this machine: [USER@]HOST[:PORT], with root or sudo")
+    .option(
+      "--host <address>",
+      "run Helm there instead of on a master: [USER@]HOST[:PORT], with root or sudo",
+    )
     .option(...publicOption)
     .option(...outsideOption)
     .addHelpText(

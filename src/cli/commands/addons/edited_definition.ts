@@ -68,7 +68,7 @@ export class EditedDefinition {
     const nameAt = (path: JsonPath): unknown =>
       valueAt(parseDefinition(text, file).value, [...path.slice(0, 2), "name"]);
     throw new UsageError(
-      `hakube cannot edit ${file}, because an alias shares a value or its layout is unusual`,
+      `hakube cannot edit ${file}, because it has a YAML alias (*name) or an unusual layout; make these changes by hand`,
       values.map(({ path, value }) =>
         `in the add-on ${quote(nameAt(path))}, set ${path.slice(2).join(".")} to ${
           JSON.stringify(value)
@@ -95,7 +95,7 @@ export class EditedDefinition {
     const { path, source, context: { ports: { files }, readInput } } = this;
     if (text.includes("\ufffd")) {
       throw new UsageError(
-        `${source.file} has characters that are not UTF-8, and would lose them`,
+        `${source.file} has characters that are not UTF-8, and hakube would lose them if it edited the file`,
         ["save it as UTF-8"],
       );
     }

@@ -74,9 +74,12 @@ function withEntries(
   if (entries.length === 0) return text;
   const result = insertAddons(text, parseDefinition(text, file).format, entries, position);
   if (result !== undefined) return result;
-  throw new UsageError(`the add-ons of ${file} come from an alias, so hakube cannot add to them`, [
-    "write them as a list below the key addons",
-  ]);
+  throw new UsageError(
+    `the add-ons of ${file} are a YAML alias (*name), so hakube cannot add one`,
+    [
+      "write them as a list below the key addons",
+    ],
+  );
 }
 
 /** An entry that the definition has is the user's, even if a newer hakube would write another version. */

@@ -40,7 +40,7 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .option("--assets-dir <directory>", "assets directory", "assets")
     .option(
       "--recipient <age1...>",
-      "encrypt for this age recipient instead of with a passphrase (repeatable)",
+      "encrypt for this public key from age-keygen, instead of with a passphrase (repeatable)",
       (value: string, before: string[] = []) => [...before, value],
     )
     .option("--passphrase-file <file>", "read the passphrase from this file, mode 0600")
@@ -71,11 +71,15 @@ function addRecoverCommand(assets: ParentCommand, context: CommandContext): void
     .summary("rebuild lost assets from the running cluster")
     .description(
       "Rebuild lost assets from the running cluster. You need the definition, and your own SSH login.\n\n" +
-        "Takes the keys that the masters have. Replaces the cluster's SSH keys, and the CAs of etcd and " +
-        "the front proxy, because their keys are on no node. With three or more masters there is no " +
+        "hakube copies the keys that the masters have. Some private keys were only in the lost " +
+        "assets, so it replaces them: the cluster's SSH keys, and the CAs of etcd and the front " +
+        "proxy. With three or more masters there is no " +
         "downtime. If the command is interrupted, run it again to continue.",
     )
-    .option("--keys-only", "only write the assets, to repair a broken cluster with them first")
+    .option(
+      "--keys-only",
+      "write the assets, but do not change the cluster; use it if you must repair the cluster first",
+    )
     .option(
       "--allow-outside-files",
       "allow hooks and secrets that are not in the definition's directory",

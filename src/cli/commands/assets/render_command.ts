@@ -37,7 +37,7 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
     )
     .option(
       "--destroy-cluster <name>",
-      "with --overwrite-secrets: name of the cluster that you lose access to",
+      "with --overwrite-secrets: name of the cluster, to confirm that you will lose access to it",
     )
     .option("--no-overwrite-scripts", "do not update existing boot scripts")
     .option("--prune", "delete files that the definition no longer needs")
@@ -45,9 +45,15 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
       "--allow-outside-files",
       "allow hooks and secrets that are not in the definition's directory",
     )
-    .option("--merge-secrets", "combine your keys with those that a colleague has changed")
+    .option(
+      "--merge-secrets",
+      "if you and a colleague have both changed keys in secrets.age, keep the changes of both",
+    )
     .addOption(
-      new Option("--prefer <side>", "for the merge: whose key stays if both changed it").choices([
+      new Option(
+        "--prefer <side>",
+        "with --merge-secrets: whose key stays if you both changed the same one",
+      ).choices([
         "mine",
         "theirs",
       ]).implies({ mergeSecrets: true }),

@@ -9,8 +9,9 @@ export function addCancelCommand(program: Program, context: CommandContext): voi
   withLoginOptions(clusterCommand(program, "cancel"))
     .summary("stop the scripts that are running on nodes")
     .description(
-      "Stop the scripts that are running on nodes, also those of other users. Each one stops before its " +
-        "next step, or in a wait that is safe to leave.\n\n" +
+      "Stop the scripts that are running on nodes, also those of other users. A script finishes " +
+        "its current step first. If that step is only waiting, and it is safe to stop there, the " +
+        "script stops at once.\n\n" +
         "Nothing is undone. To continue, run the command that started them again.",
     )
     .option("--node <node>", "only this node; can be repeated", collect)

@@ -37,9 +37,11 @@ function addDefrag(etcd: ParentCommand, context: CommandContext): void {
     .description(
       "Free unused space in etcd, on one master after another. If etcd is full, hakube also " +
         "deletes old revisions, and allows changes again.\n\n" +
-        "To raise the limit, set etcd.quotaBytes in the definition, and run hakube apply. If etcd stays " +
-        "full, first set ETCD_QUOTA_BACKEND_BYTES in /etc/etcd/etcd.env, restart etcd on one master " +
-        "after another, and run this command again.",
+        "To give etcd more space, set etcd.quotaBytes in the definition, and run hakube " +
+        "apply.\n\n" +
+        "If etcd is still full after this command, hakube apply cannot run. Then raise the limit " +
+        "by hand: on one master after another, set ETCD_QUOTA_BACKEND_BYTES in /etc/etcd/etcd.env " +
+        "and restart etcd. Afterwards, run this command again.",
     )
     .addHelpText("after", example("hakube etcd defrag"))
     .action((path, _options, command) =>
@@ -97,7 +99,8 @@ function addVerify(etcd: ParentCommand, context: CommandContext): void {
     });
 }
 
-const takeOver = "take over the masters from an abandoned operation";
+const takeOver =
+  "start even if an earlier etcd restore or etcd recover was not finished, and give that one up";
 
 function addRestore(etcd: ParentCommand, context: CommandContext): void {
   operationCommand(etcd, "restore")
@@ -112,7 +115,10 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
     )
     .argument("<file>", snapshotFile)
     .option("--identity-file <file>", identityFile)
-    .option("--confirm <name>", "name of the cluster, to confirm that it loses newer changes")
+    .option(
+      "--confirm <name>",
+      "name of the cluster, to confirm that all changes since the snapshot will be lost",
+    )
     .option("--other-cluster", "allow a snapshot from another cluster")
     .option("--take-over", takeOver)
     .addHelpText(
@@ -142,14 +148,19 @@ function addRecover(etcd: ParentCommand, context: CommandContext): void {
   operationCommand(etcd, "recover")
     .summary("rebuild etcd from one master after losing quorum")
     .description(
-      "Rebuild etcd from the data of one master after losing quorum.\n\n" +
+      "Rebuild etcd from the data of one master. Use this if etcd has lost its quorum for good, " +
+        "which means that half of the masters or more will not come back.\n\n" +
         "The command refuses to run while etcd still has quorum. It stops etcd on all masters, and " +
         "saves a snapshot of the master's data on this machine. Afterwards, run hakube install " +
         "to add the other masters again. If the command is interrupted, run it again to finish.",
     )
     .argument("<master>", "surviving master; if there are several, the one that lost contact last")
     .option("--confirm <name>", "name of the cluster, to confirm that recent changes may be lost")
-    .option("--lost <masters>", "unreachable masters that will not return with their old data")
+    .option(
+      "--lost <masters>",
+      "confirm that these unreachable masters are switched off or wiped, and will not return " +
+        "with their old data",
+    )
     .option("--take-over", takeOver)
     .addHelpText("after", example("hakube etcd recover master1 --confirm prod"))
     .action((path, master, { takeOver = false }, command) =>

@@ -18,9 +18,10 @@ export function addImagesCommand(program: Program, context: CommandContext): voi
     .summary("list everything that an air-gapped site must mirror")
     .description(
       "List all packages, files and images that an air-gapped site must mirror.\n\n" +
-        "--format prints input for other programs. list: one image per line. crane and skopeo: " +
-        "source and destination of each image, with the mirrors from the definition. aria2: " +
-        "files with checksums, at the paths where the nodes expect them.",
+        "With --format, it prints input for a program that fills your mirror. The format list has " +
+        "one image per line. The formats crane and skopeo have the source of each image, and its " +
+        "destination in the mirror that the definition names. The format aria2 has the files to " +
+        "download, with their checksums and the paths where the nodes expect them.",
     )
     .addOption(
       new Option("--format <format>", "print input for another program")

@@ -13,7 +13,8 @@ import type { InitOptions } from "./init_options.ts";
 /** This folder has `hakube init`, which asks questions and writes a first definition. */
 
 const importHelp =
-  "--terraform reads the output cluster_definition. Without it, init reads outputs with names such as " +
+  "--terraform reads the output cluster_definition. If there is no such output, init reads " +
+  "outputs with names such as " +
   "master_ips, control_plane_public_ips, worker_gpu_ips and api_endpoint. It prints what it used and what it left out. " +
   "If two outputs fit, it asks.\n\n" +
   `Limits: an inventory can have ${inventoryFormat.maxMebibytes} MiB and ${inventoryFormat.maxValues} values. ` +
@@ -29,9 +30,10 @@ export function addInitCommand(program: Program, context: CommandContext): void 
       "Create a cluster definition by answering questions. Every question also has an option. " +
         "Without a terminal, init uses the defaults and reports missing options. " +
         "It also adds the usual names of secret files to .gitignore.\n\n" +
-        "A list of nodes can contain addresses (10.2.0.10), ranges (10.2.0.10-12), " +
-        "NAME=ADDRESS, NAME=PRIVATE/PUBLIC, HOST and NAME=HOST. Unless ~/.ssh/config has the address " +
-        "of a host, init logs in and reads it there. " +
+        "For --masters and --workers, write addresses (10.2.0.10), ranges (10.2.0.10-12) or host " +
+        "names, separated by commas. To name a node, write NAME=ADDRESS or NAME=HOST. If it also " +
+        "has a public address, write NAME=PRIVATE/PUBLIC. For a host name, init takes the address " +
+        "from ~/.ssh/config, or logs in and asks the machine. " +
         "For dual-stack, add the IPv6 addresses (10.2.0.10-12 fd00::10-12).\n\n" + importHelp,
     )
     .argument(
@@ -63,15 +65,22 @@ export function addInitCommand(program: Program, context: CommandContext): void 
 }
 
 const presetsHelp =
-  "metrics-server, local-storage, metallb, traefik (these four: all), cert-manager, flux, or none";
+  "add-ons, separated by commas: metrics-server, local-storage, metallb, traefik, " +
+  "cert-manager or flux; write all for the first four, or none";
 
 function addAnswers(command: CommandUnknownOpts): void {
   command.optionsGroup("Cluster options:")
     .option("--cluster-name <name>", "name of the cluster; default: name of the directory")
-    .option("--masters <nodes>", "masters; use an odd number")
-    .option("--master-names <names>", "name of the first master, or all names")
-    .option("--workers <nodes>", "workers")
-    .option("--worker-names <names>", "name of the first worker, or all names")
+    .option(
+      "--masters <nodes>",
+      "addresses or host names of the masters; use an odd number, such as 3",
+    )
+    .option(
+      "--master-names <names>",
+      "names of all masters, or only of the first: m1 gives m1, m2 and so on",
+    )
+    .option("--workers <nodes>", "addresses or host names of the workers")
+    .option("--worker-names <names>", "names of all workers, or only of the first")
     .addOption(
       new Option("--schedulable <answer>", "whether masters run applications; default: no").choices(
         ["yes", "no"],
@@ -97,7 +106,8 @@ function addAnswers(command: CommandUnknownOpts): void {
     .addOption(
       new Option(
         "--load-balancer <type>",
-        "one on each node (local), your own (external), or a virtual IP (keepalived)",
+        "how nodes reach the API: through a load balancer on each node (local), through your own " +
+          "(external), or at a virtual IP (keepalived)",
       )
         .choices(["local", "external", "keepalived"]),
     )
@@ -105,12 +115,18 @@ function addAnswers(command: CommandUnknownOpts): void {
       "--address <host>",
       "address of the Kubernetes API: host or host:port",
     )
-    .option("--network <network>", "pod network: a name or the path of a script")
+    .option(
+      "--network <network>",
+      "pod network, such as flannel, calico or cilium, or the path of a script that installs one",
+    )
     .option("--pod-network <range>", "address range for pods")
     .option("--service-network <range>", "address range for services")
     .option("--kubernetes-version <version>", "Kubernetes version")
     .option("--addons <presets>", presetsHelp)
-    .option("--metallb-addresses <ranges>", "unused addresses in the network of the nodes")
+    .option(
+      "--metallb-addresses <ranges>",
+      "for the preset metallb: unused addresses in the network of the nodes, which services will get",
+    )
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }
 
@@ -120,7 +136,10 @@ function addLogin(command: CommandUnknownOpts): void {
     .option("--login-key <file>", "private SSH key; default: the same keys as ssh")
     .option("--make-login-key", "create a new SSH key and copy it to the nodes")
     .option("--jump-host <host>", "jump host: [user@]host[:port]")
-    .option("--node-network <ranges>", "for host names: use each machine's address in this network")
+    .option(
+      "--node-network <ranges>",
+      "if you give host names, and the machines have several addresses: use the address in this network",
+    )
     .option("--try-login", "test the login on all nodes before writing the file")
     .option("--no-try-login", "do not test the login")
     .addOption(

@@ -13,17 +13,26 @@ export function addPackCommand(program: Program, context: CommandContext): void 
   clusterCommand(program, "pack")
     .summary("download everything for an air-gapped site into one file")
     .description(
-      "Download everything that hakube images lists into one tar file, for the key pack in the " +
-        "definition, or for your own web server. Separate several values by commas.",
+      "Download all packages and images that the nodes need into one tar file, for a site " +
+        "without internet access. To see what it will contain, run hakube images.\n\n" +
+        "At the end, the command prints a block that starts with pack. Paste it into the " +
+        "definition, and hakube uploads the file to the masters. You can also unpack the file on " +
+        "your own web server.\n\n" +
+        "To give an option several values, separate them with commas.",
     )
     .option("-o, --output <file>", "file to write; default: CLUSTER-VERSION.tar")
     .option("--force", "replace the file if it exists")
-    .addOption(new Option("--architecture <architectures>", "only amd64 or arm64").argParser(list))
-    .addOption(new Option("--system <systems>", `only ${names}`).argParser(list))
+    .addOption(
+      new Option("--architecture <architectures>", "pack only for these processors: amd64 or arm64")
+        .argParser(list),
+    )
+    .addOption(
+      new Option("--system <systems>", `pack only for these systems: ${names}`).argParser(list),
+    )
     .addOption(
       new Option(
         "--distribution-mirror <urls>",
-        "mirrors of Debian or Ubuntu, to add their packages",
+        "also pack the packages that nodes need from Debian or Ubuntu itself, from these mirrors",
       )
         .argParser(list),
     )
@@ -31,7 +40,10 @@ export function addPackCommand(program: Program, context: CommandContext): void 
       new Option("--login <registry=file>", "log in to a registry; the file has USER:TOKEN")
         .argParser((text, earlier: string[] = []): string[] => [...earlier, text]),
     )
-    .option("--public", "ignore the mirrors and the proxy in the definition")
+    .option(
+      "--public",
+      "download from the public servers, without the definition's mirrors and proxy",
+    )
     .addHelpText(
       "after",
       example("hakube pack -o site.tar --system debian-13 --architecture amd64"),

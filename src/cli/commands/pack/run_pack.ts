@@ -101,7 +101,7 @@ async function assertWritable(
     ]);
   }
   if (kind !== undefined && await files.realPath(path) === await files.realPath(definitionPath)) {
-    throw new UsageError(`--output ${quote(path)} is the definition`, [
+    throw new UsageError(`--output ${quote(path)} would overwrite the definition`, [
       "name another file, for example site.tar",
     ]);
   }
