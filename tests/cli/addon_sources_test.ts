@@ -240,7 +240,10 @@ Deno.test("a secret inside the archive of a chart is not copied either", async (
     texts,
     "render",
   );
-  assert.match(said, /"app\/charts\/db.tgz\/db\/copy.yaml" in the chart of app contains the secret/);
+  assert.match(
+    said,
+    /"app\/charts\/db.tgz\/db\/copy.yaml" in the chart of app contains the secret/,
+  );
 });
 
 Deno.test("validate warns about a secret file that apply would refuse", async () => {

@@ -50,6 +50,11 @@ async function removeSecrets(files: ProgramFiles): Promise<void> {
 
 type Change = (files: ProgramFiles) => Promise<unknown> | void;
 
+function changeAllAddresses(files: ProgramFiles): void {
+  const masters = [{ nodeName: "master0", privateIP: "10.89.0.11" }];
+  files.edit(cluster, definition({ masters, workers: [] }));
+}
+
 /** A title, the command that reports the error, and the change that causes it. */
 const changes: readonly (readonly [title: string, command: string, change: Change])[] = [
   [
@@ -73,14 +78,11 @@ const changes: readonly (readonly [title: string, command: string, change: Chang
     // Without a name, it would be worker0 now.
     files.edit(cluster, definition({ workers: ["10.88.0.21"] }));
   }],
-  [
-    "two clusters with one name in one directory",
-    "render",
-    (files) => {
-      const masters = [{ nodeName: "master0", privateIP: "10.89.0.11" }];
-      files.edit(cluster, definition({ masters, workers: [] }));
-    },
-  ],
+  ["other addresses before the installation", "render", changeAllAddresses],
+  ["two clusters with one name in one directory", "render", async (files) => {
+    await markInstalled(files);
+    changeAllAddresses(files);
+  }],
   ["the files of hakube-installer", "render", async (files) => {
     for (const name of ["manifest.json", ".gitignore"]) await files.remove(`${assets}/${name}`);
   }],
