@@ -137,7 +137,8 @@ export async function testLogins(
       const isRoot = user === "root";
       // This works in every login shell, also in fish and tcsh.
       const describe = "uname -n; ls /usr/bin/apt-get /usr/bin/dnf";
-      const command = isRoot ? describe : `${describe}; sudo -n true`;
+      // Only sh reliably exits with 127 if there is no sudo. tcsh exits with 1.
+      const command = isRoot ? describe : `${describe}; sh -c 'sudo -n true'`;
       const { code, output } = await runOn(connection, command);
       const [, hostname] = /^([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)(?:\.\S+)?$/im.exec(output) ??
         [];
@@ -164,7 +165,7 @@ function packageManagerIn(output: string): PackageManager | undefined {
 /** @param code exit code of `sudo -n true` */
 function sudoProblem(code: number | undefined): SudoProblem | undefined {
   if (code === 0) return undefined;
-  // A shell exits with 127 if there is no such program. Minimal installations of Debian have no sudo.
+  // Minimal installations of Debian have no sudo.
   return code === 127 ? "sudo is not installed" : "sudo needs a password";
 }
 
