@@ -12,21 +12,22 @@ import { runOperation } from "../session/change_command.ts";
  * This folder has the commands, and none of them imports another. A command that needs several files has a folder.
  */
 
+const description =
+  "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
+  "Then it does what is needed: it repairs services and files, installs missing nodes, " +
+  "changes settings of Kubernetes, and upgrades versions. It also changes the pod network " +
+  "and taints, runs changed boot scripts, renews certificates after half of their life, and " +
+  "applies add-ons.\n\n" +
+  "If you have edited the definition since the last hakube render, apply renders it for " +
+  "you, and shows the changed scripts first. Without a terminal, or with --yes, it does " +
+  "that only if you add --render.\n\n" +
+  "The cluster stays in use. If the command is interrupted, run it again to continue.";
+
 /** `hakube apply DEFINITION` */
 export function addApplyCommand(program: Program, context: CommandContext): void {
   operationCommand(program, "apply")
     .summary("change the cluster to match the definition")
-    .description(
-      "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
-        "Then it does what is needed: it repairs services and files, installs missing nodes, " +
-        "changes settings of Kubernetes, and upgrades versions. It also changes the pod network " +
-        "and taints, runs changed boot scripts, renews certificates after half of their life, and " +
-        "applies add-ons.\n\n" +
-        "If you have edited the definition since the last hakube render, apply renders it for " +
-        "you, and shows the changed scripts first. Without a terminal, or with --yes, it does " +
-        "that only if you add --render.\n\n" +
-        "The cluster stays in use. If the command is interrupted, run it again to continue.",
-    )
+    .description(description)
     .option("--render", "if the definition has changed, render it first, even without a terminal")
     .option(
       "--allow-outside-files",

@@ -113,7 +113,7 @@ function addImages(addons: ParentCommand, context: CommandContext): void {
     .summary("find the images of add-ons, for a pack or a mirror")
     .description(
       "Find the container images that the add-ons use, and write them into the definition. " +
-        "hakube pack and hakube images can then include them.\n\n" +
+        "The commands pack and images need this list.\n\n" +
         "This computer downloads the charts and Helm. hakube then logs in to a master, and runs " +
         "Helm there, in memory. That machine needs no running cluster and no internet access. If " +
         "you cannot reach the masters, name any Linux machine with --host.",

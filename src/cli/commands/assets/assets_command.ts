@@ -71,7 +71,7 @@ function addRecoverCommand(assets: ParentCommand, context: CommandContext): void
     .summary("rebuild lost assets from the running cluster")
     .description(
       "Rebuild lost assets from the running cluster. You need the definition, and your own SSH login.\n\n" +
-        "hakube copies the keys that the masters have. Some private keys were only in the lost " +
+        "The command copies the keys that the masters have. Some private keys were only in the lost " +
         "assets, so it replaces them: the cluster's SSH keys, and the CAs of etcd and the front " +
         "proxy. With three or more masters there is no " +
         "downtime. If the command is interrupted, run it again to continue.",

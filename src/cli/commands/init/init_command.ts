@@ -40,7 +40,8 @@ export function addInitCommand(program: Program, context: CommandContext): void 
       "[file]",
       "file to write, or - for standard output (default: cluster.yaml if init asks questions, otherwise cluster.json)",
     );
-  addAnswers(command);
+  addNodes(command);
+  addSettings(command);
   addLogin(command);
   command.optionsGroup("File options:")
     .option("-f, --file <file>", "file to write, like the argument")
@@ -68,7 +69,7 @@ const presetsHelp =
   "add-ons, separated by commas: metrics-server, local-storage, metallb, traefik, " +
   "cert-manager or flux; write all for the first four, or none";
 
-function addAnswers(command: CommandUnknownOpts): void {
+function addNodes(command: CommandUnknownOpts): void {
   command.optionsGroup("Cluster options:")
     .option("--cluster-name <name>", "name of the cluster; default: name of the directory")
     .option(
@@ -102,7 +103,11 @@ function addAnswers(command: CommandUnknownOpts): void {
     .addOption(
       new Option("--inventory <file>", "read a Kubespray inventory from ansible-inventory --list")
         .conflicts("terraform"),
-    )
+    );
+}
+
+function addSettings(command: CommandUnknownOpts): void {
+  command.optionsGroup("Cluster options:")
     .addOption(
       new Option(
         "--load-balancer <type>",

@@ -15,8 +15,9 @@ export function addPackCommand(program: Program, context: CommandContext): void 
     .description(
       "Download all packages and images that the nodes need into one tar file, for a site " +
         "without internet access. To see what it will contain, run hakube images.\n\n" +
-        "At the end, the command prints a block that starts with pack. Paste it into the " +
-        "definition, and hakube uploads the file to the masters. You can also unpack the file on " +
+        "At the end, the command prints a block that starts with pack. If you paste it into the " +
+        "definition, the file is uploaded to the masters during the installation. You can also " +
+        "unpack the file on " +
         "your own web server.\n\n" +
         "To give an option several values, separate them with commas.",
     )
