@@ -206,7 +206,7 @@ sshTest(
     let output = "";
     for (
       const [question, keys] of [
-        ...dialogue.slice(3, 10),
+        ...dialogue.slice(3, 12),
         ["Test the SSH login on all nodes now? (Y/n)", "\r"],
         [`Name the nodes like their machines (${name})?`, "\r"],
         ["Write named.json?", "\r"],
