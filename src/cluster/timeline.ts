@@ -1,7 +1,7 @@
 import { withDeadline } from "../deadline.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Clock } from "../ports.ts";
-import type { LauncherSession } from "../runs/launcher.ts";
+import type { LauncherSession, NodeFacts } from "../runs/launcher.ts";
 import { findLastRun, readLog } from "../runs/read_log.ts";
 import type { RunRecord } from "../runs/follow_run.ts";
 import { SecretMask } from "../runs/secret_mask.ts";
@@ -107,6 +107,19 @@ export function newestInstallation(runs: readonly RunTimeline[]): RunTimeline[] 
   return runs.filter(({ runId }) => installationId(runId) === newest);
 }
 
+/** The ID of a run of `hakube verify` or `hakube drill`. They only test the cluster. */
+const testRun = /-(verify|drill)-\d+/;
+
+/**
+ * Finds the last run on a node that was not a test.
+ * @returns its ID; that of a test if the node has no other log, and undefined if it has none at all
+ */
+export function findLastChange(facts: NodeFacts): string | undefined {
+  const last = findLastRun(facts)?.runId;
+  if (last === undefined || !testRun.test(last)) return last;
+  return facts.runs.filter((runId) => !testRun.test(runId)).toSorted().at(-1) ?? last;
+}
+
 export interface RunsSource {
   readonly node: string;
   /** Opens an unused launcher. Each launcher can send one run. */
@@ -126,7 +139,7 @@ const logSeconds = 120;
 export async function readRuns({ node, open, clock }: RunsSource): Promise<RunTimeline[]> {
   let session: LauncherSession | undefined = await open();
   const clockAhead = session.facts.clock - clock.now().getTime() / 1000;
-  const last = findLastRun(session.facts)?.runId;
+  const last = findLastChange(session.facts);
   if (last === undefined) {
     session.detach();
     return [];

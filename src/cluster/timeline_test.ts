@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import type { RunRecord } from "../runs/follow_run.ts";
+import { nodeFacts } from "../../tests/fakes/node_facts.ts";
 import {
+  findLastChange,
   installationId,
   newestInstallation,
   type RunTimeline,
@@ -90,6 +92,19 @@ Deno.test("newestInstallation() selects all runs of the last installation, on al
   assert.deepEqual(names, ["-node", "-node-2", "-cluster"]);
   assert.equal(installationId("bench"), "bench");
   assert.deepEqual(newestInstallation([]), []);
+});
+
+Deno.test("findLastChange() finds the installation behind later runs of verify and drill", () => {
+  const after = (...runs: string[]): string | undefined =>
+    findLastChange(nodeFacts({ runs, lastRun: { runId: runs.at(-1) ?? "", ended: true } }));
+  const [older, installed] = ["20261122t120000-ffffffff-node", `${id}-node`];
+  const verify = "20261124t120000-00000000-verify-1";
+  const drill = "20261125t120000-00000000-drill-2";
+  const upgrade = "20261126t120000-00000000-upgrade-node-3";
+  assert.equal(after(installed, older, verify, drill), installed);
+  assert.equal(after(installed, verify, upgrade), upgrade);
+  assert.equal(after(verify), verify);
+  assert.equal(findLastChange(nodeFacts()), undefined);
 });
 
 function createRun(node: string, seconds: Readonly<Record<string, number>>): RunTimeline {
