@@ -181,6 +181,9 @@ const refusedLogins: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** What bash, dash, tcsh, zsh and fish print if there is no sudo, as on a minimal Debian. */
+const missingSudo = /sudo: (?:command )?not found|(?:command not found|unknown command): sudo/i;
+
 /** @param output what came instead of the greeting */
 function notRootError(
   { connection: { user }, nodeName, passwords }: StartOptions,
@@ -198,10 +201,15 @@ function notRootError(
     ]);
   }
   const hint = `allow "${user}" to run sudo without a password there, or log in as root`;
+  const hints = missingSudo.test(text)
+    ? [`install sudo there and allow "${user}" to run it, or set sshLoginUser to root`]
+    : passwords === undefined
+    ? [passwordHint, `or ${hint}`]
+    : [hint];
   return new ConnectionError(
     "sudo",
     `"${user}" cannot become root with sudo on "${nodeName}": ${text}`,
-    passwords === undefined ? [passwordHint, `or ${hint}`] : [hint],
+    hints,
     { reason: `"${user}" cannot become root with sudo: ${text}` },
   );
 }

@@ -59,6 +59,22 @@ Deno.test("startAsRoot() does not suggest a sudo password if the login runs no c
   }
 });
 
+Deno.test("startAsRoot() does not suggest a password if there is no sudo", async () => {
+  const outputs = [
+    "bash: line 1: sudo: command not found",
+    "sh: 1: sudo: not found",
+    "sudo: Command not found.",
+    "zsh:1: command not found: sudo",
+    "fish: Unknown command: sudo",
+  ];
+  for (const stderr of outputs) {
+    const { connection } = launcherConnection({ stdout: [], stderr });
+    await assert.rejects(startAsRoot(connection, program, "m0"), {
+      hints: ['install sudo there and allow "admin" to run it, or set sshLoginUser to root'],
+    });
+  }
+});
+
 function* endless(text: string): Generator<string> {
   for (;;) yield text;
 }

@@ -70,7 +70,7 @@ Deno.test("Installation.plan() explains why masters are unreachable if it needs 
     assert.deepEqual(error.hints, [
       "add the key",
       "forget it",
-      "start all masters and run the same command again; a new cluster needs an answer from each",
+      "a new cluster needs an answer from each master; fix this, and run the same command again",
     ]);
     return true;
   });

@@ -91,7 +91,7 @@ function planEtcd(
     throw new ConnectionError(
       "unreachable",
       `${quoteAll(silent)} did not answer, so hakube cannot check whether etcd data exists there`,
-      ["start all masters and run the same command again; a new cluster needs an answer from each"],
+      ["a new cluster needs an answer from each master; fix this, and run the same command again"],
     );
   }
   const { clusterName } = cluster.definition;
