@@ -60,3 +60,7 @@ Deno.test("kubeadm lists the planned images with a custom CoreDNS image", async 
     dns: { imageRepository: "registry.example.com/dns", imageTag: "v1.99.0" },
   });
 });
+
+Deno.test("kubeadm lists the planned images without CoreDNS", async () => {
+  await assertSameImages({ dns: { disabled: true } });
+});

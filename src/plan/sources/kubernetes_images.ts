@@ -2,6 +2,7 @@ import { kubernetesRegistry } from "../../catalog/kubernetes.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
 import { fullImageName } from "../../definition/image_name.ts";
 import { isObject } from "../../json.ts";
+import { usesCoreDNS } from "../core_dns.ts";
 import type { ClusterPlan } from "../plan.ts";
 
 export interface KubernetesImages {
@@ -16,12 +17,13 @@ export interface KubernetesImages {
  * `images.go`).
  */
 export function kubernetesImages(
-  { definition: { kubernetesVersion, kubeadm }, release }: Pick<
+  { definition, release }: Pick<
     ClusterPlan,
     "definition" | "release"
   >,
   role: "master" | "worker",
 ): KubernetesImages {
+  const { kubernetesVersion, kubeadm } = definition;
   const { imageRepository, dns } = kubeadm.clusterConfiguration;
   const repository = nonEmptyText(imageRepository) ?? kubernetesRegistry;
   const component = (name: string) => `${repository}/${name}:v${kubernetesVersion}`;
@@ -34,7 +36,7 @@ export function kubernetesImages(
     others: [
       ...(role === "master" ? controlPlane.map(component) : []),
       component("kube-proxy"),
-      coreDNSImage(repository, dns, release.coreDNS),
+      ...(usesCoreDNS(definition) ? [coreDNSImage(repository, dns, release.coreDNS)] : []),
       ...(role === "master" && pause !== defaultPause ? [pause] : []),
       // Unlike the kubelet, ctr does not complete a name.
     ].map(fullImageName),
