@@ -2,6 +2,7 @@
 # Gives a node the Kubernetes settings of the definition. Pods keep running.
 
 use operations/parts/running.sh
+use operations/parts/manifests.sh
 use operations/parts/restart.sh
 use operations/parts/store_settings.sh
 use operations/parts/configmaps.sh
@@ -59,8 +60,6 @@ update_kubeconfigs() {
 # ---------------------------------------------------------------------------------------------------------
 # control-plane: kubeadm writes new manifests for the API server, the controller manager and the scheduler. Where one
 # differs, the kubelet restarts the program.
-
-readonly manifests=/etc/kubernetes/manifests old_manifests=/var/lib/hakube/manifests
 
 control_plane_has_settings() {
   local program
@@ -156,28 +155,6 @@ replace_manifest() { # PROGRAM
 
 # The first master finds out for all whether the settings work. Pods that use the API may restart with it.
 keeps_working() { pods_may_restart=yes watch_node "$1" 15; } # PROGRAM
-
-# The kubelet reads every file in the directory of the manifests, so a new one has to be complete.
-put_manifest() { # FILE PROGRAM
-  install --mode=0600 "$1" "/etc/kubernetes/hakube-$2"
-  mv "/etc/kubernetes/hakube-$2" "$manifests/$2.yaml"
-}
-
-# The kubelet starts the new pod only if the old one is gone, and checks that only every 10 to 15 seconds. An API server
-# stops too slowly for the first check. So its pod is removed first. After a power cut, systemd puts the old one back.
-stop_and_put_manifest() ( # FILE PROGRAM
-  new=$1 program=$2 put_back=/etc/tmpfiles.d/hakube-manifest.conf
-  install -D --mode=0644 <(echo "C $manifests/$program.yaml - - - - $old_manifests/$program.yaml") $put_back
-  sync $put_back "$old_manifests/$program.yaml"
-  trap 'put_manifest "$new" "$program" && sync "$manifests/$program.yaml" && rm $put_back' EXIT
-  rm "$manifests/$program.yaml"
-  wait_for 40 "$program to stop" has_no_process "$program" || true
-  wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
-)
-
-has_no_process() { ! host_process "$1"; } # PROGRAM
-
-has_no_pod() { ! compgen -G "/var/lib/kubelet/pods/*/containers/$1"; } # PROGRAM
 
 wait_for_program() { # PROGRAM
   wait_for 240 "$1 to be ready" in_new_shell program_has_settled "$1"

@@ -163,12 +163,12 @@ close_firewall() {
 
 # The files of installed packages stay, because the packages do too.
 cluster_files() { # FUNCTION
-  local list
+  local list file
   for list in "${file_lists[@]}"; do
     if [[ " ${kept_file_lists[*]} " != *" $list "* ]]; then "$list" "$1"; fi
   done
-  # After an interrupted change of settings, it would put a manifest back at the next boot.
-  "$1" /etc/tmpfiles.d/hakube-manifest.conf
+  # After an interrupted restart or change of settings, these would put a manifest back at the next boot.
+  for file in /etc/tmpfiles.d/hakube-{manifest,kube-{apiserver,controller-manager,scheduler}}.conf; do "$1" "$file"; done
   # The node may have these from an earlier definition.
   "$1" /etc/systemd/system/kubelet.service.d/30-hakube-node.conf
   "$1" /etc/systemd/logind.conf.d/zz-hakube.conf

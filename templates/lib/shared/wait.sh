@@ -26,8 +26,9 @@ has_passed() { [ "$(in_seconds 0)" -ge "$1" ]; } # TIME
 
 # wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. On timeout, it prints the last output.
 # With may_stop=yes, it leaves the step if a user asks the run to stop. Set that only where nothing is half done.
+# Most waits are short, so the first pauses are too. For a command that starts few programs, set a shorter last_pause.
 wait_for() {
-  local end what=$2 output
+  local end what=$2 output pauses=(0.1 0.2 0.4) tries=0
   end=$(in_seconds "$1")
   shift 2
   echo "waiting for $what" >&2
@@ -37,19 +38,19 @@ wait_for() {
       echo "timed out waiting for $what${output:+; last output: $output}" >&2
       return 1
     fi
-    sleep 1
+    sleep "${pauses[tries++]-${last_pause-1}}"
   done
   echo "finished waiting for $what" >&2
 }
 
 # retry_for SECONDS COMMAND...: repeats a command that a short network failure can break
 retry_for() {
-  local end
+  local end pauses=(1 2 3) tries=0
   end=$(in_seconds "$1")
   shift
   until "$@"; do
     if has_passed "$end"; then return 1; fi
-    sleep 5
+    sleep "${pauses[tries++]-5}"
     echo 'trying again' >&2
   done
 }

@@ -1,28 +1,40 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Restarting programs, so that they read their new files
 
+use operations/parts/manifests.sh
+use operations/parts/running.sh
+
 etcd_runs_since() { # EPOCH-SECONDS
   systemctl is-active --quiet etcd || die 'etcd is not running'
   runs_since etcd "$1"
 }
 
-# Stops the program of a static pod. The kubelet starts it again.
+# Stops the program of a static pod, and waits until the kubelet has started it again.
 restart_static_pod() { # PROGRAM
-  local old
+  local old last_pause=0.2
   old=$(host_process "$1") || true
-  stop_static_pod "$1"
+  stop_for_restart "$1"
   if wait_for 20 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"; then return 0; fi
-  # If a program has exited repeatedly, for example because its certificates had expired, the kubelet waits
-  # up to five minutes before the next start. Restarting the kubelet resets that delay.
+  # A kubelet that has not reached the API since its own start removes no pod, for example because certificates have
+  # expired. Restarting the kubelet ends its delay too.
   systemctl restart kubelet
   wait_for 120 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"
+}
+
+# To the kubelet, a program that exits has crashed. If that happens again within ten minutes, the kubelet delays the
+# next start by 10 seconds, then by 20, and so on. It starts the program of a new pod at once.
+stop_for_restart() { # PROGRAM
+  local age
+  age=$(process_age "$1") || age=0
+  stop_static_pod "$1"
+  if [ "$age" -le 600 ] && [ -f "$manifests/$1.yaml" ]; then recreate_pod "$1"; fi
 }
 
 # An API server that is asked to stop serves requests until load balancers use another one, and completes
 # the last ones. That takes 13 seconds, or longer if the definition says so. No request takes longer than a
 # minute.
 stop_static_pod() { # PROGRAM [SECONDS]
-  local pid
+  local pid last_pause=0.1
   if ! pid=$(host_process "$1"); then return 0; fi
   kill -s TERM "$pid"
   wait_for "${2:-120}" "$1 to exit" process_has_exited "$pid" || kill -s KILL "$pid" || true
@@ -67,11 +79,11 @@ start_member_again() {
 
 # Without its etcd, the API server would return errors until the load balancer notices. So it is stopped
 # first. The kubelet starts it again, which takes longer than the restart of etcd.
-stop_api_server() { stop_static_pod kube-apiserver; }
+stop_api_server() { stop_for_restart kube-apiserver; }
 
 # A new API server denies everything until it has loaded its authorization rules, so test with an
 # administrator's request.
-wait_for_admin_access() { wait_for 290 'the API server on this node to accept administrators' admin_has_access; }
+wait_for_admin_access() { last_pause=0.4 wait_for 290 'the API server on this node to accept administrators' admin_has_access; }
 
 admin_has_access() {
   kubectl_admin get --raw=/readyz && kubectl_admin get namespace kube-system --output=name

@@ -6,8 +6,13 @@ latest_mtime() { stat --format=%Y "$@" | sort --numeric-sort | tail --lines=1; }
 
 # runs_since PROGRAM EPOCH-SECONDS: fails the step if the program was started earlier, or is not running
 runs_since() {
-  local pid age
-  pid=$(host_process "$1") || die "$1 is not running"
-  age=$(ps --no-headers --format etimes --pid "$pid")
+  local age
+  age=$(process_age "$1") || die "$1 is not running"
   [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
+}
+
+# process_age PROGRAM: prints for how many seconds it has run
+process_age() {
+  local pid
+  pid=$(host_process "$1") && ps --no-headers --format etimes --pid "$pid"
 }

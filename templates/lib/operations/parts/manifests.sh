@@ -1,0 +1,37 @@
+# shellcheck shell=bash disable=SC2154 # the values come from the node's script
+# Giving a program of the control plane a new pod. The kubelet runs one pod for each manifest in this directory.
+
+readonly manifests=/etc/kubernetes/manifests old_manifests=/var/lib/hakube/manifests
+
+# The kubelet reads every file in the directory of the manifests, so a new one has to be complete.
+put_manifest() { # FILE PROGRAM [INSTALL-OPTION]
+  install --mode=0600 "${@:3}" "$1" "/etc/kubernetes/hakube-$2"
+  mv "/etc/kubernetes/hakube-$2" "$manifests/$2.yaml"
+}
+
+# The kubelet starts the new pod only if the old one is gone, and checks that only every 10 to 15 seconds. An API server
+# stops too slowly for the first check. So its pod is removed first.
+stop_and_put_manifest() { remove_pod "$2" "$old_manifests/$2.yaml" put_manifest "$1" "$2"; } # FILE PROGRAM
+
+# The manifest stays the same, also in its time, which shows whether the program has started with it.
+recreate_pod() { # PROGRAM
+  local copy=$old_manifests/$1.copy
+  install -D --mode=0600 --preserve-timestamps "$manifests/$1.yaml" "$copy"
+  remove_pod "$1" "$copy" put_manifest "$copy" "$1" --preserve-timestamps
+}
+
+# remove_pod PROGRAM SAVED-MANIFEST COMMAND...: takes the manifest away until the kubelet has removed the pod. Then the
+# command must put one back. It also runs if the script is stopped. After a power cut, systemd puts the saved one back.
+remove_pod() (
+  program=$1 put_back=/etc/tmpfiles.d/hakube-$1.conf put=("${@:3}") last_pause=0.2
+  install -D --mode=0644 <(echo "C $manifests/$program.yaml - - - - $2") "$put_back"
+  sync "$put_back" "$2"
+  trap '"${put[@]}" && sync "$manifests/$program.yaml" && rm "$put_back"' EXIT
+  rm "$manifests/$program.yaml"
+  wait_for 40 "$program to stop" has_no_process "$program" || true
+  wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
+)
+
+has_no_process() { ! host_process "$1"; } # PROGRAM
+
+has_no_pod() { ! compgen -G "/var/lib/kubelet/pods/*/containers/$1"; } # PROGRAM
