@@ -312,7 +312,9 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "ip",
     "nginx",
   ],
+  "tests/integration/early_downloads_test.ts": node,
   "tests/integration/packages_step_test.ts": [...node, "apt-get"],
+  "tests/integration/restart_script_test.ts": [...node, "systemctl"],
   "tests/integration/password_install_test.ts": [
     ...node,
     ...sshServer,

@@ -68,8 +68,11 @@ replace_values() {
   done
 }
 
+# A run starts a new shell for each probe and action. Only its first one has to check the files.
 assert_library_matches() {
   local found
+  if [ "${hakube_checked_library-}" = "$library $library_sha256" ]; then return 0; fi
+  export hakube_checked_library="$library $library_sha256"
   found=$(cd "$library" >/dev/null && sha256sum "${library_parts[@]}" | sha256sum)
   if [ "${found%% *}" = "$library_sha256" ]; then return 0; fi
   echo "$library is not the library of this script: its checksum is ${found%% *}, not $library_sha256" >&2

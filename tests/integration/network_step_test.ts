@@ -120,7 +120,7 @@ Deno.test("the network step gives a running flannel its policy, and nothing else
   await writeScript(node, resolvedDefinition());
   const withoutPolicy = `#!/bin/bash
 printf '%s\\n' "$*" >>/run/kubectl
-[[ $* != *' get validatingadmissionpolicy/'* ]]
+[[ $* != *' validatingadmissionpolicy/'* ]]
 `;
   await Deno.writeTextFile(`${node.directory}/usr/local/bin/kubectl`, withoutPolicy, {
     mode: 0o755,

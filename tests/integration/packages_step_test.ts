@@ -16,3 +16,21 @@ Deno.test("after a power cut in the middle of dpkg, the packages step makes apt 
   const { code, stderr } = await check();
   assert.equal(code, 0, stderr);
 });
+
+Deno.test("one transaction installs the packages of later steps too, and only a new haproxy loses its service", async () => {
+  await using node = await ScriptedNode.make(undefined, "worker", (definition) => ({
+    ...definition,
+    loadBalancer: { type: "local" },
+  }));
+  await node.addProgram("systemctl", '[ "$1" != cat ] && echo "$*" || [ -e /run/has-haproxy ]');
+  const install = async () => {
+    const stubs = 'installed_version() { :; }; install_missing() { echo "install $*"; }';
+    return (await node.call("eval", `${stubs}; install_with_later_packages socat`)).stdout;
+  };
+  assert.equal(
+    await install(),
+    "install socat haproxy nftables\ndisable --quiet --no-reload --now haproxy\n",
+  );
+  await node.write("/run/has-haproxy", "");
+  assert.equal(await install(), "install socat haproxy nftables\n");
+});

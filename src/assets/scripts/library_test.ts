@@ -38,7 +38,7 @@ interface Run {
 
 const workerOperations = [
   ...["api_address", "apply_settings", "upgrade_node", "reboot_node", "ssh_key", "clean"],
-  ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services"],
+  ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services", "pull_images"],
 ];
 
 const addonValues = addonFiles(resolvedDefinition({ addons: [resolvedAddon()] }))
@@ -198,6 +198,7 @@ const optional = new Set([
   ...["host_settings_files", "try_hook"],
   ...["expired_key_options", "ignore_key_dates"],
   ...["known_masters_are_reported", "report_known_masters"],
+  ...["without_haproxy_service", "start_early_downloads", "download_network_early"],
 ]);
 
 Deno.test("boot scripts, and operations on masters, have all functions and values that they use", () => {

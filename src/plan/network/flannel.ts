@@ -23,6 +23,7 @@ export const flannel: NetworkProvider = {
   ...podNetworks.flannel,
   file,
   helm: undefined,
+  runsAllImages: true,
   registries: ["ghcr.io"],
   // VXLAN, which the kernel handles.
   ports: [{ port: "udp/8472", process: "" }],

@@ -31,6 +31,8 @@ export interface NetworkProvider
   readonly file: string;
   /** Renders the file if it is a chart; undefined if it is a manifest. */
   readonly helm: HelmRelease | undefined;
+  /** Whether every node runs all its images. Nodes then pull them while they wait for the control plane. */
+  readonly runsAllImages?: boolean;
   /** The registries of its images. */
   readonly registries: readonly string[];
   /** Ports that must be open between all nodes. */

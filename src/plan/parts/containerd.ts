@@ -1,8 +1,10 @@
 import { containerdConfig, containerdProxy, registryHosts } from "../containerd_config.ts";
+import { findNetworkProvider } from "../network/network_providers.ts";
 import { nodePaths } from "../node_paths.ts";
 import { trustedCAFiles } from "../node_settings.ts";
 import { getRelease } from "../release_catalog.ts";
 import { kubernetesImages } from "../sources/kubernetes_images.ts";
+import { knownNetworkImages } from "../sources/network_sources.ts";
 import { group } from "../value_group.ts";
 import { type NodePart, plannedFile } from "./node_part.ts";
 
@@ -49,10 +51,11 @@ export const images: NodePart = {
     const plan = { definition, release: getRelease(definition) };
     // Lines that all nodes have are the same for all, so that `diff` shows a new version once.
     const { pause, others } = kubernetesImages(plan, "worker");
+    const runsAllImages = findNetworkProvider(definition)?.runsAllImages;
     return [group("Images to pull in advance. The kubelet pulls missing ones itself.", {
       pause_image: pause,
       master_images: kubernetesImages(plan, role).others.filter((image) => !others.includes(image)),
-      other_images: others,
+      other_images: [...others, ...runsAllImages ? knownNetworkImages(definition) : []],
     })];
   },
 };

@@ -20,7 +20,7 @@ export const etcd: NodePart = {
     "the existing members as a learner. A lock in etcd makes sure that masters join one at a time.",
   step: { seconds: 900, probe: "etcd_is_started", action: "start_etcd" },
   library: [
-    "shared/etcd_client shared/members steps/etcd",
+    "shared/etcd_client shared/members steps/etcd steps/early_downloads",
     "repair/etcd_join repair/etcd_quorum repair/etcd_old_data",
   ],
   files: (definition, node) => [

@@ -54,6 +54,9 @@ has_loaded() {
   done
 }
 
+# `enable` also makes systemd read all unit files again. That takes a while, so the callers do not repeat it.
+enable_unit() { systemctl enable --quiet "$1"; } # UNIT
+
 # service_script FILE VALUE...: prints a service of the library as a complete script, with the values that it needs
 service_script() {
   printf '%s\n' '#!/bin/bash' '# Written by hakube.'

@@ -2,24 +2,32 @@
 # What is particular to Debian and Ubuntu: packages with apt, and the list of trusted CAs
 
 is_installed() { # PACKAGE VERSION
-  [[ $(installed_version "$1") == "$2"-* ]] || die "$1 $2 is not installed"
-  [ -n "$(apt-mark showhold "$1")" ] || die "$1 is not on hold"
+  local state version selection
+  read -r state version selection <<<"$(package_state "$1")"
+  [[ "$state $version" == "installed $2"-* ]] || die "$1 $2 is not installed"
+  [ "$selection" = hold ] || die "$1 is not on hold"
 }
 
 installed_version() { # PACKAGE
+  local state version
+  read -r state version _ <<<"$(package_state "$1")"
+  if [ "$state" = installed ]; then echo "$version"; fi
+}
+
+# Asks dpkg, because apt would first read the lists of all repositories.
+package_state() { # PACKAGE
   # shellcheck disable=SC2016 # dpkg-query's own variables
-  dpkg-query --show --showformat='${db:Status-Status} ${Version}\n' "$1" 2>/dev/null | sed -n 's/^installed //p' || true
+  dpkg-query --show --showformat='${db:Status-Status} ${Version} ${db:Status-Want}\n' "$1" 2>/dev/null || true
 }
 
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and holds the packages
 install_versions() {
   if_listed package_files write
   if_listed package_secrets install_secret
-  if ! type curl gpg >/dev/null 2>&1; then
-    install_from_distribution ca-certificates curl gnupg
-  fi
   # containerd needs libseccomp2. kubeadm's preflight checks require the others.
-  install_from_distribution conntrack ethtool iptables iproute2 libseccomp2 mount socat
+  local needed=(conntrack ethtool iptables iproute2 libseccomp2 mount socat)
+  if ! type curl gpg >/dev/null 2>&1; then needed+=(ca-certificates curl gnupg); fi
+  install_with_later_packages "${needed[@]}"
   repositories add_repository
   repair_dpkg
   retry_for 120 update_lists
@@ -27,6 +35,7 @@ install_versions() {
   # --no-remove protects what is already installed.
   local install=(install --no-remove --allow-change-held-packages "$@")
   retry_for 120 cluster_apt --download-only "${install[@]}"
+  if_listed start_early_downloads
   cluster_apt "${install[@]}"
   # Without the hold, unattended upgrades could change the version of a node or restart its containers.
   apt-mark hold "${@%%=*}"

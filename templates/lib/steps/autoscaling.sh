@@ -16,7 +16,6 @@ machines_may_join() {
 let_machines_join() {
   autoscaling_files write
   autoscaling_script | write /etc/hakube/autoscaling.sh 0755
-  systemctl daemon-reload
-  systemctl enable --quiet hakube-autoscaling
+  enable_unit hakube-autoscaling
   systemctl restart hakube-autoscaling
 }

@@ -36,8 +36,7 @@ write_containerd_settings() {
     die "containerd keeps its data elsewhere. Write this into a file in /etc/containerd/conf.d, and try again: $directories"
   fi
   if_listed containerd_secrets install_secret
-  systemctl daemon-reload # its unit may have a drop-in
-  systemctl enable --quiet containerd
+  enable_unit containerd
 }
 
 containerd_directories() { containerd config dump | grep --extended-regexp '^(root|state) ='; }

@@ -13,18 +13,18 @@ installed_version() { # PACKAGE
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and locks the versions
 install_versions() {
   if_listed package_files write
-  if ! type openssl >/dev/null 2>&1; then
-    install_from_distribution openssl
-  fi
   # containerd needs its policy for SELinux. kubeadm's preflight checks require most others.
-  install_from_distribution conntrack-tools container-selinux ethtool iproute iproute-tc \
-    iptables-nft libseccomp python3-dnf-plugin-versionlock socat util-linux
+  local needed=(conntrack-tools container-selinux ethtool iproute iproute-tc iptables-nft libseccomp
+    python3-dnf-plugin-versionlock socat util-linux)
+  if ! type openssl >/dev/null 2>&1; then needed+=(openssl); fi
+  install_with_later_packages "${needed[@]}"
   repositories add_repository
   forget_old_versions "${@%%=*}"
   local packages=("${@/=/-}")
   retry_for 120 update_lists
   assert_available "$@"
   retry_for 120 cluster_dnf install --downloadonly "${packages[@]}"
+  if_listed start_early_downloads
   cluster_dnf install "${packages[@]}"
   lock_versions "${@%%=*}"
 }

@@ -33,8 +33,7 @@ start_etcd() {
   if [ -z "$version" ]; then install_etcd; fi
   etcd_files write
   install --directory --mode=0700 --owner=etcd --group=etcd /var/lib/etcd
-  systemctl daemon-reload
-  systemctl enable --quiet etcd
+  enable_unit etcd
   if [ -d /var/lib/etcd/member ]; then
     systemctl start --no-block etcd
   else
@@ -54,13 +53,15 @@ install_etcd() {
 
 # fetch_etcd DIRECTORY: downloads the release and unpacks it if its checksum is right
 fetch_etcd() {
-  local architecture name
-  architecture=$(uname --machine | sed 's/x86_64/amd64/; s/aarch64/arm64/') name=etcd-v$etcd_version-linux-$architecture
-  download "$etcd_releases/v$etcd_version/$name.tar.gz" "$1/etcd.tar.gz" "${etcd_curl[@]}"
-  printf '%s  %s\n' "${etcd_sha256[$architecture]}" "$1/etcd.tar.gz" | sha256sum --check --quiet ||
-    die "the downloaded $name.tar.gz does not have the expected checksum"
+  take_download "$(etcd_url)" "$1/etcd.tar.gz" "${etcd_curl[@]}"
+  printf '%s  %s\n' "${etcd_sha256[$(etcd_architecture)]}" "$1/etcd.tar.gz" | sha256sum --check --quiet ||
+    die "the downloaded $(basename "$(etcd_url)") does not have the expected checksum"
   tar --extract --gzip --no-same-owner --strip-components=1 --directory="$1" --file="$1/etcd.tar.gz"
 }
+
+etcd_url() { echo "$etcd_releases/v$etcd_version/etcd-v$etcd_version-linux-$(etcd_architecture).tar.gz"; }
+
+etcd_architecture() { uname --machine | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
 install_etcd_from() { install --mode=0755 "$1"/etcd{,ctl,utl} /usr/local/bin/; } # DIRECTORY
 

@@ -33,16 +33,20 @@ failover_is_current() {
 }
 
 start_load_balancer() {
+  without_haproxy_service install_from_distribution haproxy nftables
+  configure_load_balancer
+}
+
+# without_haproxy_service COMMAND...: runs a command that installs haproxy. The package starts a service that has nothing
+# to do. If the machine has that service already, it belongs to the user, and stays as it is.
+without_haproxy_service() {
   if systemctl cat haproxy >/dev/null 2>&1; then
-    # This service belongs to the user, so it stays as it is.
-    install_from_distribution haproxy nftables
+    "$@"
   else
-    install_from_distribution haproxy nftables
-    # The package starts a service that has nothing to do.
-    systemctl disable --quiet --now haproxy
+    "$@"
+    systemctl disable --quiet --no-reload --now haproxy
     may_fail systemctl reset-failed haproxy || true
   fi
-  configure_load_balancer
 }
 
 # A restart of haproxy ends this node's connections to the API, so it needs a reason. The failover restarts with it.
@@ -56,8 +60,7 @@ configure_load_balancer() {
   load_balancer_files write_if_changed
   failover_script | write_if_changed /etc/hakube/api-failover.sh 0755
   haproxy_may_connect || setsebool -P haproxy_connect_any=1
-  systemctl daemon-reload
-  systemctl enable --quiet hakube-api-proxy
+  enable_unit hakube-api-proxy
   if [ -n "$outdated" ]; then systemctl restart "$outdated"; fi
 }
 

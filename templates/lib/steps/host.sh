@@ -39,7 +39,7 @@ prepare_host() {
   raise_limits
   if systemctl is-active --quiet systemd-networkd; then networkctl reload; fi
   if [ "$package_manager" = dnf ] && systemctl is-active --quiet NetworkManager; then nmcli general reload conf; fi
-  systemctl daemon-reload # the kubelet's unit has a drop-in
+  if command -v kubelet >/dev/null; then systemctl daemon-reload; fi # its unit has a drop-in
   if [ "$keeps_swap" = no ]; then turn_off_swap; fi
   if is_master && ! getent passwd etcd >/dev/null; then
     useradd --system --no-create-home --home-dir /var/lib/etcd --shell /usr/sbin/nologin etcd

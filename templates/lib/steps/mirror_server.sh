@@ -13,8 +13,7 @@ start_mirror_server() {
   install_nginx
   if ! type curl >/dev/null 2>&1; then install_from_distribution curl; fi
   install_secret mirror-certificate.pem /etc/hakube/pack/server.pem 0600 root
-  systemctl daemon-reload
-  systemctl enable --quiet hakube-mirror
+  enable_unit hakube-mirror
   systemctl restart hakube-mirror
   if ! wait_for 30 'the web server' mirror_has_pack "${pack_mirrors[0]}"; then
     journalctl --unit=hakube-mirror --lines=5 --output=cat >&2

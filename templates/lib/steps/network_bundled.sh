@@ -3,13 +3,12 @@
 # A running network stays as it is. Only operations/apply_network.sh changes it, one node first.
 
 network_is_applied() {
-  network_exists
-  if [ -n "$network_policy" ]; then
-    kubectl_admin get validatingadmissionpolicy{,binding}/"$network_policy" --output=name
-  fi
+  if [ -n "$network_policy" ]; then network_exists validatingadmissionpolicy{,binding}/"$network_policy"; else network_exists; fi
 }
 
-network_exists() { kubectl_admin --namespace="$network_namespace" get "${network_workloads[@]}" --output=name; }
+network_exists() { # [OTHER-OBJECT...]
+  kubectl_admin --namespace="$network_namespace" get "${network_workloads[@]}" "$@" --output=name
+}
 
 apply_network_once() {
   network_files write
@@ -35,10 +34,12 @@ render_network() {
 download_network() {
   local found kind=manifest
   if [ -n "$helm_version" ]; then kind=chart; fi
-  download "$network_url" "/etc/hakube/network/$network_file" "${network_curl[@]}"
+  take_download "$network_url" "/etc/hakube/network/$network_file" "${network_curl[@]}"
   found=$(sha256sum <"/etc/hakube/network/$network_file")
   [[ " ${network_sha256[*]} " == *" ${found%% *} "* ]] || die "$network_name's $kind does not have the expected checksum"
 }
+
+download_network_early() { download_early "$network_url" "${network_curl[@]}"; }
 
 # Helm renders the chart on this machine, without access to the cluster.
 make_manifest() {

@@ -17,8 +17,12 @@ node_certificate_is_valid() {
 end_of() { openssl x509 -in "$1" -noout -enddate; } # FILE
 
 install_node_certificate() {
+  write_node_certificate
+  if systemctl is-active --quiet kubelet; then systemctl restart kubelet; fi
+}
+
+write_node_certificate() {
   rm -f $kubelet_pair.crt # if this is interrupted, the certificate is missing, and never belongs to another key
   openssl pkey -in "$bundle/secrets/node-certificate.pem" | install -D --mode=0600 /dev/stdin $kubelet_pair.key
   openssl x509 -in "$bundle/secrets/node-certificate.pem" | install --mode=0644 /dev/stdin $kubelet_pair.crt
-  if systemctl is-active --quiet kubelet; then systemctl restart kubelet; fi
 }

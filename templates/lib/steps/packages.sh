@@ -17,9 +17,13 @@ install_packages() {
   assert_same_version kubelet "$kubernetes_version"
   assert_same_version kubeadm "$kubernetes_version"
   assert_same_version kubectl "$kubernetes_version"
+  install_all_versions
+  systemctl enable --quiet --no-reload kubelet
+}
+
+install_all_versions() {
   install_versions "containerd.io=$containerd_version-*" "kubelet=$kubernetes_version-*" \
     "kubeadm=$kubernetes_version-*" "kubectl=$kubernetes_version-*"
-  systemctl enable --quiet kubelet
 }
 
 # Changing the version is an upgrade, which has to follow an order across nodes. An installation never does
@@ -45,6 +49,16 @@ assert_available() {
     versions=$(tail --lines=12 <<<"$versions" | paste --serial --delimiters=' ')
     die "the repository has no $package $version; set $key in the definition to one that it has: ${versions:-none}"
   done
+}
+
+# install_with_later_packages PACKAGE...: also installs what later steps need, so that the lists of the distribution are
+# downloaded only once
+install_with_later_packages() {
+  if [[ " ${later_packages[*]} " == *' haproxy '* ]]; then
+    without_haproxy_service install_from_distribution "$@" "${later_packages[@]}"
+  else
+    install_from_distribution "$@" "${later_packages[@]}"
+  fi
 }
 
 # install_from_distribution PACKAGE...: installs missing packages from the repositories that this machine already uses

@@ -14,7 +14,6 @@ routes_are_kept() {
 keep_routes() {
   routes_files write
   routes_script | write /etc/hakube/routes.sh 0755
-  systemctl daemon-reload
-  systemctl enable --quiet hakube-routes
+  enable_unit hakube-routes
   systemctl restart hakube-routes
 }

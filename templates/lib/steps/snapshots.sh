@@ -27,8 +27,7 @@ schedule_snapshots() {
   snapshot_files write
   snapshot_secrets install_secret
   snapshot_script | write /etc/hakube/snapshot.sh 0755
-  systemctl daemon-reload
-  systemctl enable --quiet hakube-snapshot.timer
+  enable_unit hakube-snapshot.timer
   systemctl restart hakube-snapshot.timer
   # With a wrong setting, this step must fail. If the bucket has no snapshot yet, the first master takes one.
   /etc/hakube/snapshot.sh

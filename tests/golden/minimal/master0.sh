@@ -91,13 +91,19 @@ containerd_fingerprint=9DC858229FC7DD38854AE2D88D81803C0EBFCD88
 containerd_curl=()
 accepted_expired_keys=()
 
+# Packages of the distribution that later steps need
+later_packages=(haproxy nftables)
+
 # Images to pull in advance. The kubelet pulls missing ones itself.
 pause_image=registry.k8s.io/pause:3.10.2
 master_images=(
   registry.k8s.io/kube-apiserver:v1.37.3 registry.k8s.io/kube-controller-manager:v1.37.3
   registry.k8s.io/kube-scheduler:v1.37.3
 )
-other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
+other_images=(
+  registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6 ghcr.io/flannel-io/flannel:v0.28.11
+  ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1
+)
 
 # etcd and the control plane
 etcd_releases=https://github.com/etcd-io/etcd/releases/download
@@ -686,8 +692,8 @@ library_parts=(
   steps/ready.sh steps/host.sh steps/swap.sh repair/leftovers.sh steps/host_settings.sh shared/saved_paths.sh
   repair/host_trial.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh
   steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/pki.sh steps/haproxy.sh
-  services/api_failover.sh shared/etcd_client.sh shared/members.sh steps/etcd.sh repair/etcd_join.sh
-  repair/etcd_quorum.sh repair/etcd_old_data.sh steps/quorum.sh steps/node_certificate.sh
+  services/api_failover.sh shared/etcd_client.sh shared/members.sh steps/etcd.sh steps/early_downloads.sh
+  repair/etcd_join.sh repair/etcd_quorum.sh repair/etcd_old_data.sh steps/quorum.sh steps/node_certificate.sh
   shared/kubeadm_certificates.sh shared/cluster_configuration.sh steps/control_plane.sh steps/control_plane_join.sh
   repair/kubeadm.sh steps/api_certificate.sh repair/api_certificate.sh steps/network.sh steps/network_bundled.sh
   steps/file_modes.sh steps/administrator.sh steps/known_masters.sh steps/access.sh shared/authorized_keys.sh
