@@ -45,7 +45,9 @@ const operations = {
   reboot_node: noSecrets,
   start_mirror: mirrorLogins,
   upgrade_etcd: mirrorLogins,
-  upgrade_node: (secret) => mirrorLogins(secret) || ownCertificates(secret),
+  pull_images: noSecrets,
+  upgrade_node: (secret) =>
+    mirrorLogins(secret) || ownCertificates(secret) || isCertificateFile(secret),
   load_balancer: noSecrets,
   release_address: noSecrets,
   api_address: noSecrets,

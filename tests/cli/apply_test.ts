@@ -183,7 +183,7 @@ Deno.test("apply prints no successful summary before the refusal of a later stag
 
 const upgrade = { kubernetesVersion: "1.36.1" };
 const renewal = "renew renew_kubelet";
-const upgraded = "upgrade_node drain_nodes upgrade_node uncordon_nodes";
+const upgraded = "pull_images upgrade_node drain_nodes upgrade_node uncordon_nodes";
 const removal = "leave remove_member forget";
 const masters = [node("m0", 10), node("m1", 11), node("m3", 13)];
 

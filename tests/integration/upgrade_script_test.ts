@@ -17,8 +17,14 @@ Deno.test("kubelet_is_current fails for a new kubelet that started with the old 
   assert.equal(before.code, 1);
   assert.match(before.stderr, /kubeadm-upgrade\.yaml is missing, or its content/);
   await worker.addProgram("kubeadm", 'echo "$*" >/run/done');
+  await worker.addProgram("openssl", 'echo "new $1"');
+  await worker.addProgram(
+    "systemctl",
+    '[ "$1" != restart ] || cat /var/lib/kubelet/pki/kubelet.{crt,key}',
+  );
   const restarted = await worker.call("restart_kubelet");
   assert.equal(restarted.code, 0, restarted.stderr);
+  assert.equal(restarted.stdout, "new x509\nnew pkey\n", "one restart, with the new certificate");
   assert.match((await worker.node.shell("cat /run/done")).stdout, /^upgrade node /);
   const after = await worker.call("kubelet_is_current");
   assert.equal(after.code, 0, after.stderr);
@@ -93,4 +99,40 @@ Deno.test("new_kubelet_is_registered waits for an API server that restarts", asy
   await master.addProgram("kubectl", `[ -e /run/restarted ] && echo v${version}`);
   const { code, stderr } = await master.call("new_kubelet_is_registered");
   assert.equal(code, 0, stderr);
+});
+
+Deno.test("pull_new_images pulls only missing images, and a failure does not stop the upgrade", async () => {
+  await using worker = await ScriptedNode.make("pull_images", "worker");
+  const pause = (await worker.call("eval", "echo $pause_image")).stdout.trim();
+  await worker.addProgram(
+    "ctr",
+    `[ "$4" != ls ] || exec echo ${pause}; echo "\${*: -1}" >>/run/pulled; [ ! -e /run/broken ]`,
+  );
+  assert.equal((await worker.call("pull_new_images")).code, 0);
+  const { stdout: pulled } = await worker.node.shell("cat /run/pulled");
+  assert.match(pulled, /^registry\.k8s\.io\/kube-proxy:v.*\n.*coredns/);
+  await worker.write("/run/broken", "");
+  const { code, stderr } = await worker.call("pull_new_images");
+  assert.equal(code, 0);
+  assert.match(stderr, /^warning: .*kube-proxy.* could not be pulled in advance/);
+});
+
+Deno.test("the control plane stops gracefully for a kubelet of another minor release, and not for a patch release", async () => {
+  await using master = await ScriptedNode.make("upgrade_node");
+  const minor = (await master.call("eval", "echo ${kubernetes_version%.*}")).stdout.trim();
+  await master.addProgram("systemctl", '[ "$1" = daemon-reload ] || echo "$*"');
+  const restartFrom = async (version: string) => {
+    await master.addProgram("kubectl", `echo ${version}`);
+    const stubs =
+      'write_node_certificate() { :; }; wait_for() { :; }; stop_static_pod() { echo "$1"; }';
+    return (await master.call("eval", `${stubs}; restart_kubelet`)).stdout.trim().split("\n");
+  };
+  assert.deepEqual(await restartFrom(`v${minor}.0`), ["restart kubelet"]);
+  assert.deepEqual(await restartFrom("v1.30.1"), [
+    "stop kubelet",
+    "kube-controller-manager",
+    "kube-scheduler",
+    "kube-apiserver",
+    "start kubelet",
+  ]);
 });

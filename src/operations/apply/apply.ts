@@ -40,7 +40,12 @@ import { findCorrectedSettings } from "../settings/check_settings.ts";
 import { describeChanges, settingFields, settingsStage } from "../settings/settings.ts";
 import { assertPackagesExist } from "../upgrade/check_packages.ts";
 import { isEmpty } from "../upgrade/plan_upgrade.ts";
-import { upgradeNotes, upgradeStage, upgradeStepFields } from "../upgrade/upgrade.ts";
+import {
+  upgradedNodes,
+  upgradeNotes,
+  upgradeStage,
+  upgradeStepFields,
+} from "../upgrade/upgrade.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { assertNothingToDo, assertTasksCanRun, remainingProblems } from "./check_tasks.ts";
 import { type Differences, type ExtraNode, findDifferences } from "./differences.ts";
@@ -231,12 +236,15 @@ async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
     case "upgrade":
       return [upgradeOrTuning(situation)];
     case "renew":
-      return [
-        renewalStage(cluster, allNodes(plan.definition).filter((node) => !isOff(cluster, node))),
-      ];
+      return [renewAll(situation)];
     case "renew-workers":
       return [renewalStage(cluster, selectNodes(plan, task.names))];
   }
+}
+
+function renewAll({ cluster, differences }: Situation): Stage {
+  const nodes = allNodes(cluster.plan.definition).filter((node) => !isOff(cluster, node));
+  return renewalStage(cluster, nodes, upgradedNodes(differences.upgrade));
 }
 
 function upgradeOrTuning({ cluster, request, differences, present }: Situation): Stage {

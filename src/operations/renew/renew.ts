@@ -102,8 +102,18 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
   };
 }
 
-/** Renews all certificates of these nodes. Their order depends on the health that etcd has by then. */
-export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinition[]): Stage {
+/**
+ * Renews all certificates of these nodes. Their order depends on the health that etcd has by then.
+ * @param upgraded names of the nodes that an earlier stage upgrades. What it renews there is not renewed again.
+ */
+export function renewalStage(
+  cluster: LiveCluster,
+  nodes: readonly NodeDefinition[],
+  upgraded: readonly string[] = [],
+): Stage {
+  const startedAt = new Map(
+    upgraded.map((name) => [name, cluster.runs.nodes.get(name)?.facts.clock]),
+  );
   let planned: Promise<Renewal> | undefined;
   const options = { force: true, forceQuorumLoss: false };
   const plan = () => planned ??= planRenewal(cluster, nodes, options);
@@ -116,7 +126,8 @@ export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinitio
     retry: "hakube certs renew --force DEFINITION",
     check: async () => void await plan(),
     document: async () => (await plan()).document,
-    before: () => renewAssets(cluster, nodes, true),
+    before: () =>
+      renewAssets(cluster, nodes.filter(({ nodeName }) => !startedAt.has(nodeName)), true),
     runs: {
       nodes: namesOf(nodes),
       // Earlier stages may install nodes, so the plan names both scripts whatever the nodes have today.
@@ -126,7 +137,7 @@ export function renewalStage(cluster: LiveCluster, nodes: readonly NodeDefinitio
       ],
       async run(sequence) {
         const renewal = await plan();
-        await runInOrder(sequence, renewalRuns(cluster, renewal.nodes, renewal));
+        await runInOrder(sequence, renewalRuns(cluster, renewal.nodes, renewal, startedAt));
       },
     },
   };
@@ -173,7 +184,8 @@ async function planRenewal(
   return { nodes, order, force, forceQuorumLoss, document };
 }
 
-async function renewAssets(
+/** Renews the certificates in the assets that expire soon, and with `force` all of these nodes. */
+export async function renewAssets(
   { plan, assets, ports, say }: LiveCluster,
   nodes: readonly NodeDefinition[],
   force: boolean,

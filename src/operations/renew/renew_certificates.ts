@@ -157,14 +157,17 @@ export interface RenewalOptions {
 /**
  * Renews the certificates on masters, and then those of the kubelets on all nodes. If a master fails, the kubelets keep
  * their certificates, because they need an API server to get new ones.
+ * @param startedAt certificates that a node has got since this time count as new. Default: the time of its facts.
  */
 export function renewalRuns(
   { runs, plan }: Pick<LiveCluster, "runs" | "plan">,
   nodes: readonly NodeDefinition[],
   { order, force, forceQuorumLoss }: RenewalOptions,
+  startedAt: ReadonlyMap<string, number | undefined> = new Map(),
 ): Run[] {
   // The scripts compare this with the times of files, so it has to be the node's own clock.
-  const since = (name: string): number => Math.floor(runs.nodes.get(name)?.facts.clock ?? 0);
+  const since = (name: string): number =>
+    Math.floor(startedAt.get(name) ?? runs.nodes.get(name)?.facts.clock ?? 0);
   const together = order === "together";
   const masters: Run = {
     operation: "renew",

@@ -19,7 +19,7 @@ import { ask, type Change, type Operation, type PlanDocument, type Stage } from 
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { type DrainLimits, drainNote } from "../drain_limits.ts";
 import { scriptsField } from "../planned_scripts.ts";
-import { renewalStage } from "../renew/renew.ts";
+import { renewalStage, renewAssets } from "../renew/renew.ts";
 import { anyMaster } from "../sequence.ts";
 import { oneByOne, type Run } from "../stage_runs.ts";
 import { planPackService } from "../serve_pack.ts";
@@ -114,11 +114,12 @@ async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Ch
   const service = await planPackService(cluster, { startsMirrors: true });
   await assertPackagesExist(cluster, plan, service.pack);
   const stage = upgradeStage(cluster, plan, nodes, limits);
+  // The upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest.
+  const renewal = renewalStage(cluster, nodes, upgradedNodes(plan));
   return await withDrainForecast(cluster, {
     document: stage.document(),
     heading: `"${definition.clusterName}" is upgraded in this order:`,
-    // kubeadm renews the certificates that it manages. This renews the others, which restarts etcd once more.
-    stages: [...service.stages, stage, { ...renewalStage(cluster, nodes), document: undefined }],
+    stages: [...service.stages, stage, { ...renewal, document: undefined }],
     notes: [...undoneEdits(plan, differences), ...upgradeNotes(plan, nodes)],
     confirmation,
   });
@@ -163,16 +164,30 @@ export function upgradeStage(
       ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
       ...describeUpgrade(plan),
     ],
-    runs: upgradeRuns(plan, drainSeconds),
+    // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
+    runs: [...definition.pack ? [] : [pullRun(plan)], ...upgradeRuns(plan, drainSeconds)],
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
     async check() {
       assertUpgradable(cluster, (await compareLiveCluster(cluster)).observed, nodes);
     },
     async before() {
       if (snapshot !== undefined) await saveSnapshot(cluster, snapshot);
+      const masters = nodes.filter(({ nodeName }) =>
+        plan.masters.some(({ node }) => node === nodeName)
+      );
+      if (masters.length > 0) await renewAssets(cluster, masters, true);
     },
     after: () => recordVersions(ports, assets.directory, definition),
   };
+}
+
+/** Names of the nodes that get a new Kubernetes or containerd. */
+export function upgradedNodes({ masters, workers }: UpgradePlan): string[] {
+  return [...masters, ...workers.flat()].map(({ node }) => node);
+}
+
+function pullRun(plan: UpgradePlan): Run {
+  return { operation: "pull_images", nodes: upgradedNodes(plan) };
 }
 
 /** Upgrades etcd, then the masters one after another, and then the workers in batches. */

@@ -106,9 +106,29 @@ certificate_in() { # FILE
 # etcd, control-plane: restarts what still uses old certificates
 
 etcd_uses_new_certificates() {
-  etcd_runs_since "$(latest_mtime /etc/etcd/pki/*.crt)"
+  if may_fail in_new_shell has_restarted_for_upgrade; then
+    etcd_runs_since "$(latest_mtime /etc/etcd/pki/ca.crt)"
+  else
+    etcd_runs_since "$(latest_mtime /etc/etcd/pki/*.crt)"
+  fi
   members_are_healthy "$etcd_endpoint"
 }
+
+# etcd reads its own certificates for each new connection, and only its CA just once. After an upgrade, the API server
+# has connected anew, and a restart of etcd would only stop that server again.
+has_restarted_for_upgrade() {
+  api_server_uses_new_files
+  etcd_presents 2379 /etc/etcd/pki/server
+  etcd_presents 2380 /etc/etcd/pki/peer
+}
+
+etcd_presents() { # PORT CERTIFICATE-WITHOUT-EXTENSION
+  timeout 10 openssl s_client -connect "$private_ip:$1" -cert "$2.crt" -key "$2.key" </dev/null 2>/dev/null |
+    openssl x509 -noout -fingerprint -sha256 | cmp --silent - <(openssl x509 -in "$2.crt" -noout -fingerprint -sha256) ||
+    die "etcd does not present $2.crt"
+}
+
+api_server_uses_new_files() { runs_since kube-apiserver "$(latest_mtime /etc/kubernetes/pki/*.crt)"; }
 
 restart_renewed_etcd() {
   if [ "$(decision together)" = no ]; then
@@ -127,15 +147,13 @@ restart_renewed_etcd() {
 }
 
 control_plane_uses_new_files() {
-  runs_since kube-apiserver "$(latest_mtime /etc/kubernetes/pki/*.crt)"
+  api_server_uses_new_files
   runs_since kube-controller-manager "$(latest_mtime /etc/kubernetes/controller-manager.conf)"
   runs_since kube-scheduler "$(latest_mtime /etc/kubernetes/scheduler.conf)"
 }
 
 restart_control_plane() {
-  if ! may_fail in_new_shell runs_since kube-apiserver "$(latest_mtime /etc/kubernetes/pki/*.crt)"; then
-    restart_static_pod kube-apiserver
-  fi
+  if ! may_fail in_new_shell api_server_uses_new_files; then restart_static_pod kube-apiserver; fi
   if ! may_fail in_new_shell runs_since kube-controller-manager "$(latest_mtime /etc/kubernetes/controller-manager.conf)"; then
     restart_static_pod kube-controller-manager
   fi

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Upgrades a node to the versions of Kubernetes and containerd in the definition. A worker has been drained by a
-# master.
+# master. The node gets its new certificates just before the programs restart, so that they need not restart for these.
 
 use operations/parts/running.sh
 use operations/parts/restart.sh
@@ -14,8 +14,9 @@ upgrade_node_steps() {
   if declare -F mirror_secrets >/dev/null; then
     step mirror            900 mirror_is_usable           use_mirrors
   fi
-  step kubeadm           900 kubeadm_is_current         upgrade_kubeadm
   if is_master; then
+    step kubeadm           900 kubeadm_is_current         upgrade_kubeadm
+    step pki                60 secrets_are_installed      install_secrets
     step administrator      60 root_is_administrator      make_root_administrator
     step control-plane    1800 control_plane_is_current   upgrade_control_plane
     step files              60 kubeadm_files_are_written  write_kubeadm_files
@@ -24,11 +25,11 @@ upgrade_node_steps() {
     fi
     step drain           21600 node_is_drained            drain_node
   fi
-  step packages          900 packages_are_installed     upgrade_packages
+  step packages          900 packages_are_installed     install_all_versions
   step containerd        180 containerd_is_current      configure_containerd
   step images            300 pause_image_is_present     pull_images
-  step node-certificate   60 node_certificate_is_valid  install_node_certificate
   step kubelet           300 kubelet_is_current         restart_kubelet
+  step node-certificate   60 node_certificate_is_valid  install_node_certificate
   step file-modes         30 kubelet_files_are_private  make_kubelet_files_private
   if [ -n "$network_name" ]; then
     wait_step ready        600 wait_for_node
@@ -67,7 +68,7 @@ removed_settings() {
 }
 
 # ---------------------------------------------------------------------------------------------------------
-# kubeadm: has to be upgraded before the programs that it upgrades
+# kubeadm: a master needs the new one for its control plane, before it gets the other packages
 
 kubeadm_is_current() { is_installed kubeadm "$kubernetes_version"; }
 
@@ -101,6 +102,9 @@ upgrade_control_plane() {
   if [ "$(grep --count BEGIN /etc/kubernetes/pki/ca.crt)" != 1 ]; then
     sed --in-place 's/certificateRenewal: true/certificateRenewal: false/' /etc/hakube/kubeadm-upgrade.yaml
   fi
+  restart_kubelet_when_api_exits >/dev/null 2>&1 &
+  # shellcheck disable=SC2064 # expand $! now: this is the process to stop when kubeadm exits
+  trap "kill $! 2>/dev/null || true" EXIT
   if [ "$(decision apply)" = yes ]; then
     etcd_client "$etcd_endpoint" put /hakube/upgrading "$kubernetes_version"
     if ! upgrade_cluster; then
@@ -114,6 +118,15 @@ upgrade_control_plane() {
     run_kubeadm_upgrade node
   fi
   wait_for_admin_access
+}
+
+# The kubelet would start the new API server up to 15 seconds after the old one has exited. By then it tries to reach
+# that server only about once a minute, and kubeadm waits for its report. A restart ends both delays.
+restart_kubelet_when_api_exits() {
+  local pid last_pause=0.2
+  pid=$(host_process kube-apiserver)
+  wait_for 1800 'the old API server to exit' process_has_exited "$pid"
+  systemctl restart kubelet
 }
 
 # kubeadm first gives a Job 15 seconds. If the control plane has just restarted, electing its leaders takes longer.
@@ -156,11 +169,6 @@ uncordon_node() { uncordon "$node_name"; }
 # ---------------------------------------------------------------------------------------------------------
 # packages, containerd, kubelet
 
-upgrade_packages() {
-  install_versions "containerd.io=$containerd_version-*" "kubelet=$kubernetes_version-*" \
-    "kubeadm=$kubernetes_version-*" "kubectl=$kubernetes_version-*"
-}
-
 # installed_time PROGRAM: prints when its package was unpacked. The modification time would be older,
 # because packages preserve it.
 installed_time() { stat --format=%Z "$(command -v "$1")"; }
@@ -181,11 +189,13 @@ kubelet_is_current() {
   new_kubelet_is_registered
 }
 
-# Checks the version that the API server has for this node. The new kubelet of a master may be restarting that server.
+# The new kubelet of a master may still be starting the API server.
 new_kubelet_is_registered() {
-  [ "$(retry_for 120 kubectl_node get node "$node_name" --output='jsonpath={.status.nodeInfo.kubeletVersion}')" = "v$kubernetes_version" ] ||
+  [ "$(retry_for 120 registered_version)" = "v$kubernetes_version" ] ||
     die "the API server does not report kubelet version $kubernetes_version for $node_name"
 }
+
+registered_version() { kubectl_node get node "$node_name" --output='jsonpath={.status.nodeInfo.kubeletVersion}'; }
 
 restart_kubelet() {
   if ! is_master; then
@@ -194,11 +204,27 @@ restart_kubelet() {
     upgrade_files write
     kubeadm upgrade node --config=/etc/hakube/kubeadm-upgrade.yaml
   fi
+  write_node_certificate
   systemctl daemon-reload
-  systemctl restart kubelet
-  if is_master; then
-    # A kubelet with a new minor version restarts the static pods some seconds after it starts.
-    wait_for 30 'the API server to restart' in_new_shell runs_since kube-apiserver $EPOCHSECONDS || true
+  if is_master && ! may_fail in_new_shell kubelet_has_same_minor; then
+    restart_kubelet_and_control_plane
+  else
+    systemctl restart kubelet
   fi
   wait_for 180 'the new kubelet to register with the cluster' in_new_shell new_kubelet_is_registered
 }
+
+kubelet_has_same_minor() {
+  local version
+  version=$(registered_version)
+  [[ $version == "v${kubernetes_version%.*}".* ]] || die "the running kubelet has version $version"
+}
+
+# To a kubelet of another minor release, the pods of the control plane are new ones. It would kill the old API server
+# within a second, and then delay the new one, which has found its port in use. So the programs stop in their own time,
+# while no kubelet can start them again.
+restart_kubelet_and_control_plane() (
+  trap 'systemctl start kubelet' EXIT
+  systemctl stop kubelet
+  for program in kube-controller-manager kube-scheduler kube-apiserver; do stop_static_pod $program; done
+)
