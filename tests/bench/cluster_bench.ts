@@ -1,28 +1,24 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { tlsCiphers } from "../../src/plan/cluster_configuration.ts";
+import { auditPolicy } from "../../src/plan/node_settings.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
-import {
-  cache,
-  externalLoadBalancer,
-  inNetwork,
-  lab,
-  loadBalancer,
-  machines,
-  masters,
-  onMachine,
-} from "../e2e/lab.ts";
+import { cache, gateway, inNetwork, lab, machines, masters, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
+import { busySeconds } from "./busy_seconds.ts";
+import { median } from "./median.ts";
 
 /**
- * `deno run -P=tests tests/bench/cluster_bench.ts [RUNS] [--only hakube]` measures how long it takes to install a
+ * `deno task bench:cluster [RUNS] [--mbit 50] [--only hakube]` measures how long it takes to install a
  * cluster with three masters and two workers. It compares `hakube render` and `install` with a manual installation over
  * ssh (`by_hand/install.sh`). The two take turns, each time on fresh machines in the lab. Finally, it prints the timelines of
- * hakube's fastest and slowest run. The default is 3 runs. Needs root, and a lab that is already built.
+ * hakube's fastest and slowest run. The default is 3 runs. With `--mbit`, each node downloads at most that many Mbit/s.
+ * Needs root, and a lab that is already built.
  *
- * The time starts when the machines accept SSH. Both clusters have the same nodes, etcd, load balancer, pod network
- * and pods.
+ * The time starts when the machines accept SSH. Both clusters have the same nodes, etcd, pod network and pods, a load
+ * balancer on each node, the same settings of the kubelets, an audit log, and encrypted Secrets.
  */
 
 /** Seconds since the machines accepted SSH. */
@@ -31,15 +27,17 @@ interface Times {
   readonly ready: number;
   /** Until all pods were running and all commands had exited. */
   readonly all: number;
+  /** Processor seconds of the whole host until then. */
+  readonly processor: number;
   /** The output of `hakube logs --timeline`; undefined for the manual installation. */
   readonly steps: string | undefined;
 }
 
 type Installer = readonly [name: string, install: (admin: Administrator) => Promise<void>];
 
-const { values: { only }, positionals: [runs = "3"] } = parseArgs({
+const { values: { only, mbit }, positionals: [runs = "3"] } = parseArgs({
   args: Deno.args,
-  options: { only: { type: "string" } },
+  options: { only: { type: "string" }, mbit: { type: "string" } },
   allowPositionals: true,
 });
 
@@ -49,7 +47,6 @@ const installers = [
 ].filter(([name]) => only === undefined || name === only);
 
 async function installWithHakube(admin: Administrator): Promise<void> {
-  await admin.redefine(externalLoadBalancer);
   await expectSuccess(admin.hakube("render"));
   await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
 }
@@ -73,7 +70,8 @@ async function manualSettings(): Promise<Record<string, string>> {
   return {
     MASTERS: nodes(true),
     WORKERS: nodes(false),
-    LOAD_BALANCER: loadBalancer,
+    AUDIT_POLICY: auditPolicy(),
+    TLS_CIPHERS: tlsCiphers.join(),
     KUBERNETES: versions.kubernetesVersion,
     CONTAINERD: versions.containerdVersion,
     ETCD: versions.etcdVersion,
@@ -94,14 +92,28 @@ function kubectl(...args: string[]): Promise<ProgramResult> {
 
 async function measure([name, install]: Installer): Promise<Times> {
   await using admin = await Administrator.withFreshMachines();
-  const start = Date.now();
+  if (mbit !== undefined) await limitDownloads(mbit);
+  const [start, busy] = [Date.now(), await busySeconds()];
   await install(admin);
   await until(180, `${name}: all pods Running`, findPodProblem);
   const all = (Date.now() - start) / 1000;
+  const processor = await busySeconds() - busy;
   const steps = name === "hakube"
     ? await expectSuccess(admin.hakube("logs", "--timeline"))
     : undefined;
-  return { all, ready: (await lastReady() - start) / 1000, steps };
+  return { all, processor, ready: (await lastReady() - start) / 1000, steps };
+}
+
+/** Slows down what each machine gets from the mirror. Traffic between the machines stays fast, as in a data center. */
+async function limitDownloads(rate: string): Promise<void> {
+  for (const name of Object.keys(machines)) {
+    const commands = [
+      `qdisc add dev vb-${name} root handle 1: htb`,
+      `class add dev vb-${name} parent 1: classid 1:1 htb rate ${rate}mbit`,
+      `filter add dev vb-${name} parent 1: protocol ip u32 match ip src ${gateway}/32 flowid 1:1`,
+    ];
+    await expectSuccess(inNetwork(["tc", "-batch", "-"], { stdin: `${commands.join("\n")}\n` }));
+  }
 }
 
 /** The expected pods, without the random suffixes of their names. */
@@ -143,17 +155,15 @@ async function lastReady(): Promise<number> {
 }
 
 function table(results: ReadonlyMap<string, readonly Times[]>): string {
-  const median = (numbers: readonly number[]) =>
-    numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? NaN;
-  const rows = (["ready", "all"] as const).map((what) => {
+  const labels = { ready: "all nodes Ready", all: "all pods Running", processor: "processor time" };
+  const rows = (["ready", "all", "processor"] as const).map((what) => {
     const [hand = [], own = []] = ["manually", "hakube"].map((name) =>
       (results.get(name) ?? []).map((times) => times[what])
     );
     const cells = (times: readonly number[]) =>
       `${times.map((time) => time.toFixed(1)).join(" ")} (${median(times).toFixed(1)})`;
     const ratio = (median(own) / median(hand)).toFixed(2);
-    const label = what === "ready" ? "all nodes Ready" : "all pods Running";
-    return `| ${label} | ${cells(hand)} | ${cells(own)} | ${ratio} |`;
+    return `| ${labels[what]} | ${cells(hand)} | ${cells(own)} | ${ratio} |`;
   });
   return [
     "| seconds (median) | manually | hakube | ratio |",
@@ -173,7 +183,9 @@ for (let run = 0; run < Number(runs); run++) {
     const times = await measure(installer);
     results.get(installer[0])?.push(times);
     await print(
-      `${installer[0]}: Ready ${times.ready.toFixed(1)} s, all ${times.all.toFixed(1)} s\n`,
+      `${installer[0]}: Ready ${times.ready.toFixed(1)} s, all ${
+        times.all.toFixed(1)
+      } s, processor ${times.processor.toFixed(0)} s\n`,
     );
   }
 }

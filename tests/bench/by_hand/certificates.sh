@@ -36,6 +36,7 @@ create_certificates() {
     new_certificate "$node-apiserver-etcd-client" etcd-ca "kube-apiserver-etcd-client-$node" clientAuth
     new_certificate "$node-front-proxy-client" front-proxy-ca front-proxy-client clientAuth
   done
+  encryption_key=$(openssl rand -base64 32)
   token=$(openssl rand -hex 3).$(openssl rand -hex 8)
   ca_hash=$(openssl x509 -in pki/ca.crt -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum)
   ca_hash=sha256:${ca_hash%% *}

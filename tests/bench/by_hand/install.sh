@@ -4,7 +4,8 @@
 #
 # Runs in the lab's network, in a directory that only contains the SSH key `key`. Environment variables:
 #   MASTERS, WORKERS       names and addresses: "m0=10.88.0.10 m1=..."
-#   LOAD_BALANCER          address of the masters' load balancer
+#   AUDIT_POLICY           the text of the audit policy
+#   TLS_CIPHERS            the cipher suites of API servers and kubelets, with commas
 #   KUBERNETES, ETCD, CONTAINERD    versions
 #   KUBERNETES_PACKAGES, CONTAINERD_PACKAGES, ETCD_RELEASES, FLANNEL, REGISTRY    the lab's mirrors
 #   ETCD_SHA256            checksum of etcd's archive
@@ -63,7 +64,7 @@ retry_for() { # SECONDS COMMAND...: repeats the command until it succeeds
   done
 }
 
-admin_kubectl() { "$KUBECTL" --kubeconfig=admin.conf --request-timeout=10s "$@"; }
+admin_kubectl() { "$KUBECTL" --kubeconfig=admin.conf --server="https://${address[$first]}:6443" --request-timeout=10s "$@"; }
 
 prepare_node() {
   tar --create --directory="files/$1" --owner=0 --group=0 . | on "$1" tar --extract --no-overwrite-dir --directory=/
@@ -71,6 +72,9 @@ prepare_node() {
 }
 
 start_etcd() { on "$1" bash -s - "$ETCD" "$ETCD_RELEASES" "$ETCD_SHA256" <"$here/etcd.sh"; }
+
+# Otherwise the other masters would start to pull only when they join.
+pull_images() { on "$1" kubeadm config images pull --config=/etc/kubernetes/kubeadm-cluster.yaml; }
 
 etcd_is_healthy() {
   on "$first" etcdctl --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/server.crt --key=/etc/etcd/pki/server.key \
@@ -91,9 +95,12 @@ for node in "${nodes[@]}"; do write_files "$node"; done
 stage 'certificates and configuration'
 on_all prepare_node "${nodes[@]}"
 stage 'packages on all nodes'
+on_all pull_images "${masters[@]}" &
+pulling=$!
 on_all start_etcd "${masters[@]}"
 retry_for 120 etcd_is_healthy
-stage 'etcd on all masters'
+wait $pulling
+stage 'etcd and images on all masters'
 on_all initialize "$first"
 on "$first" cat /etc/kubernetes/admin.conf >admin.conf
 stage "kubeadm init on $first"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs containerd and Kubernetes packages. Runs on every machine as root.
+# Installs haproxy, containerd and Kubernetes. Runs on every machine as root.
 # Usage: node.sh KUBERNETES-VERSION KUBERNETES-PACKAGES CONTAINERD-PACKAGES CONTAINERD-VERSION
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
@@ -8,7 +8,8 @@ export DEBIAN_FRONTEND=noninteractive
 
 printf '%s\n' overlay br_netfilter >/etc/modules-load.d/kubernetes.conf
 modprobe --all overlay br_netfilter
-printf '%s = 1\n' net.bridge.bridge-nf-call-iptables net.ipv4.ip_forward >/etc/sysctl.d/kubernetes.conf
+printf '%s\n' {net.bridge.bridge-nf-call-iptables,net.ipv4.ip_forward,vm.overcommit_memory,kernel.panic_on_oops}=1 \
+  kernel.panic=10 >/etc/sysctl.d/kubernetes.conf
 sysctl --quiet --load=/etc/sysctl.d/kubernetes.conf
 
 source=$2/core:/stable:/v${1%.*}/deb/
@@ -18,7 +19,9 @@ curl --fail --silent --show-error --location "${source}Release.key" >/etc/apt/ke
 echo "deb [signed-by=/etc/apt/keyrings/containerd.asc] $3/$ID $VERSION_CODENAME stable" >/etc/apt/sources.list.d/containerd.list
 echo "deb [signed-by=/etc/apt/keyrings/kubernetes.asc] $source /" >/etc/apt/sources.list.d/kubernetes.list
 apt-get --quiet update
-apt-get --quiet --yes install "containerd.io=$4-*" "kubelet=$1-*" "kubeadm=$1-*" "kubectl=$1-*"
+# The configuration of haproxy is there already.
+apt-get --quiet --yes --no-install-recommends --option Dpkg::Options::=--force-confold install \
+  haproxy "containerd.io=$4-*" "kubelet=$1-*" "kubeadm=$1-*" "kubectl=$1-*"
 apt-mark hold containerd.io kubelet kubeadm kubectl
 
 containerd config default >/etc/containerd/config.toml

@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { parseArgs } from "node:util";
+import { hakubeFromSource } from "../../scripts/hakube_command.ts";
+import { Administrator, expectSuccess } from "../e2e/administrator.ts";
+import { inNetwork, lab, masters } from "../e2e/lab.ts";
+import { condaReleases, labVersion } from "../e2e/lab_versions.ts";
+import { until } from "../e2e/timeline.ts";
+import { print } from "../lab_runs/print.ts";
+import { ReleasedHakube } from "../operations/released_hakube.ts";
+import { measureSeconds, onEach } from "../operations/running_cluster.ts";
+import { assertNothingLost, SteadyClient } from "../operations/steady_client.ts";
+import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
+import { markdownTable } from "./bench_tables.ts";
+import { busySeconds } from "./busy_seconds.ts";
+import { median } from "./median.ts";
+
+/**
+ * `deno task bench:restarts [RUNS] [--only current]` measures a new encryption key, and then an upgrade by one minor
+ * release, while a client reads and writes. An earlier release and the current code take turns, both from source. In each
+ * run, they install three masters and two workers in the lab. The default is 3
+ * runs. Needs root and micromamba.
+ */
+
+const { values: { only }, positionals: [runs = "3"] } = parseArgs({
+  args: Deno.args,
+  options: { only: { type: "string" } },
+  allowPositionals: true,
+});
+
+interface Result {
+  readonly change: string;
+  readonly program: string;
+  readonly seconds: number;
+  readonly processor: number;
+  readonly failed: number;
+  readonly requests: number;
+}
+
+/** The lab does not have to compile these. */
+const [installed = "", upgraded = ""] = condaReleases.slice(-2);
+
+async function measureRun(program: string, command: readonly string[]): Promise<Result[]> {
+  await using admin = await Administrator.withFreshMachines();
+  const hakube = (...words: string[]) =>
+    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1800 }));
+  const measure = async (change: string, ...words: string[]): Promise<Result> => {
+    const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
+    const busy = await busySeconds();
+    const seconds = await measureSeconds(() => hakube(...words, "cluster.json", "--yes"));
+    const processor = await busySeconds() - busy;
+    const report = await client.stop();
+    assertNothingLost(report);
+    const { failed: { length: failed }, requests } = report;
+    const result = { change, program, seconds, processor, failed, requests };
+    // A later failure must not lose the result.
+    await print(`${row([result]).join(" | ")}\n${await hakube("logs", "--timeline")}`);
+    return result;
+  };
+  await admin.redefine({ kubernetesVersion: installed, etcdVersion: labVersion("etcd") });
+  await installBenchCluster(admin, command);
+  const key = await measure("new encryption key", "rotate", "encryption-key");
+  // A kubelet that has just seen three restarts would delay the next ones.
+  await onEach(masters, "systemctl restart kubelet");
+  await until(120, "all pods Running", () => admin.findPodProblem());
+  await admin.redefine({ kubernetesVersion: upgraded });
+  await hakube("render", "cluster.json");
+  const upgrade = await measure("upgrade", "upgrade");
+  await hakube("status", "cluster.json");
+  return [key, upgrade];
+}
+
+/** @param results of one program for one change */
+function row(results: readonly Result[]): string[] {
+  const all = (what: "seconds" | "processor" | "failed" | "requests") =>
+    results.map((result) => result[what]);
+  const sum = (numbers: readonly number[]) => numbers.reduce((one, other) => one + other);
+  return [
+    results[0]?.change ?? "",
+    results[0]?.program ?? "",
+    `${median(all("seconds")).toFixed(0)} s`,
+    `${median(all("processor")).toFixed(0)} s`,
+    `${sum(all("failed"))} of ${sum(all("requests"))}`,
+  ];
+}
+
+assert.match(runs, /^[1-9]\d*$/, `not a number of runs: ${runs}`);
+await lab("build", installed, upgraded);
+await using release = await ReleasedHakube.fromCommit(comparedCommit);
+const programs = [[comparedCommit, release.command], ["current", hakubeFromSource()]] as const;
+const results: Result[] = [];
+for (let run = 0; run < Number(runs); run++) {
+  for (const [name, command] of programs.filter(([name]) => (only ?? name) === name)) {
+    results.push(...await measureRun(name, command));
+  }
+}
+const groups = Map.groupBy(results, ({ change, program }) => `${change} ${program}`);
+await print(markdownTable([
+  ["change", "hakube", "time", "processor time", "failed requests"],
+  ...groups.values().map(row),
+]));
