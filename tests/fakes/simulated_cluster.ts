@@ -393,6 +393,9 @@ export class SimulatedCluster {
     const isDue = (path: string, minDays: string | undefined) =>
       force === "yes" || this.#daysLeft(node.certificates.get(path)) < Number(minDays);
     if (phase === "upgrade_node") {
+      // The upgrade has renewed certificates in the assets.
+      await this.#load();
+      this.#installSecrets(name, bundle);
       node.kubernetesVersion = this.#loaded.plan.definition.kubernetesVersion;
       if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
     }

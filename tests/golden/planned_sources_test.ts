@@ -52,11 +52,13 @@ Deno.test("images: the list contains all packages that a script installs", async
   }
 });
 
-/** Finds the package names in all calls that install packages, without versions. */
+/** Finds the package names in all calls that install packages, and in their lists, without versions. */
 function installedPackages(script: string): Set<string> {
   const calls = script.replaceAll("\\\n", "")
-    .matchAll(/^ +(?:install_from_distribution|install_versions) (.+)$/gm);
-  const words = [...calls].flatMap(([, words = ""]) => words.split(/\s+/))
+    .matchAll(/ (?:install_from_distribution|install_versions) (?!PACKAGE)(.+)$/gm);
+  const lists = script.matchAll(/\b(?:needed|later_packages)\+?=\(([^)]+)\)/g);
+  const words = [...calls, ...lists].flatMap(([, words = ""]) => words.split(/\s+/))
+    .filter((word) => word !== '"$@"' && word !== '"${later_packages[@]}"')
     // The step for `host` takes its packages from a list in the script.
     .flatMap((word) =>
       word === '"${packages[@]}"' ? script.match(/(?<=^package )\S+/gm) ?? [] : word

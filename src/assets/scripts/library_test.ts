@@ -186,6 +186,7 @@ const optional = new Set([
     "cloud_manager",
     "virtual_address",
     "download_helm",
+    "helm_version",
     "helm_releases",
     "helm_curl",
     "helm_sha256",

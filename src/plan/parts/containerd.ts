@@ -55,7 +55,8 @@ export const images: NodePart = {
     return [group("Images to pull in advance. The kubelet pulls missing ones itself.", {
       pause_image: pause,
       master_images: kubernetesImages(plan, role).others.filter((image) => !others.includes(image)),
-      other_images: [...others, ...runsAllImages ? knownNetworkImages(definition) : []],
+      other_images: others,
+      network_images: runsAllImages ? knownNetworkImages(definition) : [],
     })];
   },
 };

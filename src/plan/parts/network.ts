@@ -62,7 +62,7 @@ function networkValues(definition: ClusterDefinition): ValueGroup[] {
     network_policy: provider.policy?.name ?? "",
     network_policy_file: provider.policy?.file ?? "",
     network_proof: provider.expectedText(definition),
-    ...(helm === undefined ? { helm_version: "" } : helmValues(definition, helm)),
+    ...(helm && helmValues(definition, helm)),
   };
   return [{ comment, values }];
 }

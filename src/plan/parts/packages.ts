@@ -1,15 +1,11 @@
-import {
-  allNodes,
-  type ClusterDefinition,
-  type NodeDefinition,
-} from "../../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../node_paths.ts";
 import { acceptedExpiredKeys, packageSources } from "../package_sources.ts";
 import { aptConfiguration } from "../site/apt_configuration.ts";
 import { curlOptions, mirrorCAPath, mirrorCAs } from "../site/mirror_access.ts";
 import { dnfOptionsPath } from "../site/pack_mirror.ts";
 import { proxyEnvironment } from "../site/proxy.ts";
-import { distributionPackages, loadBalancerPackages } from "../sources/packages.ts";
+import { distributionPackages } from "../sources/packages.ts";
 import { group, type ValueGroup } from "../value_group.ts";
 import type { NodePart } from "./node_part.ts";
 
@@ -29,30 +25,13 @@ export const packages: NodePart = {
     ...(packageManager === "apt" ? aptConfiguration(definition) : []),
     ...mirrorCAs(definition),
   ],
-  sharedValues: (definition, node) => [
-    repositoryValues(definition, node),
-    group("Packages of the distribution that later steps need", {
-      later_packages: laterPackages(definition, node),
-    }),
-  ],
+  sharedValues: (definition, node) => [repositoryValues(definition, node)],
   otherPaths: (_, { packageManager }) => [`/etc/hakube/${packageManager}/`],
   packages(_, { packageManager }) {
     const { programs, kubernetes } = distributionPackages[packageManager];
     return [...programs, ...kubernetes];
   },
 };
-
-/** What the key `host` names is left to that step, because it is the user's, and so is the service of such a package. */
-function laterPackages(definition: ClusterDefinition, node: NodeDefinition): string[] {
-  const { loadBalancer: { type }, snapshots } = definition;
-  const isMaster = node.role === "master";
-  const fromHost = new Set(allNodes(definition).flatMap(({ host }) => host?.packages ?? []));
-  return [
-    ...(type === "local" ? loadBalancerPackages.local : []),
-    ...(type === "keepalived" && isMaster ? loadBalancerPackages.keepalived : []),
-    ...(snapshots && isMaster ? distributionPackages[node.packageManager].snapshots : []),
-  ].filter((name) => !fromHost.has(name));
-}
 
 function repositoryValues(definition: ClusterDefinition, node: NodeDefinition): ValueGroup {
   const { kubernetes, containerd } = packageSources(definition, node.packageManager);

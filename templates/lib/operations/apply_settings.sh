@@ -66,7 +66,7 @@ control_plane_has_settings() {
   control_plane_files file_matches
   create_manifests
   for program in kube-apiserver kube-controller-manager kube-scheduler; do
-    cmp --silent "$(new_manifest $program)" $manifests/$program.yaml || die "$program has other settings than the definition"
+    cmp --silent "$(new_manifest $program)" "$manifests/$program.yaml" || die "$program has other settings than the definition"
     program_is_ready $program || die "$program is not ready"
   done
 }

@@ -2,6 +2,9 @@
 # load-balancer: haproxy on this node forwards to API servers that are ready. If a master fails,
 # hakube-api-failover moves the pods of this node to the others.
 
+# If the key `host` installs haproxy, its service is the user's. So that step has to come first.
+if ! declare -F host_settings_files >/dev/null; then later_packages+=(haproxy nftables); fi
+
 failover_script() { service_script api_failover.sh role service_ip pod_network network_name master_names master_addresses; }
 
 # SELinux lets haproxy use only a few ports, unless this setting is on.

@@ -16,7 +16,7 @@ pull_images() {
 # Errors here do not matter: the kubelet or kubeadm pulls the image again and reports the reason.
 pull_in_background() {
   local image
-  for image in "${master_images[@]}" "${other_images[@]}"; do pull_image "$image" || true; done
+  for image in "${master_images[@]}" "${other_images[@]}" "${network_images[@]}"; do pull_image "$image" || true; done
 }
 
 # Without --skip-metadata, ctr wants the manifests of all platforms. A pack lacks them, and Docker Hub counts each one.

@@ -3,6 +3,8 @@
 # with a ready API server takes precedence. If no API server is ready, one of the masters still holds the
 # address.
 
+later_packages+=(keepalived)
+
 keepalived_check_path=/etc/keepalived/hakube-check
 # SELinux lets keepalived run scripts in this directory without restrictions.
 if [ "$package_manager" = dnf ]; then keepalived_check_path=/usr/libexec/keepalived/hakube-check; fi

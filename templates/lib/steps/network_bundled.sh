@@ -25,7 +25,7 @@ apply_network_once() {
 render_network() {
   chmod 0700 /etc/hakube/network # a chart can generate keys
   download_network
-  if [ -n "$helm_version" ]; then make_manifest; fi
+  if [ -n "${helm_version-}" ]; then make_manifest; fi
   kubectl kustomize /etc/hakube/network >/etc/hakube/network/applied.yaml
   grep --quiet --fixed-strings "$network_proof" /etc/hakube/network/applied.yaml
 }
@@ -33,7 +33,7 @@ render_network() {
 # Several checksums are right if a mirror may still have the release of an earlier hakube.
 download_network() {
   local found kind=manifest
-  if [ -n "$helm_version" ]; then kind=chart; fi
+  if [ -n "${helm_version-}" ]; then kind=chart; fi
   take_download "$network_url" "/etc/hakube/network/$network_file" "${network_curl[@]}"
   found=$(sha256sum <"/etc/hakube/network/$network_file")
   [[ " ${network_sha256[*]} " == *" ${found%% *} "* ]] || die "$network_name's $kind does not have the expected checksum"

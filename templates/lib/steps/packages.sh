@@ -51,7 +51,10 @@ assert_available() {
   done
 }
 
-# install_with_later_packages PACKAGE...: also installs what later steps need, so that the lists of the distribution are
+# The files of later steps add the packages that they need.
+later_packages=()
+
+# install_with_later_packages PACKAGE...: installs all in one transaction, so that the lists of the distribution are
 # downloaded only once
 install_with_later_packages() {
   if [[ " ${later_packages[*]} " == *' haproxy '* ]]; then

@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # snapshots: a timer that backs up etcd to S3
 
+later_packages+=(age)
+
 # snapshot_script: prints the script that the timer starts
 snapshot_script() {
   service_script scheduled_snapshot.sh cluster_name node_name bucket bucket_lists \

@@ -91,19 +91,14 @@ containerd_fingerprint=9DC858229FC7DD38854AE2D88D81803C0EBFCD88
 containerd_curl=()
 accepted_expired_keys=()
 
-# Packages of the distribution that later steps need
-later_packages=(haproxy nftables)
-
 # Images to pull in advance. The kubelet pulls missing ones itself.
 pause_image=registry.k8s.io/pause:3.10.2
 master_images=(
   registry.k8s.io/kube-apiserver:v1.37.3 registry.k8s.io/kube-controller-manager:v1.37.3
   registry.k8s.io/kube-scheduler:v1.37.3
 )
-other_images=(
-  registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6 ghcr.io/flannel-io/flannel:v0.28.11
-  ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1
-)
+other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
+network_images=(ghcr.io/flannel-io/flannel:v0.28.11 ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1)
 
 # etcd and the control plane
 etcd_releases=https://github.com/etcd-io/etcd/releases/download
@@ -128,7 +123,6 @@ network_workloads=(daemonset/kube-flannel-ds)
 network_policy=hakube-flannel
 network_policy_file=node-policy.yaml
 network_proof=10.32.0.0/12
-helm_version=''
 
 # The hooks and the lists below, and all services that hakube can install
 own_hooks=()

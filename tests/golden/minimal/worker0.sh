@@ -68,16 +68,11 @@ containerd_fingerprint=9DC858229FC7DD38854AE2D88D81803C0EBFCD88
 containerd_curl=()
 accepted_expired_keys=()
 
-# Packages of the distribution that later steps need
-later_packages=(haproxy nftables)
-
 # Images to pull in advance. The kubelet pulls missing ones itself.
 pause_image=registry.k8s.io/pause:3.10.2
 master_images=()
-other_images=(
-  registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6 ghcr.io/flannel-io/flannel:v0.28.11
-  ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1
-)
+other_images=(registry.k8s.io/kube-proxy:v1.37.3 registry.k8s.io/coredns/coredns:v1.14.6)
+network_images=(ghcr.io/flannel-io/flannel:v0.28.11 ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1)
 
 # The hooks and the lists below, and all services that hakube can install
 own_hooks=()
