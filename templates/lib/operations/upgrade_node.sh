@@ -123,9 +123,9 @@ upgrade_control_plane() {
 # The kubelet would start the new API server up to 15 seconds after the old one has exited. By then it tries to reach
 # that server only about once a minute, and kubeadm waits for its report. A restart ends both delays.
 restart_kubelet_when_api_exits() {
-  local pid last_pause=0.2
+  local pid
   pid=$(host_process kube-apiserver)
-  wait_for 1800 'the old API server to exit' process_has_exited "$pid"
+  last_pause=0.2 wait_for 1800 'the old API server to exit' process_has_exited "$pid"
   systemctl restart kubelet
 }
 

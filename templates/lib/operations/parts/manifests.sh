@@ -23,13 +23,13 @@ recreate_pod() { # PROGRAM
 # remove_pod PROGRAM SAVED-MANIFEST COMMAND...: takes the manifest away until the kubelet has removed the pod. Then the
 # command must put one back. It also runs if the script is stopped. After a power cut, systemd puts the saved one back.
 remove_pod() (
-  program=$1 put_back=/etc/tmpfiles.d/hakube-$1.conf put=("${@:3}") last_pause=0.2
+  program=$1 put_back=/etc/tmpfiles.d/hakube-$1.conf put=("${@:3}")
   install -D --mode=0644 <(echo "C $manifests/$program.yaml - - - - $2") "$put_back"
   sync "$put_back" "$2"
   trap '"${put[@]}" && sync "$manifests/$program.yaml" && rm "$put_back"' EXIT
   rm "$manifests/$program.yaml"
-  wait_for 40 "$program to stop" has_no_process "$program" || true
-  wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
+  last_pause=0.2 wait_for 40 "$program to stop" has_no_process "$program" || true
+  last_pause=0.2 wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
 )
 
 has_no_process() { ! host_process "$1"; } # PROGRAM

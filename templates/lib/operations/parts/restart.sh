@@ -11,10 +11,10 @@ etcd_runs_since() { # EPOCH-SECONDS
 
 # Stops the program of a static pod, and waits until the kubelet has started it again.
 restart_static_pod() { # PROGRAM
-  local old last_pause=0.2
+  local old
   old=$(host_process "$1") || true
   stop_for_restart "$1"
-  if wait_for 20 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"; then return 0; fi
+  if last_pause=0.2 wait_for 20 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"; then return 0; fi
   # A kubelet that has not reached the API since its own start removes no pod, for example because certificates have
   # expired. Restarting the kubelet ends its delay too.
   systemctl restart kubelet
@@ -34,10 +34,10 @@ stop_for_restart() { # PROGRAM
 # the last ones. That takes 13 seconds, or longer if the definition says so. No request takes longer than a
 # minute.
 stop_static_pod() { # PROGRAM [SECONDS]
-  local pid last_pause=0.1
+  local pid
   if ! pid=$(host_process "$1"); then return 0; fi
   kill -s TERM "$pid"
-  wait_for "${2:-120}" "$1 to exit" process_has_exited "$pid" || kill -s KILL "$pid" || true
+  last_pause=0.1 wait_for "${2:-120}" "$1 to exit" process_has_exited "$pid" || kill -s KILL "$pid" || true
 }
 
 has_new_process() { # PROGRAM PID
