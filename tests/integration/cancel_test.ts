@@ -68,6 +68,7 @@ Deno.test("a run stops in a step that only waits, and in the wait of a worker fo
   await worker.addProgram("kubectl", "touch /run/hakube/stop; exit 1");
   await worker.addProgram("kubeadm", 'echo "kubeadm $1"');
   await worker.writeDecisions({});
+  await worker.write("/run/hakube/bundle/secrets/discovery.conf", "a certificate for joining");
   const steps = ["wait_step ready 60 wait_for_node", "step join 60 node_has_joined join_cluster"];
   for (const step of steps) {
     const { code, stdout, stderr } = await worker.node.shell(`bash -c '
@@ -81,6 +82,15 @@ Deno.test("a run stops in a step that only waits, and in the wait of a worker fo
     assert.doesNotMatch(stdout, /"done"|kubeadm join/);
     assert.match(stderr, /^waiting for the (node \S+ to be Ready|masters to accept .*)\n$/m);
   }
+});
+
+Deno.test("a worker without a certificate for joining does not wait for the masters", async () => {
+  await using worker = await ScriptedNode.make(undefined, "worker");
+  await worker.addProgram("kubeadm", "");
+  await worker.write("/run/hakube/bundle/secrets/discovery.conf", "");
+  const { code, stderr } = await worker.call("join_cluster");
+  assert.equal(code, 1);
+  assert.match(stderr, /^\S+ has to join again; run the same command again/);
 });
 
 Deno.test("may_fail marks all output except waits, and keeps the exit code", async () => {

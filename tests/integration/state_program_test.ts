@@ -35,14 +35,13 @@ Deno.test("the state script answers several requests in one session", async () =
   assert.equal((await session.ask("etcd")).members, empty.members);
 });
 
-Deno.test("the state script leaves out the control plane of a master if asked to", async () => {
+Deno.test("the state script reports the files and the control plane of a master", async () => {
   const asMaster = "mount -t tmpfs none /etc && mkdir /etc/kubernetes && " +
     'echo given >/etc/kubernetes/admin.conf && mkdir /etc/hakube && cp /etc/kubernetes/admin.conf /etc/hakube/kubeadm-init.yaml && exec "$@"';
   const connection = processConnection([...withoutNetwork, "--mount", "sh", "-c", asMaster, "-"]);
   await using session = await openStateSession(connection, await readStateScript(denoFiles), "m0");
   const path = "/etc/kubernetes/admin.conf";
-  assert.equal((await session.ask("in_effect", path)).given, "given\n");
-  const { given, files } = await session.ask("in_effect", "--node-only", path);
-  assert.equal(given, "");
+  const { given, files } = await session.ask("in_effect", path);
+  assert.equal(given, "given\n");
   assert.match(files, /admin\.conf$/m);
 });

@@ -33,7 +33,7 @@ import {
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
-import { findMembers } from "./members.ts";
+import { findSettledNodes } from "./settled_nodes.ts";
 import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
 
 /** This folder runs the boot scripts, and decides which master creates a new cluster. */
@@ -182,7 +182,10 @@ async function planInstallation(
   if (joined.length > 0) {
     const seen = await observe(cluster, { ...factsOfRules("boot-script"), kubernetesNodes });
     assertNotBlocked(cluster, seen, { kind: "boot-script", nodes: joined });
-    installation.members = findMembers(factsOf(cluster.runs), knownOr(seen.kubernetesNodes, []));
+    installation.settledNodes = findSettledNodes(
+      factsOf(cluster.runs),
+      knownOr(seen.kubernetesNodes, []),
+    );
   }
   if (clusterRecord.createdWith !== undefined) return installation;
   // After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd.

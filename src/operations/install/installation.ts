@@ -37,8 +37,8 @@ export class Installation {
   #recorded: Promise<void> | undefined;
   /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
   clusterPhaseSkipped = false;
-  /** See `findMembers`. */
-  members: ReadonlySet<string> = new Set();
+  /** See `findSettledNodes`. */
+  settledNodes: ReadonlySet<string> = new Set();
 
   private constructor(options: InstallationOptions, bootstrap: BootstrapPlan, changed: string[]) {
     this.changed = changed;
@@ -152,7 +152,7 @@ export class Installation {
       code: () => runs.scripts.boot(nodeName),
       secrets,
       // A master also joins again if it has lost its control plane.
-      mayJoin: phase === "node" && (node.role === "master" || !this.members.has(nodeName)),
+      mayJoin: phase === "node" && (node.role === "master" || !this.settledNodes.has(nodeName)),
       // A compromised worker must not decide whether the cluster exists.
       onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
     });

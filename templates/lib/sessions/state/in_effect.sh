@@ -1,11 +1,9 @@
 # shellcheck shell=bash
 # The request `in_effect`: the services, files and settings of this node.
 
-in_effect() { # [--node-only] PATTERN...
+in_effect() { # PATTERN...
   local on_master=()
-  if [ "${1-}" = --node-only ]; then
-    shift
-  elif [ -e /etc/kubernetes/admin.conf ]; then
+  if [ -e /etc/kubernetes/admin.conf ]; then
     on_master=(-- running running_control_plane -- controlPlane control_plane_manifests -- manifests manifest_changes
       -- keepalived expected_keepalived -- given cat /etc/hakube/kubeadm-init.yaml -- network last_network -- wrongKeys wrong_keys
       -- etcd cat /etc/etcd/etcd.env)
