@@ -95,9 +95,15 @@ async function measure([name, install]: Installer): Promise<Times> {
   if (mbit !== undefined) await limitDownloads(mbit);
   const [start, busy] = [Date.now(), await busySeconds()];
   await install(admin);
-  await until(180, `${name}: all pods Running`, findPodProblem);
+  let last: string | undefined;
+  await until(180, `${name}: all pods Running`, async () => {
+    const problem = await findPodProblem();
+    last = problem ?? last;
+    return problem;
+  });
   const all = (Date.now() - start) / 1000;
   const processor = await busySeconds() - busy;
+  if (last !== undefined) await print(`${name}: the last pod to wait for: ${last}\n`);
   const steps = name === "hakube"
     ? await expectSuccess(admin.hakube("logs", "--timeline"))
     : undefined;
