@@ -314,6 +314,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   ],
   "tests/integration/early_downloads_test.ts": node,
   "tests/integration/packages_step_test.ts": [...node, "apt-get"],
+  "tests/integration/ready_step_test.ts": node,
   "tests/integration/restart_script_test.ts": [...node, "systemctl"],
   "tests/integration/password_install_test.ts": [
     ...node,

@@ -62,10 +62,20 @@ export const fileModes: NodePart = {
 
 export const ready: NodePart = {
   name: "ready",
-  does: "Waits until the kubelet reports that the node can run pods.",
+  does:
+    "Waits until the kubelet reports that the node can run pods, and until flannel has started.",
   appliesTo: hasNetwork,
-  step: { seconds: 600, wait: "wait_for_node" },
+  step: (definition, node) => ({
+    seconds: 660,
+    wait: waitsForFlannel(definition, node) ? "wait_for_node_and_flannel" : "wait_for_node",
+  }),
+  library: (definition, node) => [waitsForFlannel(definition, node) && "steps/flannel"],
 };
+
+/** Nobody waits for a machine that joins by itself, and clouds accept little user data. */
+function waitsForFlannel(definition: ClusterDefinition, { joinsItself }: NodeDefinition): boolean {
+  return !joinsItself && findNetworkProvider(definition)?.name === "flannel";
+}
 
 /** Plans the documents for `kubeadm join`, which this step writes, and for `kubeadm upgrade`. */
 export function joinAndUpgradeFiles(

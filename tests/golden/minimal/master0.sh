@@ -34,7 +34,7 @@ node_steps() {
   step administrator     60 root_is_administrator          make_root_administrator
   step known-masters    120 known_masters_are_reported     report_known_masters
   step access           120 login_user_has_access          give_login_user_access
-  wait_step ready       600 wait_for_node
+  wait_step ready       660 wait_for_node_and_flannel
 }
 
 # Runs on one master after all nodes are done.
@@ -691,7 +691,7 @@ library_parts=(
   shared/kubeadm_certificates.sh shared/cluster_configuration.sh steps/control_plane.sh steps/control_plane_join.sh
   repair/kubeadm.sh steps/api_certificate.sh repair/api_certificate.sh steps/network.sh steps/network_bundled.sh
   steps/file_modes.sh steps/administrator.sh steps/known_masters.sh steps/access.sh shared/authorized_keys.sh
-  shared/user_home.sh steps/dns_rules.sh steps/dns.sh steps/join_tokens.sh
+  shared/user_home.sh steps/flannel.sh steps/dns_rules.sh steps/dns.sh steps/join_tokens.sh
 )
 library_sha256=CHECKSUM
 library=$here/lib operation_values=$here/cluster/operations.sh

@@ -26,7 +26,7 @@ node_steps() {
   step known-masters    120 known_masters_are_reported     report_known_masters
   step file-modes        30 kubelet_files_are_private      make_kubelet_files_private
   step access           120 login_user_has_access          give_login_user_access
-  wait_step ready       600 wait_for_node
+  wait_step ready       660 wait_for_node_and_flannel
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -283,7 +283,7 @@ library_parts=(
   repair/host_trial.sh steps/packages.sh steps/apt.sh steps/signing_keys.sh steps/containerd.sh
   steps/containerd_update.sh shared/watch.sh shared/host_process.sh steps/images.sh steps/haproxy.sh
   services/api_failover.sh steps/join.sh steps/node_certificate.sh steps/known_masters.sh steps/file_modes.sh
-  steps/access.sh shared/authorized_keys.sh shared/user_home.sh
+  steps/access.sh shared/authorized_keys.sh shared/user_home.sh steps/flannel.sh
 )
 library_sha256=CHECKSUM
 library=$here/lib operation_values=$here/cluster/operations.sh
