@@ -100,7 +100,9 @@ export function keyMismatchError(
   const masters = [...new Set(mismatches.flatMap((mismatch) => mismatch.masters))];
   if (mismatches.every(({ isMinority }) => isMinority)) {
     return new AssetsError(
-      `the assets and most masters agree, but not ${quoteAll(masters)}; what differs: ${keys}`,
+      `the keys on ${
+        quoteAll(masters)
+      } are not those of the assets and the other masters; what differs: ${keys}`,
       [
         `remove it: hakube reset DEFINITION ${masters.join(" ")}`,
         `then add it again: hakube install DEFINITION ${masters.join(" ")}`,

@@ -51,7 +51,7 @@ Deno.test("compareWithAssets() lets a restore add an old encryption key", () => 
 });
 
 Deno.test("one master with an old key is blamed, not the current assets", () => {
-  assert.match(`${verdict("n", ["n", "n", "o"])}`, /most masters agree, but not "m2"/);
+  assert.match(`${verdict("n", ["n", "n", "o"])}`, /the keys on "m2" are not those of the assets/);
   const key = "service account key";
   assert.deepEqual(compareMasters(reported(["n", "n", "o"])), [{ key, masters: ["m2"] }]);
   assert.deepEqual(compareMasters(reported(["n", "o"])), [{ key, masters: ["m0", "m1"] }]);

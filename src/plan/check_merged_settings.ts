@@ -151,7 +151,7 @@ function checkAuthorizers(
   }
   const path = modes ?? file ?? apiServer;
   if (!authorizers.includes("Node") || authorizers.includes("AlwaysAllow")) {
-    const message = "this does not leave the rights of nodes to the authorizer Node";
+    const message = "with this, the authorizer Node does not limit what a node may read and change";
     return harmful(path, message, `remove it, or use the modes "Node,RBAC": ${keepsNodesApart}`);
   }
   if (authorizers.includes("RBAC")) return [];

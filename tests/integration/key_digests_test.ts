@@ -34,7 +34,10 @@ sshTest("an empty master gets no keys that the other masters have replaced", asy
   assert.match(status.stdout, /the assets have another service account key than m0, m1/);
 
   await give(own, own, other);
-  assert.match((await hakube("install", "m2")).stderr, /most masters agree, but not "m2"/);
+  assert.match(
+    (await hakube("install", "m2")).stderr,
+    /the keys on "m2" are not those of the assets/,
+  );
   const { stdout } = await hakube("status");
   assert.match(stdout, /m2: .*has another service account key than other masters/);
   assert.doesNotMatch(stdout, /the assets have another/);

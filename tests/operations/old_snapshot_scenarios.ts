@@ -165,7 +165,10 @@ async function refuseOldAssets(admin: Administrator, addMetric: AddMetric): Prom
   assert.equal(status.code, 7);
   assert.match(status.stdout, /m2: .*has another service account key than other masters/);
   const wrongMaster = await admin.hakube("install", "m2");
-  assert.match(wrongMaster.stderr, /most masters agree, but not "m2".*\n.*hakube reset/);
+  assert.match(
+    wrongMaster.stderr,
+    /the keys on "m2" are not those of the assets.*\n.*hakube reset/,
+  );
   await expectSuccess(admin.hakube("reset", "m2", "--yes"));
 
   await wipe(["m2"]);

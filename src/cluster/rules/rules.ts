@@ -98,7 +98,8 @@ export function assertNotBlocked(
   const message = {
     "compare": `${name} cannot be changed in its current state`,
     "restart": `nodes of ${name} cannot restart now`,
-    "new-keys": `nodes of ${name} cannot get new keys now, because none may miss them`,
+    "new-keys":
+      `nodes of ${name} cannot get new keys now, because a node that misses them would stop working`,
     "boot-script": `nodes of ${name} cannot run their boot scripts now`,
   }[work.kind];
   const hints = [
