@@ -81,7 +81,10 @@ Deno.test("checkMergedSettings() keeps the audit log", () => {
 });
 
 Deno.test("checkMergedSettings() keeps NodeRestriction and the authorizer Node", () => {
-  const [plugin, node] = [/^error: .* plugin NodeRestriction/, /^error: .* authorizer Node$/];
+  const [plugin, node] = [
+    /^error: .* plugin NodeRestriction/,
+    /^error: .* authorizer Node does not limit/,
+  ];
   assertRows([
     [apiServer("disable-admission-plugins=Priority,NodeRestriction"), plugin],
     [apiServer("disable-admission-plugins=NodeRestriction", "disable-admission-plugins="), plugin],
