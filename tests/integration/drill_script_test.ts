@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { runProgram } from "../run_program.ts";
 import { ScriptedNode } from "./scripted_node.ts";
 
 const restore = "/run/hakube/restore.sh";
@@ -21,5 +22,17 @@ for (const armed of [true, false]) {
     assert.equal(code, 0, stderr);
     const { stdout } = await node.node.shell(`ls /run/armed ${restore}`);
     assert.equal(stdout, "");
+  });
+}
+
+// If its time ends while the request arrives, bash's read returns only a part of it.
+for (const [request, output] of [["end\n", "ended\n"], ["nd\n", "ended\n"], ["", ""]]) {
+  Deno.test(`write_until_stopped ends at ${JSON.stringify(request)}`, async () => {
+    const probe = await Deno.readTextFile(
+      new URL("../../templates/lib/sessions/availability_probe.sh", import.meta.url),
+    );
+    const script = probe.replace(/main\n$/, "write() { :; }; write_until_stopped; echo ended");
+    const { stdout } = await runProgram(["bash", "-c", script], { stdin: request ?? "" });
+    assert.equal(stdout, output);
   });
 }

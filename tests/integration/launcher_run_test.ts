@@ -163,20 +163,21 @@ Deno.test("only one of twenty concurrent start requests succeeds", async () => {
   await Promise.all(launchers.map((launcher) => launcher.rest()));
 });
 
-Deno.test("stop asks the run to stop, and the request is deleted when the run ends", async () => {
-  await using node = await makeNodeNamespace();
-  await preparePause(node);
-  await using launcher = await LauncherProcess.open(node);
-  const script =
-    "until [ -e /run/hakube/stop ]; do read -r -t 0.05 _ <>/run/go; done; echo stopped";
-  await launcher.start("run-1", script);
-  await assert.rejects(
-    launcher.request("something else\nstop\n"),
-    /not a launcher's answer: stopped$/,
-  );
-  await launcher.rest();
-  await assertCleanedUp(node);
-});
+// If its time ends while the request arrives, bash's read returns only a part of it.
+for (const request of ["stop\n", "top\n", "stop"]) {
+  const name = `${JSON.stringify(request)} asks the run to stop, and is deleted when the run ends`;
+  Deno.test(name, async () => {
+    await using node = await makeNodeNamespace();
+    await preparePause(node);
+    await using launcher = await LauncherProcess.open(node);
+    const script =
+      "until [ -e /run/hakube/stop ]; do read -r -t 0.05 _ <>/run/go; done; echo stopped";
+    await launcher.start("run-1", script);
+    await assert.rejects(launcher.request(request), /not a launcher's answer: stopped$/);
+    await launcher.rest();
+    await assertCleanedUp(node);
+  });
+}
 
 Deno.test("the launcher keeps the output of the last ten runs", async () => {
   await using node = await makeNodeNamespace();

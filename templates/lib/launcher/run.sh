@@ -252,8 +252,9 @@ show() { # RUN-ID OFFSET
   while [ -e "$current" ]; do
     rc=0
     read -r -t 0.1 line || rc=$?
-    if [ $rc = 0 ]; then
-      if [ "$line" = stop ]; then : >"$run/stop"; fi # the run checks for this file at safe points
+    # The only request here is `stop`. Any part of it counts, because a read that times out can drop a letter.
+    if [ $rc = 0 ] || [ -n "$line" ]; then
+      : >"$run/stop" # the run checks for this file at safe points
     elif [ $rc -le 128 ]; then # end of input: the installer has disconnected, but the run continues
       kill $tail
       return 0

@@ -72,7 +72,8 @@ write_until_stopped() {
   while true; do
     read -r -t 0.15 word
     result=$?
-    if [ $result = 0 ] && [ "$word" = end ]; then return 0; fi
+    # The only request here is `end`. Any part of it counts, because a read that times out can drop a letter.
+    if [ $result = 0 ] || [ -n "$word" ]; then return 0; fi
     if [ $result -le 128 ]; then exit; fi # the installer has disconnected
     id=$((id + 1))
     write $id &
