@@ -14,6 +14,16 @@ export const longTimeouts = {
   tlsBootstrap: "20m0s",
 };
 
+/** Keys of a definition for these machines. Linux as a program hangs with several processors, so they have one. */
+export const slowSettings = {
+  ignorePreflight: ["cpus"],
+  kubeadm: {
+    initConfiguration: { timeouts: longTimeouts },
+    joinConfiguration: { timeouts: longTimeouts },
+    ignorePreflightErrors: ["NumCPU"],
+  },
+};
+
 /** Runs `hakube install` in a directory, and prints how long each step takes. */
 export async function installVisibly(
   directory: string,

@@ -2,7 +2,7 @@ import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { lab, labDefinition, startLoadBalancer } from "../e2e/lab.ts";
 import { Timeline, until } from "../e2e/timeline.ts";
 import { documentsIn } from "../json_documents.ts";
-import { describeSystem, installVisibly, longTimeouts, print } from "./slow_machine.ts";
+import { describeSystem, installVisibly, print, slowSettings } from "./slow_machine.ts";
 import { VirtualMachine } from "./virtual_machine.ts";
 
 /** Installs a master and a worker on virtual machines, and reboots them. */
@@ -14,12 +14,7 @@ for (const [system, suite] of [["Debian 13", "trixie"], ["Debian 12", "bookworm"
     await lab("down");
     await lab("serve");
     await startLoadBalancer(["m0"]);
-    // Linux as a program hangs with several processors.
-    await admin.define({
-      ...await labDefinition(admin.key, ["m0", "w0"]),
-      ignorePreflight: ["cpus"],
-      kubeadm: { ...slowKubeadm, ignorePreflightErrors: ["NumCPU"] },
-    });
+    await admin.define({ ...await labDefinition(admin.key, ["m0", "w0"]), ...slowSettings });
 
     const settings = { suite, key: admin.key };
     await using master = await VirtualMachine.start({
@@ -41,7 +36,7 @@ for (const [system, suite] of [["Debian 13", "trixie"], ["Debian 12", "bookworm"
     const check = async () =>
       void await until(1800, "the cluster to work", () => findProblem(admin));
     await timeline.steps(t, [
-      ["render", async () => void await expectSuccess(admin.hakube("render", "cluster.json"))],
+      ["render", async () => void await expectSuccess(admin.hakube("render"))],
       ["install", () => installVisibly(admin.directory, "--accept-new-host-keys")],
       ["verify", check],
       ["reboot both, with swap", () => rebootWithSwap(machines)],
@@ -55,11 +50,6 @@ for (const [system, suite] of [["Debian 13", "trixie"], ["Debian 12", "bookworm"
     ]);
   });
 }
-
-const slowKubeadm = {
-  initConfiguration: { timeouts: longTimeouts },
-  joinConfiguration: { timeouts: longTimeouts },
-};
 
 /** A kernel update can remove a module. The kubelet has to start all the same, and its log has to name the module. */
 async function loseModule(machine: VirtualMachine): Promise<void> {
@@ -116,7 +106,7 @@ sudo systemctl enable swap-file.service`;
 
 /** Runs `hakube verify`. Its exit code is 7, because one master is not highly available. */
 async function findProblem(admin: Administrator): Promise<string | undefined> {
-  const { stdout, stderr } = await admin.hakube("verify", "cluster.json", "--json");
+  const { stdout, stderr } = await admin.hakube("verify", "--json");
   const report = documentsIn(stdout).at(-1);
   return report?.["passed"] === true ? undefined : `${stderr}${JSON.stringify(report)}`;
 }
