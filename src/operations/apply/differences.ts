@@ -36,7 +36,7 @@ export interface Differences {
   readonly missing: readonly string[];
   /** The missing nodes that the cluster still knows, although their machines are empty. */
   readonly replaced: readonly string[];
-  /** Nodes whose boot script has changed since its last run, or did not finish. */
+  /** Nodes whose boot script has changed since its last run, did not finish, or has to finish a move of the API. */
   readonly changedScripts: readonly string[];
   /** Whether services or timers are stopped. */
   readonly startsServices: boolean;
@@ -79,15 +79,16 @@ export async function findDifferences(
   const { definition } = plan;
   const connected = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? []);
   const missing = connected.filter(isMissing);
+  const changesAddress = oldAddresses(settings, plan).length > 0;
   const changed: string[] = [];
   for (const { node: { nodeName }, facts } of connected.filter((node) => !isMissing(node))) {
     const isCurrent = facts.scriptSha256 === sha256(await assets.script(nodeName));
-    if (!isCurrent || facts.unfinished) changed.push(nodeName);
+    // Only a boot script removes what a node needed for another address, also if that move was taken back.
+    if (!isCurrent || facts.unfinished || changesAddress) changed.push(nodeName);
   }
   const names = namesOf(missing.map(({ node }) => node));
   const versions = workingVersions(cluster, observed, names);
   const upgrade = planUpgrade(versions, targetVersions(definition), maxUnavailable);
-  const changesAddress = oldAddresses(settings, plan).length > 0;
   const own = differences.filter(({ node }) => !names.includes(node ?? ""));
   return {
     missing: names,
