@@ -6,6 +6,9 @@ export type TestSet = "quick" | "rest" | "all";
 /** Tests that need a cluster, machines or much time. CONTRIBUTING.md lists their commands. */
 const separateTests = /^tests\/(demo|e2e|infra|machines|package|renovate|vm)\//;
 
+/** Tests with real programs, and those that try very many inputs or states. */
+const slowTests = /^tests\/((integration|fuzz|property)\/|cli\/damaged_states_test\.ts$)/;
+
 /** The tests with real programs that are part of the quick set. They log in to a real SSH server. */
 const quickIntegrationTests: readonly string[] = [
   "tests/integration/install_sshd_test.ts",
@@ -21,7 +24,7 @@ export function filesOfSet(set: TestSet, paths: readonly string[]): string[] {
 }
 
 function isQuick(path: string): boolean {
-  return !path.startsWith("tests/integration/") || quickIntegrationTests.includes(path);
+  return !slowTests.test(path) || quickIntegrationTests.includes(path);
 }
 
 /**
