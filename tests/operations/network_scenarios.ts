@@ -181,6 +181,8 @@ async function testCilium(addMetric: AddMetric): Promise<void> {
   await admin.define({
     ...await labDefinition(admin.key),
     hooks: { networkProvider: "cilium" },
+    // With a mirror, the default would be Helm 3.
+    helmVersion: 4,
     mirrors: await mirrorsWithCilium(),
   });
   await expectSuccess(admin.hakube("render"));

@@ -20,7 +20,7 @@ health-responder cilium-health/responder
 mount tools/mount
 sysctlfix tools/sysctlfix
 END_OF_PROGRAMS
-  "$1" helm helm.sh/helm/v3@v$helm ./cmd/helm "-X helm.sh/helm/v3/internal/version.version=v$helm"
+  "$1" helm helm.sh/helm/v4@v$helm ./cmd/helm "-X helm.sh/helm/v4/internal/version.version=v$helm"
   "$1" cilium-operator $module@v$cilium ./operator "$flags" -tags ipam_provider_operator
 }
 

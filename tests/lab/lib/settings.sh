@@ -11,7 +11,7 @@ crane=0.22.1
 # An S3 server, which tests start.
 versitygw=1.8.0
 # Another pod network, which only its own test needs, and Helm to render its chart.
-cilium=1.20.2 helm=3.22.0
+cilium=1.20.2 helm=4.3.2
 # The other Kubernetes releases: [KUBERNETES]='COREDNS PAUSE', the tags that their kubeadm asks for.
 declare -A other_releases=(
   [1.31.4]='1.11.3 3.10' [1.32.3]='1.11.3 3.10' [1.33.4]='1.12.0 3.10' [1.34.3]='1.12.1 3.10.1'
