@@ -75,3 +75,20 @@ jobs:
       - run: sudo test -e demo/demo.json
       - if: always()
         run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task demo:down
+
+  # The lab has only cgroup v1 and its own mirror. These machines have what users have.
+  three-masters:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: denoland/setup-deno@667a34cdef165d8d2b2e98dde39547c9daac7282 # v2.0.4
+        with:
+          deno-version: 2.9.6
+      - run: deno ci
+      - run: tests/lab/lab packages machines | xargs --no-run-if-empty sudo scripts/install_packages.sh
+      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task test:three-masters --public

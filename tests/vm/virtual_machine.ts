@@ -64,6 +64,11 @@ exec "$@" >"$console" 2>&1`;
     return (await expectSuccess(this.#ssh(command, seconds))).trim();
   }
 
+  /** Runs a shell command as root. */
+  asRoot(command: string): ReturnType<typeof run> {
+    return this.#ssh("sudo bash", 120, command);
+  }
+
   /** Reboots the machine, and waits until it accepts SSH connections again. */
   async reboot(): Promise<void> {
     const before = await this.output(readBoot);
@@ -77,11 +82,12 @@ exec "$@" >"$console" 2>&1`;
     await this.process.status;
   }
 
-  #ssh(command: string, seconds = 120): ReturnType<typeof run> {
+  #ssh(command: string, seconds = 120, stdin = ""): ReturnType<typeof run> {
     const options = ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"];
     const login = ["-i", this.key, `ubuntu@${addressOf(this.name)}`];
     return inNetwork(["ssh", ...options.map((option) => `-o${option}`), ...login, command], {
       seconds,
+      stdin,
     });
   }
 }
