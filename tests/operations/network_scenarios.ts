@@ -204,8 +204,9 @@ async function testCilium(addMetric: AddMetric): Promise<void> {
     async () => await isAnswered() ? "it still gets responses" : undefined,
   );
   await expectSuccess(admin.kubectl("label", "pod", "client", "access=web"));
+  // Cilium may wait 30 seconds before it acts on a label. The blocked connection then tries again only after a minute.
   await until(
-    60,
+    150,
     "the policy to allow the client",
     async () => await isAnswered() ? undefined : "it gets no responses",
   );
