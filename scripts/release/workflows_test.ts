@@ -64,7 +64,7 @@ Deno.test("workflows use the same Deno as .ci/run, and existing tasks", async ()
   );
   assert.deepEqual([...new Set(versions)], [version]);
   const { tasks } = JSON.parse(await Deno.readTextFile(`${repositoryRoot}deno.json`));
-  const named = steps.flatMap(({ run = "" }) => [...run.matchAll(/deno task ([\w:]+)/g)]);
+  const named = steps.flatMap(({ run = "" }) => [...run.matchAll(/deno task ([\w:-]+)/g)]);
   assert.ok(named.length >= 6);
   for (const [, task = ""] of named) assert.ok(task in tasks, task);
 });
