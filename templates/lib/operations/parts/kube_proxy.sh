@@ -45,10 +45,11 @@ replace_kube_proxy_daemonset() {
 # Only the ConfigMap. A change of the DaemonSet would restart all pods.
 upload_kube_proxy_settings() { kube_proxy_object ConfigMap | apply_objects; }
 
-# Prints one of the objects that kubeadm would create.
+# Prints one of the objects that kubeadm would create. If it has patched an object, it prints no line break after `---`.
 kube_proxy_object() { # KIND
   stage_configuration
   kubeadm init phase addon kube-proxy --config="$bundle/kubeadm-init.yaml" --print-manifest |
+    sed --regexp-extended 's/^---(.)/---\n\1/' |
     awk -v kind="kind: $1" '/^---$/ { if (is_wanted) printf "%s", text; text = ""; is_wanted = 0; next }
       { text = text $0 "\n" } $0 == kind { is_wanted = 1 } END { if (is_wanted) printf "%s", text }'
 }
