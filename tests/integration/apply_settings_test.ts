@@ -161,3 +161,20 @@ Deno.test("download_kubelet_settings uses the options of the installed kubeadm, 
   assert.equal(await argumentsFor("v1.31.14"), "upgrade node phase kubelet-config\n");
   assert.match(await argumentsFor("v1.32.3"), /^upgrade node phase kubelet-config --config=/);
 });
+
+Deno.test("kube_proxy_object finds each object, also if kubeadm has a directory with patches", async () => {
+  await using master = await ScriptedNode.make("apply_settings");
+  const [configMap, daemonSet] = [
+    "apiVersion: v1\nkind: ConfigMap\n",
+    "apiVersion: apps/v1\nkind: DaemonSet\n",
+  ];
+  for (const separator of ["---\n", "---"]) {
+    await master.write("/run/printed", `---\n${configMap}${separator}${daemonSet}`);
+    await master.addProgram("kubeadm", "cat /run/printed");
+    for (const [kind, expected] of [["ConfigMap", configMap], ["DaemonSet", daemonSet]]) {
+      const script = `stage_configuration() { :; }; kube_proxy_object ${kind}`;
+      const { stdout, stderr } = await master.call("eval", script);
+      assert.equal(stdout, expected, stderr);
+    }
+  }
+});
