@@ -272,11 +272,11 @@ Deno.test("if a move of the API is taken back, the boot scripts remove what it h
   const cluster = await SimulatedCluster.install();
   await cluster.edit({ masterLoadBalancerAddress: "10.88.0.7:6443" });
   cluster.failing = "m1 api_address";
-  assert.equal((await cluster.run([...apply, "--yes"])).code, exitCodes.script);
+  assert.equal((await cluster.hakube("apply", "--yes")).code, exitCodes.script);
   cluster.failing = undefined;
   await cluster.edit({ masterLoadBalancerAddress: "10.88.0.9:6443" });
-  const { code, stderr } = await cluster.run([...apply, "--yes"]);
+  const { code, stderr } = await cluster.hakube("apply", "--yes");
   assert.equal(code, 0, stderr);
   assert.match(operations(cluster), /^api_address apply_settings node/);
-  assert.match((await cluster.run(apply)).stderr, /already matches the definition/);
+  assert.match((await cluster.hakube("apply")).stderr, /already matches the definition/);
 });
