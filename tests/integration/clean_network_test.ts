@@ -33,7 +33,8 @@ ip -oneline link show | awk -F': ' '{ print $2 }'
 iptables-nft-save | sed '/^#/d'
 nft list tables
 ip route
-find /etc/cni /run/{flannel,cilium} /var/log/calico -type f 2>/dev/null || true
+find /etc/cni /run/{flannel,cilium} /var/log/calico /sys/fs/bpf -type f 2>/dev/null || true
+findmnt --list --output TARGET | grep ^/run/ || true
 `;
 
 /** Cleans a node on which these commands have run. @returns what the node has afterwards */
@@ -112,4 +113,22 @@ echo 'ip link delete "$2" && echo "the plugin ran $*"' >/opt/cni/bin/weave-net
 chmod +x /opt/cni/bin/weave-net
 `);
   assert.match(left, /^the plugin ran delete-datapath datapath$/m);
+});
+
+Deno.test("clean removes what Cilium has pinned, also if nothing else is left", async () => {
+  const left = await cleanAfter(`
+mount -t tmpfs none /sys/fs
+mkdir -p /sys/fs/bpf/{cilium/devices,tc/globals}
+touch /sys/fs/bpf/{cilium/devices/link,tc/globals/cilium_calls,tc/globals/own}
+`);
+  assert.doesNotMatch(left, /cilium/);
+  assert.match(left, /^\/sys\/fs\/bpf\/tc\/globals\/own$/m);
+});
+
+Deno.test("clean unmounts a pod network's control groups, also if nothing else is left", async () => {
+  const left = await cleanAfter(`
+mkdir -p /run/cilium/cgroupv2
+mount -t tmpfs none /run/cilium/cgroupv2
+`);
+  assert.doesNotMatch(left, /cilium/);
 });

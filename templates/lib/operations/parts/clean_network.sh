@@ -18,6 +18,7 @@ network_is_gone() {
   done
   [ -z "$(cluster_tables)" ] || die "nftables still has these tables:$(cluster_tables)"
   [ -z "$(calico_routes)" ] || die "these routes still exist: $(calico_routes | paste --serial --delimiters=,)"
+  [ -z "$(network_mounts)" ] || die "these mounts still exist: $(network_mounts | paste --serial --delimiters=' ')"
   [ -z "$(network_paths)" ] || die "these files still exist: $(network_paths | paste --serial --delimiters=' ')"
 }
 
@@ -40,19 +41,26 @@ cluster_tables() { if command -v nft >/dev/null; then nft list tables | grep --e
 # Its blackhole routes belong to no interface. They would swallow packets for the pods of the next cluster.
 calico_routes() { ip -4 route show table all type blackhole proto $calico_protocol; }
 
+network_mounts() {
+  local directory
+  for directory in /run/cilium/cgroupv2 /run/calico/cgroup; do
+    if mountpoint --quiet $directory; then echo $directory; fi
+  done
+}
+
 # The pod network's configuration and state, and the programs that it has copied to the machine
 network_paths() {
   {
     find /etc/cni/net.d /var/lib/{cni,calico,weave} /var/log/calico /run/{flannel,calico,cilium} -mindepth 1 -maxdepth 1
     find /opt/cni/bin /etc/sysctl.d -regextype posix-extended -regex '.*/(flannel|calico(-ipam)?|weave-.*|.*cilium.*)'
+    # What Cilium has pinned stays in the kernel until these files are deleted.
+    find /sys/fs/bpf/cilium /sys/fs/bpf/tc/globals/cilium_* -maxdepth 0
   } 2>/dev/null | deletable || true
 }
 
 remove_network() {
-  local variant interface table directory
-  for directory in /run/cilium/cgroupv2 /run/calico/cgroup; do
-    if mountpoint --quiet $directory; then umount $directory; fi
-  done
+  local variant interface table
+  network_mounts | xargs --no-run-if-empty umount
   # ip cannot delete a device of Open vSwitch. Weave's plugin can, so this comes before the files.
   if ip link show datapath &>/dev/null && [ -x /opt/cni/bin/weave-net ]; then /opt/cni/bin/weave-net delete-datapath datapath; fi
   network_paths | delete_paths
@@ -75,6 +83,4 @@ remove_network() {
       echo 'warning: IPVS still has entries, and ipvsadm is not installed to remove them'
     fi
   fi
-  # What Cilium has pinned stays in the kernel until its files are deleted.
-  rm -rf /sys/fs/bpf/cilium /sys/fs/bpf/tc/globals/cilium_*
 }
