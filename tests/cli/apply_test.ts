@@ -275,6 +275,7 @@ Deno.test("if a move of the API is taken back, the boot scripts remove what it h
   assert.equal((await cluster.hakube("apply", "--yes")).code, exitCodes.script);
   cluster.failing = undefined;
   await cluster.edit({ masterLoadBalancerAddress: "10.88.0.9:6443" });
+  assert.doesNotMatch((await cluster.hakube("apply", "--dry-run")).stderr, /scripts changed since/);
   const { code, stderr } = await cluster.hakube("apply", "--yes");
   assert.equal(code, 0, stderr);
   assert.match(operations(cluster), /^api_address apply_settings node/);

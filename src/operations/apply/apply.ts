@@ -312,7 +312,7 @@ function describeApply(
 ): Pick<Change, "document" | "heading" | "notes" | "hints"> {
   const { cluster: { plan, assets, runs, pendingFiles }, settings, differences, present } =
     situation;
-  const { missing, changedScripts, upgrade } = differences;
+  const { missing, changedScripts, otherScripts, upgrade } = differences;
   const extra = differences.extra.map(({ name }) => name);
   const document: DocumentFields<typeof applyPlanDocument> = {
     kind: "ApplyPlan",
@@ -347,7 +347,7 @@ function describeApply(
         ? ["if a colleague has added nodes, get their definition first: git pull"]
         : []),
     ],
-    hints: pendingFiles.length > 0 ? [] : comparisonHint(changedScripts.length, plan.nodes.length),
+    hints: pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, plan.nodes.length),
   };
 }
 

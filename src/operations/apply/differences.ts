@@ -38,6 +38,8 @@ export interface Differences {
   readonly replaced: readonly string[];
   /** Nodes whose boot script has changed since its last run, did not finish, or has to finish a move of the API. */
   readonly changedScripts: readonly string[];
+  /** Nodes that last ran another boot script than the one in the assets. */
+  readonly otherScripts: readonly string[];
   /** Whether services or timers are stopped. */
   readonly startsServices: boolean;
   /** Nodes on which something is broken that their boot script repairs, before anything else changes. */
@@ -81,8 +83,10 @@ export async function findDifferences(
   const missing = connected.filter(isMissing);
   const changesAddress = oldAddresses(settings, plan).length > 0;
   const changed: string[] = [];
+  const otherScripts: string[] = [];
   for (const { node: { nodeName }, facts } of connected.filter((node) => !isMissing(node))) {
     const isCurrent = facts.scriptSha256 === sha256(await assets.script(nodeName));
+    if (!isCurrent) otherScripts.push(nodeName);
     // Only a boot script removes what a node needed for another address, also if that move was taken back.
     if (!isCurrent || facts.unfinished || changesAddress) changed.push(nodeName);
   }
@@ -95,6 +99,7 @@ export async function findDifferences(
     replaced: namesOf(missing.filter((node) => isReplaced(node, observed)).map(({ node }) => node)),
     startsServices: own.some(({ repair }) => repair === "start"),
     ...orderBootScripts(cluster, own, changed, isEmpty(upgrade) && !changesAddress),
+    otherScripts,
     extra: extraNodes(definition, observed),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
     changesSettings: hasOtherSettings(settings, plan) ||

@@ -6,6 +6,7 @@ const same: Differences = {
   missing: [],
   replaced: [],
   changedScripts: [],
+  otherScripts: [],
   startsServices: false,
   damaged: [],
   extra: [],
