@@ -7,7 +7,8 @@ export type TestSet = "quick" | "rest" | "all";
 const separateTests = /^tests\/(demo|e2e|infra|machines|package|renovate|vm)\//;
 
 /** Tests with real programs, and those that try very many inputs or states. */
-const slowTests = /^tests\/((integration|fuzz|property)\/|cli\/damaged_states_test\.ts$)/;
+const slowTests =
+  /^tests\/((integration|fuzz|property)\/|(cli\/damaged_states|errors\/catalogue)_test\.ts$)/;
 
 /** The tests with real programs that are part of the quick set. They log in to a real SSH server. */
 const quickIntegrationTests: readonly string[] = [
