@@ -40,7 +40,7 @@ class Repository implements AsyncDisposable {
         --kubernetes-version 1.36.4
       hakube render --quiet
       git add --all && git -c user.name=a -c user.email=a@b.example commit --quiet --message=cluster
-      git clone --quiet . ../clone
+      git tag base && git clone --quiet . ../clone
     `);
     return repository;
   }
@@ -68,14 +68,24 @@ Deno.test("the review jobs of the CI guide work in a clone without private keys"
   assert.equal(keys.stdout, "");
   for (const [name, job] of Object.entries(jobs)) {
     await t.step(name, async () => {
-      await repository.run("git checkout --quiet .", clone);
-      await repository.run(job, clone);
+      const review = (change: string) =>
+        repository.run(
+          `cd ../main; git checkout --quiet --force --detach base; ${change}
+          git add --all; git -c user.name=a -c user.email=a@b.example commit -qm change --allow-empty
+          cd ../clone; git fetch --quiet origin HEAD; git checkout --quiet --force FETCH_HEAD
+          CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD^)
+          ${job}`,
+          clone,
+        );
+      await review("true");
       assert.match(await changes(), /^no changes: assets is up to date$/m);
-      await repository.run("sed -i s/1.36.4/1.37.2/ cluster.json", clone);
-      await repository.run(job, clone);
-      assert.match(await changes(), /^compared only the boot scripts, because assets contains no/m);
-      assert.equal((await changes()).match(/^\+\+\+ /gm)?.length, 1);
-      await assert.rejects(repository.run("echo '{' >cluster.json\n" + job, clone), /exit code 3/);
+      // The author may or may not have rendered.
+      for (const then of ["true", "hakube render --quiet"]) {
+        await review(`sed -i s/1.36.4/1.37.2/ cluster.json; ${then}`);
+        assert.match(await changes(), /^compared only the boot scripts, because assets contains/m);
+        assert.equal((await changes()).match(/^\+\+\+ /gm)?.length, 1);
+      }
+      await assert.rejects(review("echo '{' >cluster.json"), /exit code 3/);
     });
   }
   const summary = await Deno.readTextFile(join(directory, "summary.md"));
