@@ -198,7 +198,7 @@ function quotesHint(path: JsonPath, expected: string, input: unknown): string | 
   if (path[0] === "etcd" && typeof input === "number") return `add the unit: ${input}ms`;
   // In YAML, 1.36 is a number.
   return /[vV]ersion$/.test(String(path.at(-1)))
-    ? 'write all three parts in double quotes, such as "1.2.3"'
+    ? 'write all three parts, such as "1.2.3"'
     : putInQuotes;
 }
 

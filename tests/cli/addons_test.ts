@@ -27,6 +27,8 @@ Deno.test("init and addons add write the same entries, and images lists what the
       ...["metallb-namespace", "metallb", "metallb-addresses", "gateway-api", "traefik"],
     ]);
     assert.deepEqual(documentIn(await run("addons", "add", "all", "--json"))["added"], []);
+    const again = await runInProcess(["addons", "add", "metallb", "flux", ...pool], { files });
+    assert.match(again.stderr, /has the preset metallb already[^]*leave out --metallb-addresses/);
     const text = await textOf(files, file);
     assert.equal(text, await textOf(whole.files, file));
     assert.match(text, /10\.2\.0\.200-10\.2\.0\.220"?, "?fd00::a-fd00::a/);

@@ -317,3 +317,9 @@ Deno.test("kubeconfig --user refuses reserved and invalid names", async () => {
     assert.match(stderr, error);
   }
 });
+
+Deno.test("kubeconfig --group suggests a command that needs no rights", async () => {
+  const words = [...kubeconfig, "--group", "viewers", "--output", "/site/viewer"];
+  const { stderr } = await runInProcess(words, { files: await renderedSite() });
+  assert.match(stderr, /^Next: kubectl --kubeconfig \/site\/viewer auth whoami$/m);
+});

@@ -1,5 +1,6 @@
 import { ProgramFiles } from "../fakes/cli_context.ts";
 import { assertJsonNames } from "../../src/cli/output/json_names.ts";
+import { presetEntries } from "../../src/importers/presets/presets.ts";
 import type { Prompter } from "../../src/ports.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
 import { byCall, byCommand, type Provocation, secretFile } from "./provocation.ts";
@@ -130,6 +131,11 @@ export const usageErrors: readonly Provocation[] = [
   byCommand("addons add with needless addresses", [
     ...["addons", "add", cluster, "traefik", "--metallb-addresses=10.2.0.200"],
   ], site()),
+  byCommand(
+    "addons add with addresses a second time",
+    ["addons", "add", cluster, "metallb", "--metallb-addresses=10.2.0.200"],
+    site({ addons: presetEntries(["metallb"], ["10.2.0.200-10.2.0.200"]) }),
+  ),
   byCommand("addons add with an alias", ["addons", "add", "-", "traefik"], {
     stdin:
       "masters: [10.2.0.10]\nx-a: &a [{ name: a, manifest: [{ apiVersion: v1, kind: A, metadata: { name: a } }] }]\naddons: *a\n",

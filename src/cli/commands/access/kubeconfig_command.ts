@@ -57,6 +57,8 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
 
 /** Where to write the kubeconfig. */
 interface SaveOptions extends GlobalOptions {
+  /** Whether the command line names the group. */
+  readonly hasGroup: boolean;
   readonly merge?: boolean | undefined;
   readonly output?: string | undefined;
   readonly force?: boolean | undefined;
@@ -68,8 +70,6 @@ interface KubeconfigCommandOptions extends SaveOptions {
   readonly ttl: string;
   readonly user?: string | undefined;
   readonly group: string;
-  /** Whether the command line names the group. */
-  readonly hasGroup: boolean;
   readonly allowReservedName?: true | undefined;
   readonly allowTwoMasters?: true | undefined;
 }
@@ -110,7 +110,7 @@ async function runKubeconfig(
 /** Writes the kubeconfig to a file or to standard output, and shows how to use the file. */
 async function saveKubeconfig(
   kubeconfig: Kubeconfig,
-  { output, merge, force = false, json, quiet }: SaveOptions,
+  { output, merge, force = false, json, quiet, hasGroup }: SaveOptions,
   context: CommandContext,
 ): Promise<void> {
   const { ports: { files }, terminal } = context;
@@ -142,7 +142,8 @@ async function saveKubeconfig(
       ...(isShared
         ? [`warning: other users may read your key; run: chmod 600 ${quoteForShell(path)}`]
         : []),
-      `Next: kubectl${option} get nodes`,
+      // Another group may not be allowed to list nodes, but everyone may ask who they are.
+      `Next: kubectl${option} ${hasGroup ? "auth whoami" : "get nodes"}`,
     ]));
   }
 }

@@ -98,9 +98,14 @@ function missingEntries(
     ]);
   }
   if (!needsRanges && ranges !== undefined) {
-    throw new UsageError("--metallb-addresses is only for adding the preset metallb", [
-      "to change the addresses, edit the add-on metallb-addresses in the definition",
-    ]);
+    const edit = "to change the addresses, edit the add-on metallb-addresses in the definition";
+    if (presets.includes("metallb")) {
+      throw new UsageError("the definition has the preset metallb already, with its addresses", [
+        "to add the other presets, leave out --metallb-addresses",
+        edit,
+      ]);
+    }
+    throw new UsageError("--metallb-addresses is only for adding the preset metallb", [edit]);
   }
   const used = addressesInUse(definition);
   return missing(presets, ranges === undefined ? [] : parsePoolAddresses(ranges, used));

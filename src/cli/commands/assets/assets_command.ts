@@ -3,6 +3,7 @@ import { assetsOption } from "../../../assets/asset_inventory.ts";
 import { AssetsError, UsageError } from "../../../errors.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe } from "../../../safe_text.ts";
+import { formatCount } from "../../../text.ts";
 import type { CommandContext, GlobalOptions, ParentCommand, Program } from "../../cli_context.ts";
 import { operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -170,8 +171,9 @@ async function runImport(
     const document = { clusterName, directory: assetsDir, written, unchanged };
     printDocument<typeof assetsImportDocument>(terminal, { kind: "AssetsImport", ...document });
   } else if (!options.quiet) {
+    const count = formatCount(written.length, "file");
     terminal.err(
-      safe`wrote ${written.length} files of cluster "${clusterName}" to ${assetsDir}, ${unchanged} unchanged\n`,
+      safe`wrote ${count} of cluster "${clusterName}" to ${assetsDir}, ${unchanged} unchanged\n`,
     );
   }
 }

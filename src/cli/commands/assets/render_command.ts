@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
+import { formatCount } from "../../../text.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { clusterArguments } from "../../output/error_report.ts";
@@ -145,5 +146,6 @@ function printText(report: RenderReport, definition: string, terminal: Terminal)
       safe`  hint: if these nodes are still in the cluster: hakube reset ${definition} ${names}\n`,
     );
   }
-  terminal.err(safe`wrote ${written.length} files to ${directory}, ${unchanged} unchanged\n`);
+  const count = formatCount(written.length, "file");
+  terminal.err(safe`wrote ${count} to ${directory}, ${unchanged} unchanged\n`);
 }
