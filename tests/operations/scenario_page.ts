@@ -2,7 +2,7 @@ import { median } from "../bench/median.ts";
 import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { labScenarios } from "./lab_scenarios.ts";
 import type { Metric } from "./scenario.ts";
-import type { RecordedRun } from "./scenario_record.ts";
+import { limitOf, type RecordedRun } from "./scenario_record.ts";
 import type { SoakRecord, SoakTotals } from "./soak_record.ts";
 import { soakSteps } from "./soak_steps.ts";
 
@@ -21,9 +21,6 @@ const releaseNames: Readonly<Record<string, string>> = {
   "32fa728d": "0.2.0",
 };
 const releaseCommit = new RegExp(Object.keys(releaseNames).join("|"));
-
-/** A cause of a failure that starts like this can still affect users. */
-const limitMark = "**Limit:** ";
 
 /** Writes both records into `docs/test-results.md`. */
 export async function writeScenarioPage(): Promise<void> {
@@ -77,12 +74,8 @@ function outcomeRow({ id, title, runs }: Result): string[] {
   return [title, name, last.ok ? "passed" : "**failed**", `${passed} of ${runs.length}`];
 }
 
-/** A failure without a recorded cause is a limit too. */
 function limitLines({ title, runs }: Result): string[] {
-  return runs.filter(({ ok }) => !ok)
-    .map(({ failure = `${limitMark}a run failed, and the cause is not known.` }) => failure)
-    .filter((failure) => failure.startsWith(limitMark))
-    .map((failure) => `- **${title}:** ${failure.slice(limitMark.length)}`);
+  return runs.flatMap((run) => limitOf(run) ?? []).map((limit) => `- **${title}:** ${limit}`);
 }
 
 function clientRows({ title, runs }: Result): string[][] {

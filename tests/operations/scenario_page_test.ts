@@ -77,6 +77,14 @@ Deno.test("addRun() keeps the last three runs of a scenario, and all runs of oth
   assert.deepEqual(added, [other, run(2), run(3), last]);
 });
 
+Deno.test("addRun() keeps an old failure until it has a cause that is no limit", () => {
+  const limits = [run(1, false), { ...run(2, false), failure: "**Limit:** slow disks" }];
+  const record = [...limits, { ...run(3, false), failure: "Fixed: a typo" }, run(4), run(5)];
+  const results = [{ id, ok: true, seconds: 6 }];
+  const added = addRun(record, { date: "2026-11-28T09:30:00Z", results }, new Map());
+  assert.deepEqual(added.map(({ seconds }) => seconds), [1, 2, 4, 5, 6]);
+});
+
 Deno.test("soakSection() adds up the results of the soak test", () => {
   const client = {
     requests: 100,
