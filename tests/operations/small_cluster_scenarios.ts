@@ -61,9 +61,10 @@ async function changeCommonSettings(admin: Administrator, addMetric: AddMetric):
     onMachine("m0", "grep", '"level":"Request".*"audited"', "/var/log/kubernetes/audit/audit.log"),
   );
 
+  // The kubelet refuses this value, and hakube does not know that before it tries.
   const badKubelet = await applyDefinition(
     admin,
-    define({ kubeletConfiguration: { maxPods: -1 } }),
+    define({ kubeletConfiguration: { registryBurst: -1 } }),
   );
   assert.match(badKubelet.stderr, /new settings of the kubelet, so it has the old ones again/);
   await expectSuccess(applyDefinition(admin, define({})));
