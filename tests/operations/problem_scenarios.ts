@@ -87,6 +87,9 @@ async function upgradeTooSlowly(admin: Administrator): Promise<void> {
   assert.notEqual(failed.code, 0);
   assert.match(failed.stderr, /upgradeManifests/);
   await until(120, "the old API server", async () => {
+    // An API server that is stopping still tells its version, but is not ready.
+    const ready = await admin.kubectl("get", "--raw=/readyz");
+    if (ready.code !== 0) return ready.stderr;
     const { code, stdout, stderr } = await admin.kubectl("version", "--output=json");
     if (code !== 0) return stderr;
     const { gitVersion } = JSON.parse(stdout).serverVersion;
