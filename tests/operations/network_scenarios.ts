@@ -58,6 +58,8 @@ async function upgradeFlannel(addMetric: AddMetric): Promise<void> {
   const mirrors = JSON.parse(await lab("mirrors"));
   const manifests = { flannel: mirrors.manifests.flannel.replace(current, older) };
   await using admin = await installCluster(names, { mirrors: { ...mirrors, manifests } });
+  // Nodes pull the default flannel in advance. A cluster that an older hakube has installed lacks that image.
+  await onEach(names, `ctr --namespace k8s.io images rm ghcr.io/flannel-io/flannel:v${current}`);
   const definition = await labDefinition(admin.key, names);
   const apply = (podNetwork?: object) => applyDefinition(admin, { ...definition, podNetwork });
   const inFlannel = (...args: string[]) =>
