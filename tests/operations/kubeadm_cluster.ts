@@ -1,5 +1,6 @@
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { addressOf, gateway, lab, loadBalancer, onMachine } from "../e2e/lab.ts";
+import { until } from "../e2e/timeline.ts";
 
 const program = await Deno.readTextFile(new URL("kubeadm_node.sh", import.meta.url));
 
@@ -60,6 +61,7 @@ export async function makeKubeadmCluster(
     await Deno.writeTextFile(`${admin.directory}/kubeconfig`, kubeconfig);
     const download = ["curl", "--fail", "--silent", "--location", mirrors.manifests.flannel];
     await admin.apply(network(await expectSuccess(onMachine(first, ...download))));
+    await until(180, "all nodes Ready", () => admin.findNodeProblem(names.length));
     return admin;
   } catch (error) {
     await admin[Symbol.asyncDispose]();
