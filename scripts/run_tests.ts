@@ -19,12 +19,17 @@ async function runTests(
   prefixes: readonly string[],
   complete: boolean,
 ): Promise<number> {
-  const files = filesOfSet(set, (await repositoryFiles()).map(({ path }) => path))
-    .filter((path) => prefixes.length === 0 || prefixes.some((one) => path.startsWith(one)));
-  if (files.length === 0) {
-    printLine(`error: the path of no test file starts with ${prefixes.join(" or ")}`);
+  const all = filesOfSet(set, (await repositoryFiles()).map(({ path }) => path));
+  const unknown = prefixes.filter((one) => !all.some((path) => path.startsWith(one)));
+  if (unknown.length > 0) {
+    printLine(`error: the path of no test file of this task starts with ${unknown.join(" or ")}`);
+    printLine(
+      "  hint: tests with clusters or machines have tasks of their own: see CONTRIBUTING.md",
+    );
     return 2;
   }
+  const files = all
+    .filter((path) => prefixes.length === 0 || prefixes.some((one) => path.startsWith(one)));
   const missing = await findMissing(collectNeeds(files));
   const lab = Deno.env.get("HAKUBE_LAB") ?? `${repositoryRoot}tests/lab`;
   await installMissing([...missing], lab);
@@ -66,7 +71,8 @@ async function runGroups(groups: ReadonlyMap<string, readonly string[]>): Promis
 }
 
 if (import.meta.main) {
-  const prefixes = Deno.args.filter((word) => !word.startsWith("-"));
+  const prefixes = Deno.args.filter((word) => !word.startsWith("-"))
+    .map((word) => word.replace(/^\.\//, ""));
   const unknown = Deno.args.find((word) => /^-(?!-(all|rest|complete)$)/.test(word));
   if (unknown !== undefined) {
     printLine(`error: unknown option ${unknown}`);
