@@ -40,7 +40,8 @@ if (!succeeded && result.failed.length === 0) {
   throw new Error("the test program failed before or after the tests: see the output above");
 }
 // The report says why a first attempt has failed, and the logs say what the cluster did meanwhile.
-if (result.repeated.length + result.failed.length > 0) await print([evidence.keep()]);
+const troubled = [...result.repeated, ...result.failed];
+if (troubled.length > 0) await print([evidence.keep(["conformance:", ...troubled].join("\n"))]);
 await print([
   ...result.repeated.map((name) => `passed only when it was repeated: ${name}`),
   ...result.failed.map((name) => `FAILED: ${name}`),

@@ -36,7 +36,7 @@ async function runDemo(...options: readonly string[]): Promise<string> {
   const evidence = new Evidence(cache, labProgram, machines);
   await evidence.saveMachines([]);
   if (existsSync(directory)) await evidence.saveAdministrator(directory);
-  assert.fail(`${stderr}${evidence.keep()}`);
+  assert.fail(`${stderr}${evidence.keep(`demo: ${stderr}`)}`);
 }
 
 async function kubectl(...args: readonly string[]): Promise<string> {

@@ -45,10 +45,15 @@ export class Evidence {
     }
   }
 
-  /** Keeps what the current test has saved, and will save. @returns the message that says where it is */
-  keep(): string {
+  /**
+   * Keeps what the current test has saved, and will save.
+   * @param failure the name of the test, and its error
+   * @returns the message that says where it is
+   */
+  keep(failure: string): string {
     this.#isKept = true;
     const directory = this.#ensureDirectory();
+    Deno.writeTextFileSync(`${directory}/failure.txt`, `${failure}\n`, { append: true });
     return `logs and events: ${directory}\n` +
       `to read a journal: journalctl --directory ${directory}/N-machines/NAME/journal`;
   }

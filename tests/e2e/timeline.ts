@@ -29,7 +29,9 @@ export class Timeline {
     }
     // deno-lint-ignore no-console -- the durations are a result of these tests
     console.log(`${this}`);
-    if (!ok) assert.fail(`a step failed\n${evidence.keep()}`);
+    if (ok) return;
+    const where = evidence.keep(`${t.name}: a step failed\n${this}`);
+    assert.fail(`a step failed\n${where}`);
   }
 
   note(name: string, seconds: number): void {

@@ -27,7 +27,8 @@ Deno.test("a failed test keeps the logs of machines that it has deleted", () =>
     await evidence.saveAdministrator(`${cache}/admin`);
     await evidence.saveMachines([]);
     await Deno.remove(`${cache}/machines`, { recursive: true });
-    const [, directory] = /^logs and events: (.*)/.exec(evidence.keep()) ?? [];
+    const [, directory] = /^logs and events: (.*)/.exec(evidence.keep("drill: too slow")) ?? [];
+    assert.equal(await Deno.readTextFile(`${directory}/failure.txt`), "drill: too slow\n");
     evidence.finish();
     const read = (path: string) => Deno.readTextFile(`${directory}/${path}`);
     assert.equal(await read("1-machines/m0/pods/etcd/0.log"), "pod of m0");
@@ -39,7 +40,7 @@ Deno.test("a failed test keeps the logs of machines that it has deleted", () =>
 
 Deno.test("a test that passes leaves no logs, also after one that failed", () =>
   withLab(async (evidence, cache) => {
-    evidence.keep();
+    evidence.keep("drill: too slow");
     evidence.finish();
     await evidence.saveMachines([]);
     evidence.finish();

@@ -29,7 +29,15 @@ export async function runChosen<Test extends LabTest>(tests: LabTests<Test>): Pr
   const seed = seedArgument === undefined
     ? crypto.getRandomValues(new Uint16Array(1))[0] ?? 0
     : Number(seedArgument.slice("--seed=".length));
-  const selected = selectTests(tests, words);
+  const unknown = words.filter((word) =>
+    word !== "all" && !tests.all.some(({ id }) => id === word)
+  );
+  if (unknown.length > 0) {
+    await print(usage(tests, unknown));
+    Deno.exit(2);
+  }
+  const isAll = words.length === 0 || words.includes("all");
+  const selected = tests.all.filter(({ id }) => isAll || words.includes(id));
   if (Deno.args.includes("--list")) {
     await print(selected.map(({ id }) => id).join("\n"));
     Deno.exit(0);
@@ -57,18 +65,15 @@ export async function runChosen<Test extends LabTest>(tests: LabTests<Test>): Pr
   Deno.exit(failed === 0 ? 0 : 1);
 }
 
-function selectTests<Test extends LabTest>(
-  { all, noun }: LabTests<Test>,
-  words: readonly string[],
-): readonly Test[] {
-  const [first = "all"] = words;
-  if (first === "all") return all;
-  const known = all.map(({ id }) => id);
-  const unknown = words.filter((id) => !known.includes(id));
-  if (unknown.length > 0) {
-    throw new Error(`unknown ${noun}: ${unknown.join(", ")}; available: ${known.join(", ")}`);
-  }
-  return all.filter(({ id }) => words.includes(id));
+function usage<Test extends LabTest>(
+  { task, noun, all }: LabTests<Test>,
+  unknown: readonly string[],
+): string {
+  return [
+    `error: unknown ${noun}: ${unknown.join(", ")}`,
+    `usage: deno task ${task} [all | NAME...] [--list] [--write] [--seed=NUMBER]`,
+    `names: ${all.map(({ id }) => id).join(", ")}`,
+  ].join("\n");
 }
 
 async function attempt<Test extends LabTest>(
@@ -88,8 +93,9 @@ async function attempt<Test extends LabTest>(
     await work(test, new Chance(seed));
   } catch (error) {
     ok = false;
-    await print(error instanceof Error ? error.stack ?? error.message : String(error));
-    await print(evidence.keep());
+    const text = error instanceof Error ? error.stack ?? error.message : String(error);
+    await print(text);
+    await print(evidence.keep(`${id}: ${text}`));
   }
   evidence.finish();
   const seconds = (performance.now() - start) / 1000;

@@ -36,10 +36,11 @@ try {
     passed++;
   }
 } catch (error) {
-  await print(`${all[passed]?.[0]} ... FAILED\n${error instanceof Error ? error.stack : error}`);
+  const failure = `${all[passed]?.[0]} ... FAILED\n${error instanceof Error ? error.stack : error}`;
+  await print(failure);
   await evidence.saveAdministrator(admin.directory);
   await evidence.saveMachines([]);
-  await print(evidence.keep());
+  await print(evidence.keep(failure));
   Deno.exitCode = 1;
 }
 await Deno.remove(admin.directory, { recursive: true });
