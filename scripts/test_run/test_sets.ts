@@ -6,9 +6,17 @@ export type TestSet = "quick" | "rest" | "all";
 /** Tests that need a cluster, machines or much time. CONTRIBUTING.md lists their commands. */
 const separateTests = /^tests\/(demo|e2e|infra|machines|package|renovate|vm)\//;
 
-/** Tests with real programs, and those that try very many inputs or states. */
-const slowTests =
-  /^tests\/((integration|fuzz|property)\/|(cli\/damaged_states|errors\/catalogue)_test\.ts$)/;
+/** Tests with real programs, and those with generated input. */
+const slowFolders = /^tests\/(integration|fuzz|property)\//;
+
+/** Tests that take one command through very many states, or provoke every error. */
+const slowFiles: readonly string[] = [
+  "tests/cli/assets_recover_test.ts",
+  "tests/cli/certificate_renewal_test.ts",
+  "tests/cli/damaged_states_test.ts",
+  "tests/cli/in_effect_test.ts",
+  "tests/errors/catalogue_test.ts",
+];
 
 /** The tests with real programs that are part of the quick set. They log in to a real SSH server. */
 const quickIntegrationTests: readonly string[] = [
@@ -25,7 +33,8 @@ export function filesOfSet(set: TestSet, paths: readonly string[]): string[] {
 }
 
 function isQuick(path: string): boolean {
-  return !slowTests.test(path) || quickIntegrationTests.includes(path);
+  if (quickIntegrationTests.includes(path)) return true;
+  return !slowFolders.test(path) && !slowFiles.includes(path);
 }
 
 /**
