@@ -13,6 +13,8 @@ set -eu
 read -r outside _ </proc/self/stat
 mount -t proc proc /proc
 for name in ${privateDirectories.join(" ")}; do mount --bind "$1/$name" "/$name"; done
+# kubectl caches by the address of a server, and the servers of different tests have the same address.
+for home in /root "\${HOME:-/root}"; do mkdir -p "$home/.kube" && mount -t tmpfs none "$home/.kube"; done
 echo "$outside"
 read -r _ || true
 `;
