@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import { homedir } from "node:os";
 import { routeHops } from "../../src/ssh/login_route.ts";
 import { fc } from "../property/fast_check.ts";
-import { localUser, resolveRoute, withHome } from "./ssh_home.ts";
+import { accountHome, localUser, resolveRoute, withHome } from "./ssh_home.ts";
 import { outputOf } from "../run_program.ts";
 
 /** The settings on which hakube and OpenSSH must agree. */
@@ -29,7 +28,7 @@ async function resolveWithOpenSsh(file: string, host: string): Promise<Resolved>
   const tokens: Record<string, string> = { h: hostname, r: user, p: port, n: host, "%": "%" };
   // `ssh -G` prints key paths as written in the file. Without any, it prints the defaults.
   const identityfile = all("identityfile").map((path) =>
-    path.replace(/%(.)/g, (_, token) => tokens[token] ?? "?").replace(/^~/, homedir())
+    path.replace(/%(.)/g, (_, token) => tokens[token] ?? "?").replace(/^~/, accountHome)
   );
   const jumps = one("proxyjump");
   return {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { homedir, userInfo } from "node:os";
+import { userInfo } from "node:os";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import type { LoginRoute } from "../../src/ssh/login_route.ts";
 import { LoginResolver } from "../../src/ssh/resolve_login.ts";
@@ -9,6 +9,9 @@ import { resolvedNode } from "../fakes/resolved_definition.ts";
 /** The user who runs the tests. */
 export const localUser = userInfo().username;
 
+/** OpenSSH expands `~` to the home of the account, even if `HOME` names another directory. */
+export const accountHome = userInfo().homedir;
+
 /** Resolves the route to a host for a user with this home directory. */
 export async function resolveRoute(
   home: string,
@@ -17,7 +20,7 @@ export async function resolveRoute(
 ): Promise<LoginRoute> {
   const resolver = new LoginResolver({
     config: await SshConfig.load(denoFiles, home),
-    home: homedir(),
+    home: accountHome,
     localUser,
     environment: () => undefined,
     warn,
