@@ -73,13 +73,14 @@ async function runGroups(groups: ReadonlyMap<string, readonly string[]>): Promis
 if (import.meta.main) {
   const prefixes = Deno.args.filter((word) => !word.startsWith("-"))
     .map((word) => word.replace(/^\.\//, ""));
-  const unknown = Deno.args.find((word) => /^-(?!-(all|rest|complete)$)/.test(word));
+  const unknown = Deno.args.find((word) => /^-(?!-(all|rest|nightly|complete)$)/.test(word));
   if (unknown !== undefined) {
     printLine(`error: unknown option ${unknown}`);
-    printLine("usage: deno task test [--all | --rest] [--complete] [PREFIX...]");
+    printLine("usage: deno task test [--all | --rest | --nightly] [--complete] [PREFIX...]");
     Deno.exit(2);
   }
   const has = (option: string): boolean => Deno.args.includes(option);
-  const set = has("--rest") ? "rest" : has("--all") || prefixes.length > 0 ? "all" : "quick";
+  const named = (["rest", "nightly", "all"] as const).find((set) => has(`--${set}`));
+  const set = named ?? (prefixes.length > 0 ? "all" : "quick");
   Deno.exit(await runTests(set, prefixes, has("--complete")));
 }

@@ -1,7 +1,10 @@
 import { dirname } from "node:path/posix";
 
-/** `quick` is for everyone: it needs no programs of Kubernetes. `rest` is what `all` has in addition. */
-export type TestSet = "quick" | "rest" | "all";
+/**
+ * `quick` is for everyone: it needs no programs of Kubernetes. `.ci/run` adds `rest`, and `.ci/nightly` runs
+ * `nightly`. `all` is the three together.
+ */
+export type TestSet = "quick" | "rest" | "nightly" | "all";
 
 /** Tests that need a cluster, machines or much time. CONTRIBUTING.md lists their commands. */
 const separateTests = /^tests\/(demo|e2e|infra|machines|package|renovate|vm)\//;
@@ -26,15 +29,23 @@ const quickIntegrationTests: readonly string[] = [
   "tests/integration/sshd_login_test.ts",
 ];
 
+/** Each of these keeps an API server busy for minutes, which is too long for a merge. */
+const nightlyFiles: readonly string[] = [
+  "tests/integration/addon_charts_test.ts",
+  "tests/integration/addon_property_test.ts",
+  "tests/integration/rotate_ca_test.ts",
+];
+
 /** The test files of a set. @param paths of all files in the repository */
 export function filesOfSet(set: TestSet, paths: readonly string[]): string[] {
   return paths.filter((path) => path.endsWith("_test.ts") && !separateTests.test(path))
-    .filter((path) => set === "all" || isQuick(path) === (set === "quick"));
+    .filter((path) => set === "all" || setOf(path) === set);
 }
 
-function isQuick(path: string): boolean {
-  if (quickIntegrationTests.includes(path)) return true;
-  return !slowFolders.test(path) && !slowFiles.includes(path);
+function setOf(path: string): Exclude<TestSet, "all"> {
+  if (quickIntegrationTests.includes(path)) return "quick";
+  if (nightlyFiles.includes(path)) return "nightly";
+  return slowFolders.test(path) || slowFiles.includes(path) ? "rest" : "quick";
 }
 
 /**

@@ -6,9 +6,9 @@ import { filesOfSet, groupFiles } from "./test_sets.ts";
 
 const paths = (await repositoryFiles()).map(({ path }) => path);
 
-Deno.test("filesOfSet() puts each test into either the quick set or the rest", () => {
-  const both = [...filesOfSet("quick", paths), ...filesOfSet("rest", paths)];
-  assert.deepEqual(both.sort(), filesOfSet("all", paths).sort());
+Deno.test("filesOfSet() puts each test into exactly one of the sets that CI runs", () => {
+  const parts = (["quick", "rest", "nightly"] as const).flatMap((set) => filesOfSet(set, paths));
+  assert.deepEqual(parts.sort(), filesOfSet("all", paths).sort());
 });
 
 Deno.test("the quick tests use a real SSH server, and nothing that must be compiled", () => {
