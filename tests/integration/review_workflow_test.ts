@@ -19,7 +19,12 @@ const steps: readonly { readonly name?: string; readonly run?: string }[] =
 /** The commands of each job, without those that build hakube. */
 const jobs: Readonly<Record<string, string>> = {
   GitHub: steps.filter(({ name }) => name !== "Build hakube").map(({ run = "" }) => run).join("\n"),
-  GitLab: gitlab.review.script.join("\n"),
+  GitLab: `CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD^)
+    ${gitlab.review.script.join("\n")}`,
+  // Here, the base of the diff is not what the change was merged into. A job that uses it finds no change.
+  "GitLab, for merged results": `CI_MERGE_REQUEST_TARGET_BRANCH_SHA=$(git rev-parse HEAD^)
+    CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD)
+    ${gitlab.review.script.join("\n")}`,
 };
 
 /** A repository with the definition and the assets that Git accepts, and a clone of it. */
@@ -73,7 +78,6 @@ Deno.test("the review jobs of the CI guide work in a clone without private keys"
           `cd ../main; git checkout --quiet --force --detach base; ${change}
           git add --all; git -c user.name=a -c user.email=a@b.example commit -qm change --allow-empty
           cd ../clone; git fetch --quiet origin HEAD; git checkout --quiet --force FETCH_HEAD
-          CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD^)
           ${job}`,
           clone,
         );
