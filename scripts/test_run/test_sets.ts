@@ -29,11 +29,24 @@ const quickIntegrationTests: readonly string[] = [
   "tests/integration/sshd_login_test.ts",
 ];
 
-/** Each of these keeps an API server busy for minutes, which is too long for a merge. */
+/**
+ * Each of these needs a minute or more, which is too long for a merge. Tests of a promise that every command keeps,
+ * such as those of secrets and of writes, do not belong here, however long they take.
+ */
 const nightlyFiles: readonly string[] = [
+  "tests/fuzz/megabytes_test.ts",
   "tests/integration/addon_charts_test.ts",
+  "tests/integration/addon_manifests_test.ts",
   "tests/integration/addon_property_test.ts",
+  "tests/integration/api_address_test.ts",
+  "tests/integration/apply_network_test.ts",
+  "tests/integration/firewall_test.ts",
+  "tests/integration/inspection_page_test.ts",
+  "tests/integration/install_many_test.ts",
+  "tests/integration/preflight_network_test.ts",
   "tests/integration/rotate_ca_test.ts",
+  "tests/integration/slow_etcd_test.ts",
+  "tests/integration/steady_client_test.ts",
 ];
 
 /** The test files of a set. @param paths of all files in the repository */
