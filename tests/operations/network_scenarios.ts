@@ -148,10 +148,11 @@ async function assertDirectRoutesReturn(admin: Administrator): Promise<void> {
     `ip route show root 10.244.0.0/16 | sed -n '/ via /s/^/route delete /p' | ip -batch -`,
   );
   await until(10, "the routes", async () => await routes() === before ? undefined : await routes());
-  assert.match(
-    await expectSuccess(onMachine("w0", "journalctl", "--unit=hakube-routes")),
-    /restored/,
-  );
+  // The service reports its success a second after it has added the routes.
+  await until(10, "the service to report the routes", async () => {
+    const log = await expectSuccess(onMachine("w0", "journalctl", "--unit=hakube-routes"));
+    return log.includes("restored") ? undefined : log;
+  });
   await expectSuccess(admin.hakube("status"));
 }
 
