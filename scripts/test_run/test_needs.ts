@@ -328,6 +328,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/preflight_sshd_test.ts": [...node, ...sshServer],
   "tests/integration/audit_test.ts": [],
   "tests/integration/hook_syntax_test.ts": [],
+  "tests/integration/lab_interruption_test.ts": [],
   "tests/integration/lab_mirror_test.ts": [],
   "tests/integration/quorum_guard_test.ts": [],
   "tests/integration/run_guards_test.ts": [...node],

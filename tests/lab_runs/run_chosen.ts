@@ -1,6 +1,7 @@
 import { expectSuccess } from "../e2e/administrator.ts";
 import { evidence, labProgram, run } from "../e2e/lab.ts";
 import { Chance } from "./chance.ts";
+import { endProgramsOnInterruption } from "./interruption.ts";
 import type { LabResult, LabRun, LabTest } from "./lab_results.ts";
 import { print } from "./print.ts";
 import { currentChecksums, writeProof } from "./proof_record.ts";
@@ -43,6 +44,7 @@ export async function runChosen<Test extends LabTest>(tests: LabTests<Test>): Pr
     Deno.exit(0);
   }
   await print(`to repeat: deno task ${tests.task} ${words.join(" ") || "all"} --seed=${seed}`);
+  endProgramsOnInterruption();
   const results: LabResult[] = [];
   const checksums = Deno.args.includes("--write") ? await currentChecksums() : undefined;
   for (const test of selected) {
