@@ -20,8 +20,8 @@ const permissions = [
 export const runtimeOptions: readonly string[] = [
   // The cache file has a predictable name in the temporary directory: a risk for a tool that root may run.
   "--no-code-cache",
-  // V8's larger default does not make hakube faster, but needs a third more memory.
-  "--v8-flags=--max-semi-space-size=4",
+  // With its defaults, V8 lets garbage pile up. That does not make hakube faster, but needs much more memory.
+  "--v8-flags=--max-semi-space-size=4,--heap-growing-percent=30",
   ...permissions,
 ];
 
