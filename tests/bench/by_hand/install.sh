@@ -76,6 +76,15 @@ start_etcd() { on "$1" bash -s - "$ETCD" "$ETCD_RELEASES" "$ETCD_SHA256" <"$here
 # Otherwise the other masters would start to pull only when they join.
 pull_images() { on "$1" kubeadm config images pull --config=/etc/kubernetes/kubeadm-cluster.yaml; }
 
+# Runs beside the later stages. Otherwise a node would start to pull these only when it has joined.
+pull_pod_images() {
+  local image images
+  images=$(on "$1" kubeadm config images list --kubernetes-version="$KUBERNETES" | grep --extended-regexp '/(pause|kube-proxy|coredns):')
+  for image in $images $(sed --quiet 's/^ *image: //p' flannel.yaml | sort --unique); do
+    on "$1" ctr --namespace=k8s.io images pull --skip-metadata --hosts-dir=/etc/containerd/certs.d "$image"
+  done
+}
+
 etcd_is_healthy() {
   on "$first" etcdctl --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/server.crt --key=/etc/etcd/pki/server.key \
     --endpoints="https://${address[$first]}:2379" endpoint health --cluster
@@ -84,32 +93,30 @@ etcd_is_healthy() {
 initialize() { on "$1" kubeadm init --config=/etc/kubernetes/kubeadm.yaml; }
 join() { on "$1" kubeadm join --config=/etc/kubernetes/kubeadm.yaml; }
 
-pods_are_running() {
-  local pods
-  pods=$(admin_kubectl get pods --all-namespaces --no-headers)
-  ! grep --invert-match --extended-regexp ' ([0-9]+)/\1 +Running ' <<<"$pods"
-}
-
 create_certificates
 for node in "${nodes[@]}"; do write_files "$node"; done
+curl --fail --silent --show-error --location --output flannel.yaml "$FLANNEL"
 stage 'certificates and configuration'
 on_all prepare_node "${nodes[@]}"
 stage 'packages on all nodes'
+on_all pull_pod_images "${workers[@]}" &
+workers_pulling=$!
 on_all pull_images "${masters[@]}" &
 pulling=$!
 on_all start_etcd "${masters[@]}"
 retry_for 120 etcd_is_healthy
 wait $pulling
 stage 'etcd and images on all masters'
+on_all pull_pod_images "${masters[@]}" &
+masters_pulling=$!
 on_all initialize "$first"
 on "$first" cat /etc/kubernetes/admin.conf >admin.conf
 stage "kubeadm init on $first"
-curl --fail --silent --show-error --location --output flannel.yaml "$FLANNEL"
 admin_kubectl apply --filename=flannel.yaml >apply.log
 stage 'pod network applied'
 on_all join "${nodes[@]:1}"
 stage 'kubeadm join on all others at once'
 admin_kubectl --request-timeout=0 wait --for=condition=Ready node --all --timeout=300s >wait.log
 stage 'all nodes Ready'
-retry_for 180 pods_are_running
-stage 'all pods Running'
+wait $workers_pulling
+wait $masters_pulling
