@@ -7,7 +7,7 @@ import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { benchIdle } from "./idle_bench.ts";
-import { benchInstall } from "./install_bench.ts";
+import { benchInstall, hasAnsible } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
 import { benchOffline } from "./offline_bench.ts";
 import { benchPack } from "./pack_bench.ts";
@@ -53,14 +53,20 @@ async function print(text: string): Promise<void> {
 }
 
 const write = Deno.args.includes("--write");
-const chosen = chosenParts(Deno.args.filter((word) => word !== "--write"));
+const words = Deno.args.filter((word) => word !== "--write");
+const chosen = chosenParts(words);
+if (write && chosen.includes("install") && !await hasAnsible()) {
+  throw new Error("--write needs Ansible for the part install: apt-get install ansible-core");
+}
 const programs = await findPrograms();
 // The test helpers use this variable to start hakube.
 if (programs.binary?.[0] !== undefined) Deno.env.set("HAKUBE_BIN", programs.binary[0]);
 const machine = `Measured on ${await describeMachine()}; ${programs.description}.`;
 await print(machine);
 if (write) await writeSection(page, "machine", machine);
-if (!Deno.env.has(presetsVariable)) await print(`the part addons needs ${presetsVariable}`);
+if (words.length === 0 && !chosen.includes("addons")) {
+  await print(`the part addons needs ${presetsVariable}`);
+}
 for (const part of chosen) {
   await print(`${part} ...`);
   const samples = await parts[part](programs);

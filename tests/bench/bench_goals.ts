@@ -86,11 +86,22 @@ function medianOf(samples: Samples, name: string, of: keyof Measurement): number
 }
 
 /** The time of one measurement relative to another. */
-export function ratio(samples: Samples, one: string, other: string): number | undefined {
+function ratio(samples: Samples, one: string, other: string): number | undefined {
   const wall = medianOf(samples, one, "wall");
   const otherWall = medianOf(samples, other, "wall");
   return wall === undefined || otherWall === undefined ? undefined : wall / otherWall;
 }
+
+/** The goal that the measurement `one` takes at most this share of the time of `other`. */
+export function ratioGoal(what: string, one: string, other: string, atMost: number): Goal {
+  return { what, unit: "x", atMost, measured: (samples) => ratio(samples, one, other) };
+}
+
+/**
+ * The goals of the benchmarks with a whole cluster, as shares of a rival's time. For an installation, the rival is the
+ * plain script. For the others, it is an earlier hakube.
+ */
+export const clusterShares = { installation: 0.75, key: 0.6, upgrade: 0.65, idle: 0.6 } as const;
 
 /** The highest memory use of all runs. */
 function maxMemory(samples: Samples, name: string): number | undefined {
@@ -145,12 +156,10 @@ const renderGoals: readonly Goal[] = [
 function installGoals(nodes: number): readonly Goal[] {
   const [hakube, ssh, sshLogin, ansible] = installers;
   const own = installName(nodes, hakube);
-  const relativeTo = (installer: typeof ssh | typeof sshLogin): Goal => ({
-    what: `\`install\`, ${nodes} nodes, relative to ${installer}`,
-    unit: "x",
-    atMost: 1,
-    measured: (samples) => ratio(samples, own, installName(nodes, installer)),
-  });
+  const relativeTo = (installer: typeof ssh | typeof sshLogin): Goal => {
+    const what = `\`install\`, ${nodes} nodes, relative to ${installer}`;
+    return ratioGoal(what, own, installName(nodes, installer), 1);
+  };
   return [
     relativeTo(ssh),
     relativeTo(sshLogin),

@@ -7,12 +7,14 @@ import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, inNetwork, lab, machines, masters, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import type { ProgramResult } from "../run_program.ts";
+import { clusterShares, ratioGoal } from "./bench_goals.ts";
+import { goalsTable, samplesOfTimes } from "./bench_tables.ts";
 import { busySeconds } from "./busy_seconds.ts";
 import { median } from "./median.ts";
 
 /**
- * `deno task bench:cluster [RUNS] [--mbit 50] [--only hakube]` measures how long it takes to install a
- * cluster with three masters and two workers. It compares `hakube render` and `install` with a manual installation over
+ * `deno task bench:cluster [RUNS] [--mbit 50] [--only hakube|script]` measures how long it takes to install a
+ * cluster with three masters and two workers. It compares `hakube render` and `install` with a plain script that uses
  * ssh (`by_hand/install.sh`). The two take turns, each time on fresh machines in the lab. Finally, it prints the timelines of
  * hakube's fastest and slowest run. The default is 3 runs. With `--mbit`, each node downloads at most that many Mbit/s.
  * Needs root, and a lab that is already built.
@@ -29,7 +31,7 @@ interface Times {
   readonly all: number;
   /** Processor seconds of the whole host until then. */
   readonly processor: number;
-  /** The output of `hakube logs --timeline`; undefined for the manual installation. */
+  /** The output of `hakube logs --timeline`; undefined for the plain script. */
   readonly steps: string | undefined;
 }
 
@@ -42,7 +44,7 @@ const { values: { only, mbit }, positionals: [runs = "3"] } = parseArgs({
 });
 
 const installers = [
-  ["manually", installManually] as const,
+  ["script", installWithScript] as const,
   ["hakube", installWithHakube] as const,
 ].filter(([name]) => only === undefined || name === only);
 
@@ -51,16 +53,16 @@ async function installWithHakube(admin: Administrator): Promise<void> {
   await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
 }
 
-async function installManually({ directory }: Administrator): Promise<void> {
+async function installWithScript({ directory }: Administrator): Promise<void> {
   const script = fileURLToPath(new URL("by_hand/install.sh", import.meta.url));
-  const settings = Object.entries(await manualSettings()).map(([name, value]) =>
+  const settings = Object.entries(await scriptSettings()).map(([name, value]) =>
     `${name}=${value}`
   );
   const command = ["env", ...settings, "bash", script];
   await print(await expectSuccess(inNetwork(command, { cwd: directory, seconds: 600 })));
 }
 
-async function manualSettings(): Promise<Record<string, string>> {
+async function scriptSettings(): Promise<Record<string, string>> {
   const mirrors = JSON.parse(await lab("mirrors"));
   const versions = JSON.parse(await lab("versions"));
   const [sum] = Object.values<string>(mirrors.etcdReleases.sha256);
@@ -163,7 +165,7 @@ async function lastReady(): Promise<number> {
 function table(results: ReadonlyMap<string, readonly Times[]>): string {
   const labels = { ready: "all nodes Ready", all: "all pods Running", processor: "processor time" };
   const rows = (["ready", "all", "processor"] as const).map((what) => {
-    const [hand = [], own = []] = ["manually", "hakube"].map((name) =>
+    const [hand = [], own = []] = ["script", "hakube"].map((name) =>
       (results.get(name) ?? []).map((times) => times[what])
     );
     const cells = (times: readonly number[]) =>
@@ -172,7 +174,7 @@ function table(results: ReadonlyMap<string, readonly Times[]>): string {
     return `| ${labels[what]} | ${cells(hand)} | ${cells(own)} | ${ratio} |`;
   });
   return [
-    "| seconds (median) | manually | hakube | ratio |",
+    "| seconds (median) | plain script | hakube | ratio |",
     "| --- | --- | --- | --- |",
     ...rows,
     "",
@@ -195,7 +197,15 @@ for (let run = 0; run < Number(runs); run++) {
     );
   }
 }
+await print(`\n${mbit === undefined ? "no limit" : `${mbit} Mbit/s`} for each node's downloads\n`);
 await print(table(results));
+const what = "all pods Running, relative to the plain script";
+const samples = samplesOfTimes(
+  [...results].flatMap(([name, runs]) => runs.map(({ all }) => [name, all] as const)),
+);
+await print(
+  `\n${goalsTable([ratioGoal(what, "hakube", "script", clusterShares.installation)], samples)}`,
+);
 const own = (results.get("hakube") ?? []).toSorted((one, other) => one.ready - other.ready);
 const extremes = own.filter((_, index) => index === 0 || index === own.length - 1);
 for (const { ready, steps } of extremes) {

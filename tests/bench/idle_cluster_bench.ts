@@ -6,7 +6,7 @@ import { until } from "../e2e/timeline.ts";
 import { print } from "../lab_runs/print.ts";
 import type { ReleasedHakube } from "../operations/released_hakube.ts";
 import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
-import { type Goal, ratio } from "./bench_goals.ts";
+import { clusterShares, type Goal, ratioGoal } from "./bench_goals.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { type IdleCommand, idleCommands } from "./idle_commands.ts";
 import { type Measurement, measurementOf, timed } from "./measure.ts";
@@ -46,12 +46,8 @@ export async function benchIdleCluster(
 }
 
 function goal(command: IdleCommand, one: Contestant, other: Contestant): Goal {
-  return {
-    what: `\`${command}\`, relative to ${comparedCommit}`,
-    unit: "x",
-    atMost: 0.6,
-    measured: (samples) => ratio(samples, nameOf([command, one]), nameOf([command, other])),
-  };
+  const what = `\`${command}\`, relative to ${comparedCommit}`;
+  return ratioGoal(what, nameOf([command, one]), nameOf([command, other]), clusterShares.idle);
 }
 
 function nameOf([command, { name }]: Turn): string {

@@ -1,4 +1,5 @@
 import { InstallSite } from "../integration/install_site.ts";
+import { print } from "../lab_runs/print.ts";
 import { runProgram } from "../run_program.ts";
 import { type installers, installName } from "./bench_goals.ts";
 import { ansibleCommand, sshCommands } from "./install_baselines.ts";
@@ -17,6 +18,7 @@ export async function benchInstall(): Promise<Samples> {
     Samples extends ReadonlyMap<string, infer Measurements> ? Measurements : never
   >();
   for (const [nodes, runs, ansibleRuns] of sizes) {
+    await print(`${nodes} nodes, ${runs} runs ...`);
     await using site = await InstallSite.make({ masters: 3, workers: nodes - 3 });
     for (const [name, measurements] of await compare(site, runs, ansibleRuns)) {
       all.set(name, measurements);
@@ -49,7 +51,7 @@ async function compare(site: InstallSite, runs: number, ansibleRuns: number): Pr
 }
 
 /** Returns true if Ansible is installed. */
-async function hasAnsible(): Promise<boolean> {
+export async function hasAnsible(): Promise<boolean> {
   try {
     return (await runProgram(["ansible", "--version"])).code === 0;
   } catch (error) {

@@ -10,15 +10,16 @@ import { ReleasedHakube } from "../operations/released_hakube.ts";
 import { measureSeconds, onEach } from "../operations/running_cluster.ts";
 import { assertNothingLost, SteadyClient } from "../operations/steady_client.ts";
 import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
-import { markdownTable } from "./bench_tables.ts";
+import { clusterShares, ratioGoal } from "./bench_goals.ts";
+import { goalsTable, markdownTable, samplesOfTimes } from "./bench_tables.ts";
 import { busySeconds } from "./busy_seconds.ts";
 import { median } from "./median.ts";
 
 /**
  * `deno task bench:restarts [RUNS] [--only current]` measures a new encryption key, and then an upgrade by one minor
  * release, while a client reads and writes. An earlier release and the current code take turns, both from source. In each
- * run, they install three masters and two workers in the lab. The default is 3
- * runs. Needs root and micromamba.
+ * run, they install three masters and two workers in the lab. The default is 3 runs. Needs root, micromamba, and a clone
+ * with the whole history.
  */
 
 const { values: { only }, positionals: [runs = "3"] } = parseArgs({
@@ -35,6 +36,8 @@ interface Result {
   readonly failed: number;
   readonly requests: number;
 }
+
+const changes = { key: "new encryption key", upgrade: "upgrade" } as const;
 
 /** The lab does not have to compile these. */
 const [installed = "", upgraded = ""] = condaReleases.slice(-2);
@@ -58,15 +61,22 @@ async function measureRun(program: string, command: readonly string[]): Promise<
   };
   await admin.redefine({ kubernetesVersion: installed, etcdVersion: labVersion("etcd") });
   await installBenchCluster(admin, command);
-  const key = await measure("new encryption key", "rotate", "encryption-key");
+  const key = await measure(changes.key, "rotate", "encryption-key");
   // A kubelet that has just seen three restarts would delay the next ones.
   await onEach(masters, "systemctl restart kubelet");
   await until(120, "all pods Running", () => admin.findPodProblem());
   await admin.redefine({ kubernetesVersion: upgraded });
   await hakube("render", "cluster.json");
-  const upgrade = await measure("upgrade", "upgrade");
-  await hakube("status", "cluster.json");
+  const upgrade = await measure(changes.upgrade, "upgrade");
+  // The earlier release ends its upgrade while programs of the control plane still wait to restart.
+  await until(300, "a healthy cluster", () => {
+    return hakube("status", "cluster.json").then(() => undefined, String);
+  });
   return [key, upgrade];
+}
+
+function nameOf({ change, program }: Pick<Result, "change" | "program">): string {
+  return `${change} ${program}`;
 }
 
 /** @param results of one program for one change */
@@ -93,8 +103,18 @@ for (let run = 0; run < Number(runs); run++) {
     results.push(...await measureRun(name, command));
   }
 }
-const groups = Map.groupBy(results, ({ change, program }) => `${change} ${program}`);
+const groups = Map.groupBy(results, nameOf);
 await print(markdownTable([
   ["change", "hakube", "time", "processor time", "failed requests"],
   ...groups.values().map(row),
 ]));
+const goals = (["key", "upgrade"] as const).map((kind) => {
+  const change = changes[kind];
+  return ratioGoal(
+    `${change}, relative to ${comparedCommit}`,
+    nameOf({ change, program: "current" }),
+    nameOf({ change, program: comparedCommit }),
+    clusterShares[kind],
+  );
+});
+await print(goalsTable(goals, samplesOfTimes(results.map((one) => [nameOf(one), one.seconds]))));
