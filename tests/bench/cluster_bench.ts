@@ -13,7 +13,7 @@ import { busySeconds } from "./busy_seconds.ts";
 import { median } from "./median.ts";
 
 /**
- * `deno task bench:cluster [RUNS] [--mbit 50] [--only hakube|script]` measures how long it takes to install a
+ * `deno task bench:cluster [RUNS] [--mbit 50] [--only hakube|manually]` measures how long it takes to install a
  * cluster with three masters and two workers. It compares `hakube render` and `install` with a plain script that uses
  * ssh (`by_hand/install.sh`). The two take turns, each time on fresh machines in the lab. Finally, it prints the timelines of
  * hakube's fastest and slowest run. The default is 3 runs. With `--mbit`, each node downloads at most that many Mbit/s.
@@ -44,7 +44,7 @@ const { values: { only, mbit }, positionals: [runs = "3"] } = parseArgs({
 });
 
 const installers = [
-  ["script", installWithScript] as const,
+  ["manually", installWithScript] as const,
   ["hakube", installWithHakube] as const,
 ].filter(([name]) => only === undefined || name === only);
 
@@ -165,7 +165,7 @@ async function lastReady(): Promise<number> {
 function table(results: ReadonlyMap<string, readonly Times[]>): string {
   const labels = { ready: "all nodes Ready", all: "all pods Running", processor: "processor time" };
   const rows = (["ready", "all", "processor"] as const).map((what) => {
-    const [hand = [], own = []] = ["script", "hakube"].map((name) =>
+    const [hand = [], own = []] = ["manually", "hakube"].map((name) =>
       (results.get(name) ?? []).map((times) => times[what])
     );
     const cells = (times: readonly number[]) =>
@@ -204,7 +204,7 @@ const samples = samplesOfTimes(
   [...results].flatMap(([name, runs]) => runs.map(({ all }) => [name, all] as const)),
 );
 await print(
-  `\n${goalsTable([ratioGoal(what, "hakube", "script", clusterShares.installation)], samples)}`,
+  `\n${goalsTable([ratioGoal(what, "hakube", "manually", clusterShares.installation)], samples)}`,
 );
 const own = (results.get("hakube") ?? []).toSorted((one, other) => one.ready - other.ready);
 const extremes = own.filter((_, index) => index === 0 || index === own.length - 1);
