@@ -69,9 +69,10 @@ async function measureRun(program: string, command: readonly string[]): Promise<
   await hakube("render", "cluster.json");
   const upgrade = await measure(changes.upgrade, "upgrade");
   // The earlier release ends its upgrade while programs of the control plane still wait to restart.
-  await until(300, "a healthy cluster", () => {
-    return hakube("status", "cluster.json").then(() => undefined, String);
-  });
+  const status = () => hakube("status", "cluster.json");
+  if (program === comparedCommit) {
+    await until(300, "a healthy cluster", () => status().then(() => undefined, String));
+  } else await status();
   return [key, upgrade];
 }
 
