@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { hakubeCommand } from "../../scripts/hakube_command.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { inNetwork, masters, onMachine } from "../e2e/lab.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { ReleasedHakube } from "../operations/released_hakube.ts";
 import { measureSeconds, withSettings } from "../operations/running_cluster.ts";
@@ -70,5 +71,6 @@ async function benchChanges(release: ReleasedHakube): Promise<void> {
 }
 
 assert.match(count ?? "1", /^[1-9]\d*$/, `not a number of runs: ${count}`);
+endProgramsOnInterruption();
 await using release = await ReleasedHakube.fromCommit(comparedCommit);
 await (idle ? benchIdleCluster(release, Number(count ?? 3), profile) : benchChanges(release));

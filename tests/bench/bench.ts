@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { writeSection } from "../lab_runs/page_sections.ts";
 import { benchAddons } from "./addons_bench.ts";
 import { presetsVariable } from "./preset_mirror.ts";
@@ -67,6 +68,7 @@ if (write) await writeSection(page, "machine", machine);
 if (words.length === 0 && !chosen.includes("addons")) {
   await print(`the part addons needs ${presetsVariable}`);
 }
+endProgramsOnInterruption();
 for (const part of chosen) {
   await print(`${part} ...`);
   const samples = await parts[part](programs);

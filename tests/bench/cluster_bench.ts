@@ -6,6 +6,7 @@ import { auditPolicy } from "../../src/plan/node_settings.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { cache, gateway, inNetwork, lab, machines, masters, onMachine } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { clusterShares, ratioGoal } from "./bench_goals.ts";
 import { goalsTable, samplesOfTimes } from "./bench_tables.ts";
@@ -186,6 +187,7 @@ async function print(text: string): Promise<void> {
 }
 
 const results = new Map<string, Times[]>(installers.map(([name]) => [name, []]));
+endProgramsOnInterruption();
 for (let run = 0; run < Number(runs); run++) {
   for (const installer of installers) {
     const times = await measure(installer);

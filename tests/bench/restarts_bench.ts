@@ -5,6 +5,7 @@ import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { inNetwork, lab, masters } from "../e2e/lab.ts";
 import { condaReleases, labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { ReleasedHakube } from "../operations/released_hakube.ts";
 import { measureSeconds, onEach } from "../operations/running_cluster.ts";
@@ -95,6 +96,7 @@ function row(results: readonly Result[]): string[] {
 }
 
 assert.match(runs, /^[1-9]\d*$/, `not a number of runs: ${runs}`);
+endProgramsOnInterruption();
 await lab("build", installed, upgraded);
 await using release = await ReleasedHakube.fromCommit(comparedCommit);
 const programs = [[comparedCommit, release.command], ["current", hakubeFromSource()]] as const;

@@ -9,6 +9,7 @@ import { addressOf, cache, labProgram, onMachine, run } from "../e2e/lab.ts";
 import { until } from "../e2e/timeline.ts";
 import { resolvedDefinition, resolvedNode } from "../fakes/resolved_definition.ts";
 import { assetsIn } from "../integration/master_secrets.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { installCluster } from "../operations/running_cluster.ts";
 import { outputOf } from "../run_program.ts";
@@ -248,6 +249,7 @@ async function measureSteps(rows: string[][]): Promise<string> {
   return "these were all steps";
 }
 
+endProgramsOnInterruption();
 await outputOf([labProgram, "build", "--scale"]);
 const rows: string[][] = [];
 const reason = await measureSteps(rows);

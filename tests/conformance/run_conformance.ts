@@ -6,6 +6,7 @@ import {
   labProgram,
   networkNamespace,
 } from "../e2e/lab.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { installCluster } from "../operations/running_cluster.ts";
 import { conformanceSection, readReport } from "./conformance_result.ts";
@@ -27,6 +28,7 @@ const names = Deno.args.includes("--all")
 if (Deno.args.includes("--write") && names !== undefined) {
   throw new Error("--write needs --all, because the page has only the result of all tests");
 }
+endProgramsOnInterruption();
 if (!await run(labProgram, "build", "--conformance")) {
   throw new Error("the lab cannot build the tests");
 }

@@ -2,6 +2,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { lab } from "../e2e/lab.ts";
 import { Chance } from "../lab_runs/chance.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { writeScenarioPage } from "./scenario_page.ts";
 import { sleep, SoakCluster } from "./soak_cluster.ts";
@@ -41,6 +42,7 @@ const repeat = [
   `--minutes=${values.minutes}`,
 ];
 await print(`to repeat: ${repeat.join(" ")} --seed=${values.seed}`);
+endProgramsOnInterruption();
 const cluster = await SoakCluster.create();
 let passed = 0;
 let failed = await succeeds(() => cluster.install()) ? 0 : 1;

@@ -1,6 +1,7 @@
 import { repositoryRoot } from "../../scripts/repository_files.ts";
 import { Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { evidence, lab, labProgram } from "../e2e/lab.ts";
+import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { oldRelease } from "../operations/old_release.ts";
 import { measureSeconds } from "../operations/running_cluster.ts";
@@ -22,6 +23,7 @@ if (!["", "--vm", "--public"].includes(where) || others.length > 0) {
   await print("usage: deno task test:three-masters [--vm | --public]");
   Deno.exit(2);
 }
+endProgramsOnInterruption();
 const admin = await Administrator.make();
 await using site = await startSite(admin.key);
 const system = (await expectSuccess(site.run("m0", describeSystem))).trim();
