@@ -8,7 +8,7 @@ import { measureSeconds } from "../operations/running_cluster.ts";
 import { outputOf } from "../run_program.ts";
 import { describeSystem } from "../vm/slow_machine.ts";
 import { startContainers } from "./container_site.ts";
-import type { Site } from "./site.ts";
+import { nodeNames, type Site } from "./site.ts";
 import { stages } from "./stages.ts";
 import { startVirtualMachines } from "./vm_site.ts";
 
@@ -40,6 +40,7 @@ try {
 } catch (error) {
   const failure = `${all[passed]?.[0]} ... FAILED\n${error instanceof Error ? error.stack : error}`;
   await print(failure);
+  await saveJournals(`${admin.directory}/logs`);
   await evidence.saveAdministrator(admin.directory);
   await evidence.saveMachines([]);
   await print(evidence.keep(failure));
@@ -49,6 +50,20 @@ await Deno.remove(admin.directory, { recursive: true });
 // The same format as `deno test`.
 const failed = passed < all.length ? 1 : 0;
 await print(`\n${failed === 0 ? "ok" : "FAILED"} | ${passed} passed | ${failed} failed`);
+
+/**
+ * The evidence cannot read the disks of machines outside of the lab, so the machines are asked. The last lines are
+ * printed too, because nothing else is left of a workflow's machine.
+ */
+async function saveJournals(directory: string): Promise<void> {
+  await Deno.mkdir(directory, { recursive: true });
+  for (const name of nodeNames) {
+    const journal = await site.run(name, "journalctl --boot --no-pager")
+      .then(({ stdout, stderr }) => stdout + stderr, String);
+    await Deno.writeTextFile(`${directory}/${name}.journal.txt`, journal);
+    await print(`--- the end of the journal of ${name}\n${journal.split("\n").slice(-30).join("\n")}`);
+  }
+}
 
 async function startSite(key: string): Promise<Site> {
   if (where === "--public") {
