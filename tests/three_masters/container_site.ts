@@ -19,6 +19,7 @@ export async function startContainers(machines: string, key: string, changes = {
   return {
     definition: { ...printed, ...changes },
     enter: [machines, "net"],
+    isSlow: false,
     run: (name, script) => runProgram([machines, "exec", name, "bash", "-c", script]),
     cutPower: (name) => command("kill", name),
     replace: (name) => command("wipe", name),

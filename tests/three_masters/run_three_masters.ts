@@ -30,7 +30,7 @@ const system = (await expectSuccess(site.run("m0", describeSystem))).trim();
 await print(`machines: ${system}`);
 // The lab's containers have the control groups of their host, whatever they are.
 if (where !== "" && !system.endsWith("cgroup2fs")) throw new Error("this test needs cgroup v2");
-const all = stages(site, admin.directory, where === "--vm" ? 900 : 180);
+const all = stages(site, admin.directory);
 let passed = 0;
 try {
   for (const [name, work] of all) {

@@ -6,6 +6,8 @@ export interface Site extends AsyncDisposable {
   readonly definition: object;
   /** The start of a command line that runs a program where it can reach the machines. */
   readonly enter: readonly string[];
+  /** Whether programs run much slower than on a server, so that the test must wait longer. */
+  readonly isSlow: boolean;
   /** Runs a shell command as root. */
   run(name: string, command: string): Promise<ProgramResult>;
   cutPower(name: string): Promise<void>;

@@ -14,9 +14,9 @@ export type Stage = readonly [name: string, work: () => Promise<void>];
  * The life of a cluster that loses its first master. It starts with the release before the default, so that there is
  * something to upgrade to.
  * @param directory for the definition, the assets and the logs
- * @param patience how many seconds the cluster may need until it works again
  */
-export function stages(site: Site, directory: string, patience: number): readonly Stage[] {
+export function stages(site: Site, directory: string): readonly Stage[] {
+  const patience = site.isSlow ? 900 : 180;
   const hakube = (...args: string[]): Promise<ProgramResult> =>
     runProgram([...site.enter, ...hakubeCommand(), ...args], { cwd: directory });
   const kubectl = (args: string): Promise<ProgramResult> =>
@@ -39,7 +39,9 @@ export function stages(site: Site, directory: string, patience: number): readonl
     );
   const assertWorks = async (version: string, labels: readonly string[]) => {
     await untilSuccess("a healthy status", () => hakube("status"));
-    await expectSuccess(hakube("verify"));
+    // On slow machines, a connection can miss the time limits of `verify` although it works.
+    if (site.isSlow) await untilSuccess("a successful verify", () => hakube("verify"));
+    else await expectSuccess(hakube("verify"));
     const kubelets = await expectSuccess(kubectl("get nodes --output=jsonpath={..kubeletVersion}"));
     assert.deepEqual(kubelets.trim().split(" "), nodeNames.map(() => `v${version}`));
     const written = await expectSuccess(kubectl("get namespace/default --show-labels"));

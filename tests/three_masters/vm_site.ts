@@ -24,6 +24,7 @@ export async function startVirtualMachines(key: string): Promise<Site> {
   return {
     definition: { ...await labDefinition(key, nodeNames), masterFQDNs: undefined, ...slowSettings },
     enter: [labProgram, "net"],
+    isSlow: true,
     run: (name, command) =>
       running.get(name)?.asRoot(command) ?? Promise.reject(new Error(`${name} is off`)),
     cutPower,
