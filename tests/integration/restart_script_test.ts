@@ -36,6 +36,48 @@ Deno.test("a program that has started in the last ten minutes gets a new pod, af
   assert.equal(after.stdout, "600 1000000\nthe pod\n");
 });
 
+const containerId = "c0".repeat(32);
+
+/** Its containerd has one container. curl prints its request, if the manifest is absent. */
+async function masterWithContainer(): Promise<ScriptedNode> {
+  const master = await masterWithManifest();
+  await master.addProgram("ctr", `echo "\${*: -1}" >/run/filter; echo ${containerId}`);
+  await master.addProgram("curl", `test ! -e ${manifest} && echo "\${*: -1}" && cat`);
+  return master;
+}
+
+Deno.test("the new pod does not find the stopped container, which the kubelet would take for a crash", async () => {
+  await using master = await masterWithContainer();
+  const { stdout } = await master.call("eval", "wait_for() { true; }; recreate_pod kube-scheduler");
+  const message = `\n${String.fromCharCode(containerId.length)}${containerId}`;
+  assert.equal(
+    stdout,
+    "http://localhost/runtime.v1.RuntimeService/RemoveContainer\n" +
+      `\0\0\0\0${String.fromCharCode(message.length)}${message}`,
+  );
+  // Users' pods can have containers with the same name.
+  assert.deepEqual((await master.node.shell("cat /run/filter")).stdout.trim().split(","), [
+    'labels."io.kubernetes.pod.namespace"=="kube-system"',
+    `labels."io.kubernetes.pod.name"=="kube-scheduler-${master.plan.node.nodeName}"`,
+    'labels."io.kubernetes.container.name"=="kube-scheduler"',
+  ]);
+});
+
+Deno.test("a program that is still stopping keeps its container, because removing it would kill the program", async () => {
+  await using master = await masterWithContainer();
+  const call = "wait_for() { false; }; recreate_pod kube-scheduler";
+  const { code, stdout } = await master.call("eval", call);
+  assert.deepEqual({ code, stdout }, { code: 0, stdout: "" });
+});
+
+Deno.test("the manifest returns although containerd does not remove the container", async () => {
+  await using master = await masterWithContainer();
+  await master.addProgram("curl", "exit 7");
+  const call = `wait_for() { true; }; recreate_pod kube-scheduler; cat ${manifest}`;
+  const { code, stdout } = await master.call("eval", call);
+  assert.deepEqual({ code, stdout }, { code: 0, stdout: "the pod\n" });
+});
+
 Deno.test("an older program keeps its pod, because the kubelet starts it again at once", async () => {
   await using master = await masterWithManifest();
   const { stdout } = await master.call(

@@ -28,9 +28,28 @@ remove_pod() (
   sync "$put_back" "$2"
   trap '"${put[@]}" && sync "$manifests/$program.yaml" && rm "$put_back"' EXIT
   rm "$manifests/$program.yaml"
-  last_pause=0.2 wait_for 40 "$program to stop" has_no_process "$program" || true
+  if last_pause=0.2 wait_for 40 "$program to stop" has_no_process "$program"; then
+    remove_containers "$program" || true # if they stay, the program only starts later
+  fi
   last_pause=0.2 wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
 )
+
+# The kubelet can keep the stopped container of a removed pod for a minute. If the same manifest returns in that time,
+# it takes that container for a crash of the new pod, and delays the start.
+remove_containers() { # PROGRAM
+  local id filter
+  printf -v filter 'labels."io.kubernetes.%s"=="%s",' pod.namespace kube-system pod.name "$1-$node_name" container.name "$1"
+  for id in $(ctr --namespace=k8s.io containers list --quiet "${filter%,}"); do remove_container "$id"; done
+}
+
+# Does the same as `crictl rm`, which nodes do not have. After `ctr containers delete`, containerd would still report the
+# container to the kubelet. The request is gRPC: a message of 66 bytes (0x42), whose field 1 (0x0a) has 64 bytes (0x40).
+remove_container() { # ID
+  printf '\x00\x00\x00\x00\x42\x0a\x40%s' "$1" |
+    curl --silent --show-error --max-time 10 --output /dev/null --noproxy '*' --http2-prior-knowledge \
+      --unix-socket /run/containerd/containerd.sock --header 'Content-Type: application/grpc' --data-binary @- \
+      http://localhost/runtime.v1.RuntimeService/RemoveContainer
+}
 
 has_no_process() { ! host_process "$1"; } # PROGRAM
 
