@@ -17,15 +17,15 @@ import { busySeconds } from "./busy_seconds.ts";
 import { median } from "./median.ts";
 
 /**
- * `deno task bench:restarts [RUNS] [--only current]` measures a new encryption key, and then an upgrade by one minor
- * release, while a client reads and writes. An earlier release and the current code take turns, both from source. In each
- * run, they install three masters and two workers in the lab. The default is 3 runs. Needs root, micromamba, and a clone
- * with the whole history.
+ * `deno task bench:restarts [RUNS] [--only current] [--no-upgrade]` measures a new encryption key, and then an upgrade
+ * by one minor release, while a client reads and writes. An earlier release and the current code take turns, both from
+ * source. In each run, they install three masters and two workers in the lab. The default is 3 runs. Needs root,
+ * micromamba, and a clone with the whole history.
  */
 
-const { values: { only }, positionals: [runs = "3"] } = parseArgs({
+const { values: { only, "no-upgrade": noUpgrade }, positionals: [runs = "3"] } = parseArgs({
   args: Deno.args,
-  options: { only: { type: "string" } },
+  options: { only: { type: "string" }, "no-upgrade": { type: "boolean" } },
   allowPositionals: true,
 });
 
@@ -63,6 +63,7 @@ async function measureRun(program: string, command: readonly string[]): Promise<
   await admin.redefine({ kubernetesVersion: installed, etcdVersion: labVersion("etcd") });
   await installBenchCluster(admin, command);
   const key = await measure(changes.key, "rotate", "encryption-key");
+  if (noUpgrade) return [key];
   // A kubelet that has just seen three restarts would delay the next ones.
   await onEach(masters, "systemctl restart kubelet");
   await until(120, "all pods Running", () => admin.findPodProblem());
@@ -111,7 +112,7 @@ await print(markdownTable([
   ["change", "hakube", "time", "processor time", "failed requests"],
   ...groups.values().map(row),
 ]));
-const goals = (["key", "upgrade"] as const).map((kind) => {
+const goals = (noUpgrade ? ["key"] as const : ["key", "upgrade"] as const).map((kind) => {
   const change = changes[kind];
   return ratioGoal(
     `${change}, relative to ${comparedCommit}`,
