@@ -61,7 +61,9 @@ async function saveJournals(directory: string): Promise<void> {
     const journal = await site.run(name, "journalctl --boot --no-pager")
       .then(({ stdout, stderr }) => stdout + stderr, String);
     await Deno.writeTextFile(`${directory}/${name}.journal.txt`, journal);
-    await print(`--- the end of the journal of ${name}\n${journal.split("\n").slice(-30).join("\n")}`);
+    await print(
+      `--- the end of the journal of ${name}\n${journal.split("\n").slice(-30).join("\n")}`,
+    );
   }
 }
 
