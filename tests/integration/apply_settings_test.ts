@@ -46,6 +46,17 @@ Deno.test("control_plane_has_settings notices a program that still runs with its
   assert.match(stderr, /kube-apiserver was started before its files last changed/);
 });
 
+Deno.test("control_plane_has_settings waits for a scheduler that has just lost its lease", async () => {
+  await using master = await masterWithManifests();
+  await master.addProgram(
+    "pidof",
+    "[ $1 != kube-scheduler ] || [ $(echo >>/run/asked; wc -l </run/asked) -gt 3 ] && echo 1",
+  );
+  const { code, stderr } = await master.call("control_plane_has_settings");
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /finished waiting for the kubelet to start kube-scheduler again/);
+});
+
 Deno.test("a scheduler that does not answer on the loopback address is ready if its pod is", async () => {
   await using master = await masterWithManifests();
   await master.addProgram("curl", "exit 7");

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { OperationName } from "../../src/plan/operations.ts";
 import { ScriptedNode } from "./scripted_node.ts";
 
 const manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
@@ -96,3 +97,51 @@ Deno.test("after a power cut while the pod is removed, systemd puts its manifest
   );
   assert.equal(boot.stdout, "the pod\n", boot.stderr);
 });
+
+/** All programs have just started, but the controller manager is missing the first few times that it is looked for. */
+async function masterThatLostItsLease(operation: OperationName, misses: number) {
+  const master = await ScriptedNode.make(operation);
+  const files = ["pki/sa.key", "pki/ca.crt", "controller-manager.conf", "scheduler.conf"];
+  for (const file of files) await master.write(`/etc/kubernetes/${file}`, "");
+  await master.node.shell("find /etc/kubernetes -type f -exec touch --date=@1000000 {} +");
+  await master.addProgram("ps", "echo 0");
+  await master.addProgram(
+    "pidof",
+    `[ $1 != kube-controller-manager ] || [ $(echo >>/run/asked; wc -l </run/asked) -gt ${misses} ] && echo 1`,
+  );
+  return master;
+}
+
+for (
+  const [operation, probe] of [
+    ["use_keys", "api_server_uses_keys() { true; }; control_plane_uses_keys"],
+    ["renew", "control_plane_uses_new_files"],
+  ] as const
+) {
+  Deno.test(`${operation} waits for a controller manager that has just lost its lease`, async () => {
+    await using master = await masterThatLostItsLease(operation, 3);
+    const { code, stderr } = await master.call("eval", probe);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /finished waiting for the kubelet to start kube-controller-manager again/);
+  });
+
+  Deno.test(`${operation} fails if the controller manager does not return`, async () => {
+    await using master = await masterThatLostItsLease(operation, 1000);
+    const { code, stderr } = await master.call("eval", `has_passed() { true; }; ${probe}`);
+    assert.equal(code, 1);
+    assert.match(stderr, /kube-controller-manager is not running/);
+  });
+
+  Deno.test(`${operation} does not wait for a controller manager that runs with its old files`, async () => {
+    await using master = await masterThatLostItsLease(operation, 0);
+    await master.node.shell(
+      "touch --date=tomorrow /etc/kubernetes/{pki/sa.key,controller-manager.conf}",
+    );
+    const { code, stderr } = await master.call("eval", probe);
+    assert.equal(code, 1);
+    assert.match(
+      stderr,
+      /^[^\n]*kube-controller-manager was started before its files last changed\n$/,
+    );
+  });
+}

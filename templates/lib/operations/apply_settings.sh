@@ -67,7 +67,10 @@ control_plane_has_settings() {
   create_manifests
   for program in kube-apiserver kube-controller-manager kube-scheduler; do
     cmp --silent "$(new_manifest $program)" "$manifests/$program.yaml" || die "$program has other settings than the definition"
-    program_is_ready $program || die "$program is not ready"
+  done
+  program_is_ready kube-apiserver || die 'kube-apiserver is not ready'
+  for program in kube-controller-manager kube-scheduler; do
+    after_lost_lease $program program_is_ready $program || die "$program is not ready"
   done
 }
 

@@ -147,17 +147,19 @@ restart_renewed_etcd() {
 }
 
 control_plane_uses_new_files() {
+  local program
   api_server_uses_new_files
-  runs_since kube-controller-manager "$(latest_mtime /etc/kubernetes/controller-manager.conf)"
-  runs_since kube-scheduler "$(latest_mtime /etc/kubernetes/scheduler.conf)"
+  for program in kube-controller-manager kube-scheduler; do
+    after_lost_lease $program uses_new_kubeconfig $program
+  done
 }
 
+uses_new_kubeconfig() { runs_since "$1" "$(latest_mtime "/etc/kubernetes/${1#kube-}.conf")"; } # PROGRAM
+
 restart_control_plane() {
+  local program
   if ! may_fail in_new_shell api_server_uses_new_files; then restart_static_pod kube-apiserver; fi
-  if ! may_fail in_new_shell runs_since kube-controller-manager "$(latest_mtime /etc/kubernetes/controller-manager.conf)"; then
-    restart_static_pod kube-controller-manager
-  fi
-  if ! may_fail in_new_shell runs_since kube-scheduler "$(latest_mtime /etc/kubernetes/scheduler.conf)"; then
-    restart_static_pod kube-scheduler
-  fi
+  for program in kube-controller-manager kube-scheduler; do
+    if ! may_fail in_new_shell uses_new_kubeconfig $program; then restart_static_pod $program; fi
+  done
 }

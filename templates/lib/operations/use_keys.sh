@@ -16,7 +16,7 @@ use_keys_steps() {
 
 control_plane_uses_keys() {
   api_server_uses_keys
-  controller_manager_uses_key
+  after_lost_lease kube-controller-manager controller_manager_uses_key
 }
 
 # shellcheck disable=SC2046 # paths without spaces

@@ -11,6 +11,18 @@ runs_since() {
   [ $((EPOCHSECONDS - age)) -ge "$2" ] || die "$1 was started before its files last changed"
 }
 
+# after_lost_lease PROGRAM CHECK...: runs the check, but gives the kubelet time to start the program if it is not running.
+# The leading controller manager and scheduler exit if their API server is away for ten seconds, so that can happen just
+# when a restart has ended.
+after_lost_lease() {
+  if in_new_shell "${@:2}" 2>/dev/null; then return 0; fi
+  if host_process "$1" >/dev/null; then
+    "${@:2}"
+  else
+    wait_for 90 "the kubelet to start $1 again" in_new_shell "${@:2}"
+  fi
+}
+
 # process_age PROGRAM: prints for how many seconds it has run
 process_age() {
   local pid
