@@ -393,6 +393,9 @@ type ArgumentRule = readonly [RegExp, string];
 const harmfulArguments: readonly ArgumentRule[] = [[
   /^apiServer\.extraArgs\.anonymous-auth=false$/,
   "kubelets and load balancers check API servers without a login",
+], [
+  /^apiServer\.extraArgs\.oidc-issuer-url=(?!https:\/\/|$)/i,
+  "API servers do not start unless this URL begins with https://",
 ]];
 
 /** Arguments that hakube controls. */
