@@ -67,7 +67,7 @@ Deno.test("the control plane does not count as stopped if containerd does not an
   await node.addProgram("systemctl", "[[ $* == *containerd ]]");
   const check = "control_plane_is_stopped";
   const ctr = (tasks: string, containers: string) =>
-    node.addProgram("ctr", `case $* in *tasks*) ${tasks} ;; *apiserver) ${containers} ;; esac`);
+    node.addProgram("ctr", `case $* in *tasks*) ${tasks} ;; *apiserver*) ${containers} ;; esac`);
   const running =
     "printf '%s\\n' 'TASK PID STATUS' 'new 2 RUNNING' 'old 1 STOPPED' 'web 3 RUNNING'";
   for (
@@ -104,6 +104,25 @@ Deno.test("a drill fails if it cannot find the API server that it has to stop", 
   assert.equal(await assertSucceeds(node, "stop_all"), "killed a\nkilled b\n");
   await node.addProgram("ctr", refused);
   await assertFails(node, /connection refused/, "stop_all");
+});
+
+Deno.test("stopping the control plane spares a user's container with the name of one of its programs", async () => {
+  const stops = [["drill", "stop_all"], ["stop_control_plane", "kill_control_plane TERM"]] as const;
+  for (const [operation, stop] of stops) {
+    await using node = await ScriptedNode.make(operation);
+    await node.addProgram("systemctl", "");
+    await node.addProgram(
+      "ctr",
+      `case $* in
+        *tasks\\ list*) printf '%s 1 RUNNING\\n' ours theirs ;;
+        *kill*) echo killed \${!#} ;;
+        *kube-system*kube-apiserver-${node.plan.node.nodeName}*) echo ours ;;
+        *kube-system*) ;;
+        *) echo ours; echo theirs ;;
+      esac`,
+    );
+    assert.equal(await assertSucceeds(node, "eval", stop), "killed ours\n");
+  }
 });
 
 Deno.test("a service that has never started has not loaded its files", async () => {

@@ -5,6 +5,7 @@
 #
 # A reboot undoes everything that this script does.
 
+use operations/parts/containers_of.sh
 use operations/parts/report_fact.sh
 
 drill_steps() {
@@ -88,7 +89,7 @@ stop_all() {
   # Stop the kubelet first, because it would restart the API server. The outage is shorter than the 40
   # seconds after which Kubernetes considers a node lost.
   systemctl stop kubelet
-  containers=$(ctr --namespace=k8s.io containers list --quiet 'labels."io.kubernetes.container.name"==kube-apiserver')
+  containers=$(containers_of kube-apiserver)
   for container in $containers; do
     ctr --namespace=k8s.io tasks kill --signal=SIGKILL "$container" || true # a container that has exited cannot be killed
   done

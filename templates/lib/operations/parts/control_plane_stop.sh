@@ -2,6 +2,8 @@
 # Stops the control plane on this machine. What it has in memory will not match the restored etcd, so it
 # has to start from scratch. The kubelet is stopped first, because it would start the other programs again.
 
+use operations/parts/containers_of.sh
+
 readonly control_plane=(kube-apiserver kube-controller-manager kube-scheduler)
 
 control_plane_is_stopped() {
@@ -38,8 +40,7 @@ running_control_plane() {
   if ! systemctl is-active --quiet containerd; then return 0; fi
   running=$(ctr --namespace=k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }') || die 'containerd did not list its tasks'
   for name in "${control_plane[@]}"; do
-    containers=$(ctr --namespace=k8s.io containers list --quiet "labels.\"io.kubernetes.container.name\"==$name") ||
-      die 'containerd did not list its containers'
+    containers=$(containers_of "$name") || die 'containerd did not list its containers'
     if [ -n "$containers" ]; then grep --line-regexp --fixed-strings "$running" <<<"$containers" || true; fi
   done
 }

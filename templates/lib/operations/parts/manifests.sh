@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Giving a program of the control plane a new pod. The kubelet runs one pod for each manifest in this directory.
 
+use operations/parts/containers_of.sh
+
 readonly manifests=/etc/kubernetes/manifests old_manifests=/var/lib/hakube/manifests
 
 # The kubelet reads every file in the directory of the manifests, so a new one has to be complete.
@@ -37,9 +39,8 @@ remove_pod() (
 # The kubelet can keep the stopped container of a removed pod for a minute. If the same manifest returns in that time,
 # it takes that container for a crash of the new pod, and delays the start.
 remove_containers() { # PROGRAM
-  local id filter
-  printf -v filter 'labels."io.kubernetes.%s"=="%s",' pod.namespace kube-system pod.name "$1-$node_name" container.name "$1"
-  for id in $(ctr --namespace=k8s.io containers list --quiet "${filter%,}"); do remove_container "$id"; done
+  local id
+  for id in $(containers_of "$1"); do remove_container "$id"; done
 }
 
 # Does the same as `crictl rm`, which nodes do not have. After `ctr containers delete`, containerd would still report the
