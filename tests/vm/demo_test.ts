@@ -56,8 +56,7 @@ Deno.test("the demo creates a cluster on a host with cgroup v2, and starts no se
 
 /** The machine has no internet access, so it reads what the demo would download or build from this host. */
 function prepareHost(clone: string, packages: string): string {
-  return `depmod # the kernel was built without an index of its modules, and the demo needs a bridge
-mkdir -p /host ~/.cache/hakube-lab
+  return `mkdir -p /host ~/.cache/hakube-lab
 mount -t hostfs -o ro none /host
 echo 'deb [trusted=yes] file:/host${packages} ./' >/etc/apt/sources.list
 echo 'APT::Sandbox::User "root";' >/etc/apt/apt.conf.d/root
