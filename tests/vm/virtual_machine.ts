@@ -29,6 +29,8 @@ export class VirtualMachine implements AsyncDisposable {
     const diskPath = (await expectSuccess(run(program("disk"), args, { seconds: 1200 }))).trim();
     const linux = [
       ...[`${kernel}/linux`, `mem=${memory}`, "seccomp=on"],
+      // Go's programs sleep for microseconds again and again. With exact timers, that keeps such a machine busy.
+      "highres=off",
       ...[`ubd0=${diskPath}`, "root=/dev/ubda", "rw", "con=null", "con0=null,fd:1"],
       `vec0:transport=raw,ifname=${name},depth=128,gro=1`,
     ];
@@ -38,8 +40,9 @@ exec "$@" >"$console" 2>&1`;
     const process = new Deno.Command("nsenter", {
       args: [
         ...[`--net=/run/netns/${networkNamespace}`, "setpriv", "--pdeathsig=KILL"],
-        // The machine and its programs take turns. On a busy host, each turn would have to wait.
-        ...["chrt", "--rr", "1", "sh", "-c", connect, name, ...linux],
+        // The kernel and its programs take turns. On one core, no turn has to wake another core.
+        ...["taskset", "--cpu-list", `${startedMachines++ % navigator.hardwareConcurrency}`],
+        ...["sh", "-c", connect, name, ...linux],
       ],
       // The machine's memory is a file in this directory.
       env: { TMPDIR: "/dev/shm", console: `${diskPath}.log` },
@@ -95,6 +98,7 @@ exec "$@" >"$console" 2>&1`;
 /** Prints another value after each boot. */
 const readBoot = "cat /proc/sys/kernel/random/boot_id";
 
+let startedMachines = 0;
 let builtKernel: Promise<string> | undefined;
 
 /** @returns the directory with the kernel and its modules */
