@@ -76,7 +76,7 @@ jobs:
       - if: always()
         run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task demo:down
 
-  # The lab has only cgroup v1 and its own mirror. These machines have what users have.
+  # The lab's containers have cgroup v1 and a local mirror. These machines have what users have.
   three-masters:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
