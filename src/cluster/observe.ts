@@ -90,9 +90,12 @@ class Observer {
   readonly #groups: readonly ClusterFactReader<unknown>[][];
   /** For each group that a master has taken: whether its answers are enough. */
   readonly #attempts = new Map<unknown, Promise<boolean>>();
+  /** The masters that hakube has not logged in to so far. */
+  readonly #missingMasters: Set<NodeDefinition>;
 
   constructor(readonly access: NodeAccess, readonly readers: readonly FactReader[]) {
     this.#results = new Map(readers.map((reader) => [reader, new Map()]));
+    this.#missingMasters = new Set(access.nodes.filter(({ role }) => role === "master"));
     this.#usesStatus = readers.some(({ request }) => request === "status");
     this.#groups = [
       ...Map.groupBy(
@@ -105,6 +108,7 @@ class Observer {
   async visit(node: NodeDefinition): Promise<void> {
     try {
       await this.access.withConnection(node, async (connection) => {
+        this.#missingMasters.delete(node);
         await using session = new NodeSession(node, connection, this.access);
         if (node.role === "master") return await this.#readMaster(session);
         await this.#read(session, this.readers.filter(({ from }) => from === "nodes"));
@@ -126,7 +130,7 @@ class Observer {
     const others = [];
     for (const group of this.#groups) {
       const attempt = this.#attempts.get(group);
-      if (attempt !== undefined) {
+      if (attempt !== undefined && !this.#needsAllMasters(group)) {
         others.push({ group, attempt });
         continue;
       }
@@ -139,6 +143,14 @@ class Observer {
       // In the answer to `status`, a master also says why its etcd is slow.
       if (!await attempt) await this.#read(session, [...group, ...inStatus]);
     }
+  }
+
+  /**
+   * While a master is off, no single answer about etcd is enough, and each takes seconds. If the other masters waited for
+   * the first answer, the dead one would have to time out twice.
+   */
+  #needsAllMasters(group: readonly ClusterFactReader<unknown>[]): boolean {
+    return this.#missingMasters.size > 0 && group.some(({ isEnough }) => isEnough !== undefined);
   }
 
   async #read(session: NodeSession, readers: readonly FactReader[]): Promise<void> {
