@@ -141,6 +141,11 @@ export function slowestReconnects(
   }));
 }
 
+/** Such writes make the failover look slow, although the stop has not caused them. */
+function failedBeforeStop({ timeline: { writes, stopping } }: MasterDrillReport): boolean {
+  return writes.some(({ at, seconds, ok }) => !ok && at + seconds < stopping);
+}
+
 function findProblems(report: MasterDrillReport, maxSeconds: number): string[] {
   const { master, unstableSeconds, rejoinOutageSeconds, reconnects, writes, failed, lost } = report;
   const problems: string[] = [];
@@ -149,6 +154,11 @@ function findProblems(report: MasterDrillReport, maxSeconds: number): string[] {
   if (unstableSeconds > maxSeconds) {
     const seconds = unstableSeconds.toFixed(1);
     problems.push(`writes failed for ${seconds} s after ${master} stopped; ${limit}`);
+    if (failedBeforeStop(report)) {
+      problems.push(
+        `this time includes writes that failed before ${master} stopped; the masters may be overloaded`,
+      );
+    }
   }
   if (rejoinOutageSeconds > maxSeconds) {
     const seconds = rejoinOutageSeconds.toFixed(1);

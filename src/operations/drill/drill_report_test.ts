@@ -93,6 +93,17 @@ Deno.test("createDrillReport() lists the problems", () => {
   assert.deepEqual(findProblems(""), ["all writes failed while m1 was stopped"]);
 });
 
+Deno.test("createDrillReport() says if a slow failover includes failures from before the stop", () => {
+  const slow = "writes failed for 6.0 s after m1 stopped; the limit is 4 s";
+  assert.deepEqual(findProblems("x..xxx.........."), [
+    slow,
+    "this time includes writes that failed before m1 stopped; the masters may be overloaded",
+  ]);
+  // This write was still waiting for its answer when the master stopped.
+  assert.deepEqual(findProblems(".-.xxxx........."), [slow]);
+  assert.deepEqual(findProblems("x..............."), []);
+});
+
 Deno.test("createDrillReport() fails if masters were skipped", () => {
   const report = createDrillReport({ ...cluster, masters: [], skipped: ["m0", "m1"] });
   assert.equal(report.passed, false);
