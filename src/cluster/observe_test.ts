@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { damage, damagedStates } from "../../tests/fakes/damaged_states.ts";
 import { SimulatedCluster } from "../../tests/fakes/simulated_cluster.ts";
 
 /** The requests of the last command that wait for a dead master to time out. */
@@ -14,10 +15,8 @@ Deno.test("observeNodes() asks one master about a healthy cluster", async () => 
 
 Deno.test("observeNodes() lets each master wait only once for one that is off", async () => {
   const cluster = await SimulatedCluster.install();
-  for (const name of ["m0", "m1", "m2"]) {
-    cluster.unreachable.clear();
-    cluster.unreachable.add(name);
-    assert.equal((await cluster.hakube("status")).code, 7);
-    assert.deepEqual(slowRequests(cluster), ["status", "status"], `without ${name}`);
-  }
+  const state = damagedStates.find(({ title }) => title === "a master is off") ?? assert.fail();
+  damage(cluster, cluster.plan, state);
+  assert.equal((await cluster.hakube("status")).code, 7);
+  assert.deepEqual(slowRequests(cluster), ["status", "status"]);
 });
