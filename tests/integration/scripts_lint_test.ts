@@ -65,6 +65,15 @@ Deno.test("bash and shellcheck accept each file of the library as it is", async 
   await lint(paths);
 });
 
+// If a reader stops early, the command before it dies of SIGPIPE with its next line. With pipefail, a check then fails
+// at random. `head --bytes` is allowed, because it limits text from sources that are not trusted.
+Deno.test("no script pipes into a command that stops at a line", () => {
+  const earlyReader =
+    /(?<!\|)\|\s+(grep [^|\n]*(--quiet|--max-count|-q\b)|head (--lines=|-n ?|-)\d|sed '?\d*q\b|awk '[^'\n]*; exit )/;
+  const parts = [...templates.library].filter(([, text]) => earlyReader.test(text));
+  assert.deepEqual(parts.map(([name]) => name), []);
+});
+
 Deno.test("bash and shellcheck accept every script of every sample", async (t) => {
   for (const sample of await sampleNames()) {
     await t.step(sample, async () => await lintScripts(await planSample(sample)));

@@ -32,6 +32,18 @@ Deno.test("verify does not mistake an unavailable API server for an empty answer
   assert.equal(code, 1, stderr);
 });
 
+Deno.test("verify finds the first master among the etcd members, however slowly it lists the others", async () => {
+  await using node = await ScriptedNode.make("verify");
+  await node.writeDecisions({});
+  const { code, stderr } = await node.call(
+    "eval",
+    `masters() { echo "m0 10.0.0.1"; sleep 0.3; echo "m1 10.0.0.2"; }
+    list_members() { printf "%s\\tfalse\\thttps://%s:2380\\t-\\t%s\\n" a 10.0.0.1 m0 b 10.0.0.2 m1; }
+    members_match_masters`,
+  );
+  assert.deepEqual({ code, stderr }, { code: 0, stderr: "detail 2 members\n" });
+});
+
 Deno.test("verify lists the masters that did not answer through the load balancer", async () => {
   await using node = await ScriptedNode.make("verify");
   const masters = (await node.call("masters")).stdout.trim().split("\n").map((line) =>

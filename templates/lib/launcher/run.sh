@@ -46,7 +46,7 @@ has_ended() { # RUN-ID
   is_recorded_end "$1" || log_has_end "$1"
 }
 
-log_has_end() { tail --bytes=1024 "$logs/$1.log" 2>/dev/null | grep --quiet $'\036{"event":"end",'; }
+log_has_end() { grep --quiet $'\036{"event":"end",' <(tail --bytes=1024 "$logs/$1.log" 2>/dev/null); }
 is_recorded_end() { # RUN-ID
   local json
   read -r json 2>/dev/null <"$ended" && [[ $json == *"\"runId\":\"$1\""* ]]

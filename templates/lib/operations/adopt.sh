@@ -57,8 +57,10 @@ mark_as_initialized() {
 
 # Otherwise, kubeadm would start etcd in a pod on the next master that joins.
 kubeadm_expects_service() {
-  kubectl_admin --namespace=kube-system get configmap kubeadm-config --output='jsonpath={.data.ClusterConfiguration}' |
-    grep --quiet '^  external:' || die 'kubeadm expects etcd in a pod'
+  local settings
+  settings=$(kubectl_admin --namespace=kube-system get configmap kubeadm-config --output='jsonpath={.data.ClusterConfiguration}') ||
+    die 'the settings of kubeadm cannot be read'
+  grep --quiet '^  external:' <<<"$settings" || die 'kubeadm expects etcd in a pod'
 }
 
 change_kubeadm_configuration() {
@@ -131,8 +133,8 @@ wait_for_endpoint() {
 # dns: CoreDNS gets the rule of new clusters, so that its two pods run on different nodes
 
 dns_has_spread_rule() {
-  kubectl_admin --namespace=kube-system get deployment coredns \
-    --output='jsonpath={.spec.template.spec.topologySpreadConstraints}' | grep --quiet minDomains
+  [[ $(kubectl_admin --namespace=kube-system get deployment coredns \
+    --output='jsonpath={.spec.template.spec.topologySpreadConstraints}') == *minDomains* ]]
 }
 
 write_dns_patch() { if [ "$1" = /etc/hakube/coredns-patch.yaml ]; then write "$@"; fi; } # FILE MODE

@@ -50,14 +50,14 @@ members_match_masters() {
   local members id learner peer name address
   members=$(list_members "$etcd_endpoint") || fail_check 'etcd did not list its members'
   while read -r name address; do
-    if ! cut --fields=3,5 <<<"$members" | grep --quiet --fixed-strings --line-regexp "https://$address:2380"$'\t'"$name"; then
+    if ! grep --quiet --fixed-strings --line-regexp "https://$address:2380"$'\t'"$name" <(cut --fields=3,5 <<<"$members"); then
       report_problem "$name is not an etcd member, or its member has not started"
     fi
   done < <(masters)
   while IFS=$'\t' read -r id learner peer _ name; do
     if [ "$name" = - ]; then name=$id; fi
     address=${peer#https://} address=${address%:2380}
-    if ! masters | grep --quiet --fixed-strings --line-regexp "$name $address"; then
+    if ! grep --quiet --fixed-strings --line-regexp "$name $address" <<<"$(masters)"; then
       report_problem "etcd has a member that is not a master: $name at $address"
     fi
     if [ "$learner" = true ]; then report_problem "the etcd member $name is a learner and does not vote"; fi
@@ -192,7 +192,7 @@ pods_that_only_answer_pings() {
   local name address
   while read -r name _ address; do
     if grep --quiet --fixed-strings "does not reach $name (" "$bundle/asked"; then echo "$name ${address%,*}"; fi
-  done <"$bundle/pods" | head --lines=5 | while read -r name address; do
+  done <"$bundle/pods" | sed --quiet 1,5p | while read -r name address; do
     # shellcheck disable=SC2016 # expanded by the inner shell
     if ping -c 1 -W 2 "$address" >/dev/null && ! timeout 5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$address" "$verify_port"; then
       echo "$name"

@@ -17,7 +17,7 @@ assert_known_member() {
   local members
   # If the other masters have no quorum either, they cannot answer.
   if [ -z "$other_endpoints" ] || ! members=$(other_members); then return 0; fi
-  cut --fields=3 <<<"$members" | grep --quiet --fixed-strings --line-regexp "$peer_url" ||
+  grep --quiet --fixed-strings --line-regexp "$peer_url" <(cut --fields=3 <<<"$members") ||
     die "this machine has etcd data, but the other masters have no member at $peer_url: $(reset_hint)"
 }
 

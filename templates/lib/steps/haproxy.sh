@@ -9,7 +9,7 @@ failover_script() { service_script api_failover.sh role service_ip pod_network n
 
 # SELinux lets haproxy use only a few ports, unless this setting is on.
 haproxy_may_connect() {
-  [ "$package_manager" != dnf ] || ! selinuxenabled 2>/dev/null || getsebool haproxy_connect_any | grep --quiet 'on$'
+  [ "$package_manager" != dnf ] || ! selinuxenabled 2>/dev/null || [[ $(getsebool haproxy_connect_any) == *on ]]
 }
 
 load_balancer_runs() {

@@ -42,7 +42,7 @@ vrrp_script may_hold {
 }
 vrrp_instance api {
   state BACKUP
-  interface $(ip -oneline -4 address show to "$private_ip" | awk '{ print $2; exit }')
+  interface $(ip -oneline -4 address show to "$private_ip" | awk 'NR == 1 { print $2 }')
   virtual_router_id $virtual_router_id
   priority 100
   advert_int 1$(unicast_peers)$(tracked_interface)
@@ -87,7 +87,7 @@ END
 # virtual_interface: prints the interface whose network contains the virtual IP
 virtual_interface() {
   local interface
-  interface=${chosen_interface:-$(ip -oneline -4 address show to "$private_ip" | awk '{ print $2; exit }')}
+  interface=${chosen_interface:-$(ip -oneline -4 address show to "$private_ip" | awk 'NR == 1 { print $2 }')}
   # The address must be on a directly connected network: VRRP does not pass routers. On the master that
   # holds it, the route is local.
   ip -4 route show match "$virtual_address" dev "$interface" scope link | grep . >/dev/null ||

@@ -33,7 +33,7 @@ wait_until_ready() {
 # Prints a line for the first objects that are not ready: the object, and why.
 explain_waiting() { # DESCRIPTIONS
   local object kind namespace name
-  awk '$1 == "waiting" || $1 == "failed"' <<<"$1" | only_objects | sed 3q | while read -r object; do
+  awk '$1 == "waiting" || $1 == "failed"' <<<"$1" | only_objects | sed --quiet 1,3p | while read -r object; do
     read -r _ kind namespace name <<<"$object"
     echo "$kind ${namespace/#-/}/$name: $(get_objects "go-template=$reason_template" "$object")$(last_warning "$namespace" "$name")" |
       sed '1!d; s| /| |'

@@ -66,7 +66,7 @@ keeps_network_pods() { # SECONDS
 print_network_messages() {
   local nodes pod
   mapfile -t nodes < <(reporting_nodes)
-  for pod in $(network_pods "${nodes[@]}" | awk '$3 == "failing" || $3 == "starting" { print $1 }' | head --lines=2); do
+  for pod in $(network_pods "${nodes[@]}" | awk '$3 == "failing" || $3 == "starting" { print $1 }' | sed --quiet 1,2p); do
     kubectl_admin --namespace="$network_namespace" logs "$pod" --tail=3 2>/dev/null ||
       kubectl_admin --namespace="$network_namespace" get events --field-selector="involvedObject.name=$pod,type=Warning" \
         --no-headers --output=custom-columns=MESSAGE:.message
