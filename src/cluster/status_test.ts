@@ -5,7 +5,7 @@ import { planCluster } from "../plan/plan_cluster.ts";
 import type { StateAnswer } from "./facts/state_protocol.ts";
 import { checkCluster } from "./status.ts";
 import { certificateEnding } from "../../tests/fakes/node_certificate.ts";
-import { appending, type ListedNode, nodeJson } from "../../tests/fakes/api_lists.ts";
+import { appending, type ListedNode, nodeJson, podJson } from "../../tests/fakes/api_lists.ts";
 
 type Answer = StateAnswer<"status">;
 
@@ -36,6 +36,16 @@ function replacing(part: keyof Answer, from: string | RegExp, to: string, only?:
     ) => [key, text.replaceAll(from, to)]);
     return { ...answer, [part]: Object.fromEntries(entries) };
   };
+}
+
+/** @param states whether each of the pods on w0 is ready */
+function addingKubeProxies(...states: string[]) {
+  const added = states.map((state, index) =>
+    podJson(`kube-proxy-${10000 + index}`, "w0", { "k8s-app": "kube-proxy" }).replace("True", state)
+  );
+  return ({ cluster, ...answer }: Answer): Answer => (
+    { ...answer, cluster: { ...cluster, pods: cluster.pods.replace(...appending(added.join())) } }
+  );
 }
 
 function addingNode(name: string, node: ListedNode = {}) {
@@ -112,6 +122,8 @@ const rules: readonly [string, (answer: Answer, nodeName: string) => Answer, str
     replacing("cluster", /(kube-scheduler-m1.*)True(.*)0/g, "$1False$27"),
     ["m1 pod-not-ready"],
   ],
+  ["a kube-proxy that is not ready", addingKubeProxies("False"), ["w0 pod-not-ready"]],
+  ["a deleted kube-proxy beside its successor", addingKubeProxies("False", "True"), []],
   ["a missing pod", replacing("cluster", /.*kube-scheduler-m1.*/g, ""), [
     "m1 pod-missing",
   ]],

@@ -23,12 +23,14 @@ const networkPods: ClusterFactReader<readonly SystemPod[]> = {
     const answer = await askFor(z.object({ pods: output }), "network_pods", provider.namespace);
     const prefixes = provider.workloads.filter((name) => name.startsWith("daemonset/"))
       .map((name) => `${name.slice("daemonset/".length)}-`);
-    // A DaemonSet adds five characters to its name, and a Deployment more.
-    return parsed(
-      parsePodTable(answer.pods)?.filter(({ name }) => prefixes.includes(name.slice(0, -5))),
-    );
+    return parsed(parsePodTable(answer.pods)?.filter((pod) => prefixes.includes(prefixOf(pod))));
   },
 };
+
+/** A DaemonSet adds five characters to its name, and a Deployment more. */
+function prefixOf({ name }: SystemPod): string {
+  return name.slice(0, -5);
+}
 
 const podTable = z.object({ rows: z.array(z.object({ cells: z.array(z.coerce.string()) })) });
 
@@ -91,9 +93,8 @@ export const podRules: readonly Rule[] = [
     ...controlPlanePods(seen).flatMap(({ node, component, pod }) =>
       pod === undefined || pod.isReady ? [] : [{ node, message: describeUnready(component, pod) }]
     ),
-    ...seen.pods.filter(({ app, isReady, nodeName }) =>
-      app === "kube-proxy" && !isReady && seen.ready.has(nodeName)
-    ).map(({ nodeName }) => ({ node: nodeName, message: "its kube-proxy is not ready" })),
+    ...failingDaemons(seen.pods.filter(({ app }) => app === "kube-proxy"), seen.ready)
+      .map(({ nodeName }) => ({ node: nodeName, message: "its kube-proxy is not ready" })),
   ]),
   rule({
     id: "pod-network-not-ready",
@@ -102,7 +103,7 @@ export const podRules: readonly Rule[] = [
     find({ networkPods, kubernetesNodes }, { plan }) {
       const ready = readyNames(knownOr(kubernetesNodes, []));
       const namespace = findNetworkProvider(plan.definition)?.namespace;
-      return knownOr(networkPods, []).filter((pod) => !pod.isReady && ready.has(pod.nodeName))
+      return failingDaemons(knownOr(networkPods, []), ready)
         .map((pod) => ({
           node: pod.nodeName,
           message:
@@ -144,6 +145,16 @@ export const podRules: readonly Rule[] = [
 
 function readyNames(nodes: readonly KubernetesNode[]): Set<string> {
   return new Set(nodes.filter(({ ready }) => ready === "True").map(({ name }) => name));
+}
+
+/**
+ * The pods of DaemonSets that do not work, on nodes that are Ready. A deleted pod can stay in the list for long after
+ * its successor has taken over, and does not count then.
+ */
+function failingDaemons(pods: readonly SystemPod[], ready: ReadonlySet<string>): SystemPod[] {
+  const placeOf = (pod: SystemPod): string => `${prefixOf(pod)} ${pod.nodeName}`;
+  const served = new Set(pods.filter(({ isReady }) => isReady).map(placeOf));
+  return pods.filter((pod) => ready.has(pod.nodeName) && !served.has(placeOf(pod)));
 }
 
 function controlPlanePods({ pods, ready, plan }: Pods) {
