@@ -253,6 +253,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
   "tests/integration/jump_password_test.ts": [...node, ...sshServer, "openssl"],
   "tests/integration/api_certificate_test.ts": [...node],
   "tests/integration/deleted_node_test.ts": [...node],
+  "tests/integration/kubelet_service_test.ts": [...node],
   "tests/integration/learner_test.ts": [...node],
   "tests/integration/recover_etcd_test.ts": [
     ...node,

@@ -74,6 +74,12 @@ Deno.test("no script pipes into a command that stops at a line", () => {
   assert.deepEqual(parts.map(([name]) => name), []);
 });
 
+Deno.test("scripts stop and restart the kubelet only with kubelet_service", () => {
+  const direct = /systemctl [^;|&\n]*(stop|restart|--now) [^;|&\n]*kubelet/;
+  const parts = [...templates.library].filter(([, text]) => direct.test(text));
+  assert.deepEqual(parts.map(([name]) => name), []);
+});
+
 Deno.test("bash and shellcheck accept every script of every sample", async (t) => {
   for (const sample of await sampleNames()) {
     await t.step(sample, async () => await lintScripts(await planSample(sample)));

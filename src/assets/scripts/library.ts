@@ -109,7 +109,8 @@ export function bootParts(definition: ClusterDefinition, node: NodeDefinition): 
   const names = [
     ...node.joinsItself ? [] : ["load"],
     "environment run shared/wait shared/files",
-    `shared/download${definition.pack ? "_from_pack" : ""} shared/hooks shared/kubectl steps/ready`,
+    `shared/download${definition.pack ? "_from_pack" : ""} shared/hooks`,
+    "shared/kubectl shared/kubelet_service steps/ready",
     ...listOf("library", definition, node, parts),
   ];
   return [...new Set(names.flatMap((line) => line.split(" ")))].map((name) => `${name}.sh`);

@@ -54,7 +54,7 @@ old_kubeconfigs() {
 update_kubeconfigs() {
   wait_for 60 "the API at $control_plane_endpoint" kubectl_node --server="https://$control_plane_endpoint" get --raw=/readyz
   old_kubeconfigs | xargs --no-run-if-empty sed --in-place "s|^\( *server: \).*|\1https://$control_plane_endpoint|"
-  systemctl restart kubelet
+  kubelet_service restart
 }
 
 # ---------------------------------------------------------------------------------------------------------
@@ -216,14 +216,14 @@ configure_kubelet() {
   if this_node_is_drained 2>/dev/null; then is_drained=yes; fi
   if [ $is_drained = yes ]; then remove_checkpoints; fi
   started=$EPOCHSECONDS
-  systemctl restart kubelet
+  kubelet_service restart
   if watch_node kubelet $seconds; then return 0; fi
   if ! systemctl is-active --quiet kubelet; then journalctl --unit=kubelet --lines=5 --output=cat >&2 || true; fi
   if [ $is_drained = yes ]; then remove_checkpoints; else explain_checkpoints "$started"; fi
   cp --archive "$old" $kubelet_settings
   if [ -e "$bundle/kubeadm-flags.env" ]; then cp --archive "$bundle/kubeadm-flags.env" $kubelet_flags; fi
   if [ $has_new_files = yes ]; then restore_kubelet_files; fi
-  systemctl restart kubelet
+  kubelet_service restart
   die 'the node did not work with the new settings of the kubelet, so it has the old ones again'
 }
 

@@ -52,7 +52,7 @@ keys_are_gone() { [ -z "$(private_keys)" ] || die "$(private_keys | wc --lines) 
 remove_private_keys() {
   require_removed_member # first, because it needs a key to ask the other members
   # A running kubelet could ask for a new key.
-  if systemctl cat kubelet >/dev/null 2>&1; then systemctl stop kubelet; fi
+  if systemctl cat kubelet >/dev/null 2>&1; then kubelet_service stop; fi
   private_keys | delete_paths
 }
 

@@ -88,7 +88,7 @@ stop_all() {
   systemctl daemon-reload
   # Stop the kubelet first, because it would restart the API server. The outage is shorter than the 40
   # seconds after which Kubernetes considers a node lost.
-  systemctl stop kubelet
+  kubelet_service stop
   containers=$(containers_of kube-apiserver)
   for container in $containers; do
     ctr --namespace=k8s.io tasks kill --signal=SIGKILL "$container" || true # a container that has exited cannot be killed

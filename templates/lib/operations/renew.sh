@@ -71,7 +71,7 @@ renew_kubelet_certificate() {
     rm "$bundle/kubelet.conf"
     ln --symbolic --force --no-dereference $pair $kubelet_certificate
   fi
-  systemctl restart kubelet
+  kubelet_service restart
 }
 
 # ---------------------------------------------------------------------------------------------------------

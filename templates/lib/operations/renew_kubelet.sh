@@ -39,7 +39,7 @@ renew_kubelet() {
   install --compare --mode=0644 "$bundle/ca.crt" "$cluster_ca"
   sed --in-place "s|^\( *certificate-authority-data: \).*|\1$(current_cas)|" $kubelet_conf
   if ! may_fail in_new_shell certificate_is_from_current_ca; then replace_certificate; fi
-  systemctl restart kubelet
+  kubelet_service restart
   wait_for 60 'the kubelet' systemctl is-active kubelet
 }
 

@@ -15,6 +15,6 @@ restart_kubelet() {
   fi
   note_change
   restart_flannel
-  systemctl restart kubelet
+  kubelet_service restart
   wait_for 60 'the kubelet' systemctl is-active kubelet
 }

@@ -126,7 +126,7 @@ restart_kubelet_when_api_exits() {
   local pid
   pid=$(host_process kube-apiserver)
   last_pause=0.2 wait_for 1800 'the old API server to exit' process_has_exited "$pid"
-  systemctl restart kubelet
+  kubelet_service restart
 }
 
 # kubeadm first gives a Job 15 seconds. If the control plane has just restarted, electing its leaders takes longer.
@@ -209,7 +209,7 @@ restart_kubelet() {
   if is_master && ! may_fail in_new_shell kubelet_has_same_minor; then
     restart_kubelet_and_control_plane
   else
-    systemctl restart kubelet
+    kubelet_service restart
   fi
   wait_for 180 'the new kubelet to register with the cluster' in_new_shell new_kubelet_is_registered
 }
@@ -225,6 +225,6 @@ kubelet_has_same_minor() {
 # while no kubelet can start them again.
 restart_kubelet_and_control_plane() (
   trap 'systemctl start kubelet' EXIT
-  systemctl stop kubelet
+  kubelet_service stop
   for program in kube-controller-manager kube-scheduler kube-apiserver; do stop_static_pod $program; done
 )

@@ -34,5 +34,5 @@ update_cluster_names() {
 repair_api_certificate() {
   if has_matching_key apiserver; then return 0; fi
   create_api_certificate
-  systemctl restart kubelet
+  kubelet_service restart
 }

@@ -13,7 +13,7 @@ join_control_plane() {
   elif may_fail in_new_shell api_server_is_ready; then
     # Do not reset this node, because its API server may be the only one. Either the join was interrupted
     # just before its end, or a user deleted the node. The kubelet registers it again when it starts.
-    systemctl restart kubelet
+    kubelet_service restart
     wait_for 60 "the node $node_name to appear in the cluster" \
       kubectl_node --server="https://$private_ip:6443" get node "$node_name"
     kubeadm init phase mark-control-plane --config=/etc/hakube/kubeadm-init.yaml
@@ -50,5 +50,5 @@ rejoin_control_plane() {
 # kubeadm starts the kubelet before the API server on this machine. The kubelet backs off while that server
 # is down. Restarting it once the server answers saves up to 30 seconds.
 restart_kubelet_when_api_is_up() {
-  if wait_for 2400 'the API server on this node' kubectl_admin get --raw=/readyz; then systemctl restart kubelet; fi
+  if wait_for 2400 'the API server on this node' kubectl_admin get --raw=/readyz; then kubelet_service restart; fi
 }

@@ -32,14 +32,14 @@ join_cluster() {
   retry_for 60 in_new_shell run_kubeadm_join
   # Until it had its certificate, the kubelet was refused as an anonymous user and backed off. A restart
   # makes it retry at once.
-  systemctl restart kubelet
+  kubelet_service restart
   # kubeadm exits when the kubelet has its certificate, which is before the node is registered.
   wait_for 120 "the node $node_name to appear in the cluster" in_new_shell node_has_joined
 }
 
 # Starts by removing what an earlier join left, because that would stop this one.
 run_kubeadm_join() {
-  systemctl stop kubelet
+  kubelet_service stop
   rm -f /etc/kubernetes/{kubelet,bootstrap-kubelet}.conf /etc/kubernetes/pki/ca.crt
   install_node_certificate # so that the kubelet does not have to restart once more
   kubeadm join --config=/etc/hakube/kubeadm-join.yaml

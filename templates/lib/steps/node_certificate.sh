@@ -18,7 +18,7 @@ end_of() { openssl x509 -in "$1" -noout -enddate; } # FILE
 
 install_node_certificate() {
   write_node_certificate
-  if systemctl is-active --quiet kubelet; then systemctl restart kubelet; fi
+  if systemctl is-active --quiet kubelet; then kubelet_service restart; fi
 }
 
 write_node_certificate() {

@@ -24,7 +24,10 @@ containers() { if [ -S $containerd_socket ]; then ctr --namespace k8s.io contain
 
 remove_kubernetes() {
   if systemctl is-active hakube-restore.timer >&2; then systemctl stop hakube-restore.timer; fi
-  if systemctl cat kubelet >/dev/null 2>&1; then systemctl disable --quiet --now kubelet; fi
+  if systemctl cat kubelet >/dev/null 2>&1; then
+    systemctl disable --quiet kubelet
+    kubelet_service stop
+  fi
   if command -v kubeadm >/dev/null; then
     if systemctl cat containerd >/dev/null 2>&1; then systemctl start containerd; fi # needed to remove the containers
     # Skip the etcd phase: if kubeadm cannot reach the cluster, that phase empties /var/lib/etcd. The next

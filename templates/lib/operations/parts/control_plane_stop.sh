@@ -18,7 +18,7 @@ control_plane_is_stopped() {
 
 stop_control_plane() {
   disarm_drill
-  if systemctl is-active --quiet kubelet; then systemctl stop kubelet; fi
+  if systemctl is-active --quiet kubelet; then kubelet_service stop; fi
   kill_control_plane TERM
   if wait_for 60 'the control plane to stop' in_new_shell control_plane_is_stopped; then return 0; fi
   kill_control_plane KILL

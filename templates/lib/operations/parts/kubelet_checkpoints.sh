@@ -16,7 +16,7 @@ this_node_is_drained() {
 
 # Stops the kubelet, which would write them again.
 remove_checkpoints() {
-  systemctl stop kubelet
+  kubelet_service stop
   rm -f "${checkpoints[@]}"
 }
 

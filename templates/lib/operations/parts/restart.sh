@@ -17,7 +17,7 @@ restart_static_pod() { # PROGRAM
   if last_pause=0.2 wait_for 20 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"; then return 0; fi
   # A kubelet that has not reached the API since its own start removes no pod, for example because certificates have
   # expired. Restarting the kubelet ends its delay too.
-  systemctl restart kubelet
+  kubelet_service restart
   wait_for 120 "the kubelet to start $1 again" has_new_process "$1" "${old:-none}"
 }
 
