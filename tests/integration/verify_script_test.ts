@@ -122,3 +122,20 @@ Deno.test("verify does not try again if a pod does not reach another one", async
     "a pod on m0 does not find the name web",
   ]);
 });
+
+Deno.test("verify keeps the cause at the end of a long problem", async () => {
+  await using node = await ScriptedNode.make("verify");
+  const text = "m0 runs no pod: Failed to create pod sandbox: rpc error: code = Unknown desc = " +
+    `failed to setup network for sandbox "${
+      "b".repeat(64)
+    }": plugin type="flannel" failed (add): ` +
+    'failed to set bridge addr: "cni0" already has an IP address different from 10.244.0.1/24';
+  await node.write("/run/text", text);
+  const { stdout } = await node.call(
+    "eval",
+    'record() { echo "{$1}"; }; record_finding pods problem "$(</run/text)"',
+  );
+  const { value } = JSON.parse(stdout);
+  assert.match(value, /^m0 runs no pod: .* \.\.\. .*'cni0' already has .* 10\.244\.0\.1\/24$/);
+  assert.ok(value.length <= 200, value);
+});

@@ -34,9 +34,11 @@ check() {
   (finish_step "$1" $result $status "$2") || true
 }
 
-# A fact has at most 200 characters and contains nothing that JSON would have to escape.
+# A fact has at most 200 characters and contains nothing that JSON would have to escape. A longer text loses its
+# middle, because errors of Kubernetes end with their cause.
 record_finding() { # CHECK KIND TEXT
   local text=${3//[^[:print:]]/}
   text=${text//\\/} text=${text//\"/\'}
-  record "\"event\":\"fact\",\"name\":\"$1 $2\",\"value\":\"${text:0:190}\""
+  if [ ${#text} -gt 190 ]; then text="${text:0:80} ... ${text: -105}"; fi
+  record "\"event\":\"fact\",\"name\":\"$1 $2\",\"value\":\"$text\""
 }
