@@ -325,6 +325,7 @@ export const testNeeds: Readonly<Record<string, readonly NeedName[]>> = {
     "sudo",
   ],
   "tests/integration/pki_openssl_test.ts": ["openssl", "ssh"],
+  "tests/integration/pod_range_test.ts": [...node, "ip"],
   "tests/integration/preflight_network_test.ts": [...node, "ip", "keepalived", "nft"],
   "tests/integration/preflight_sshd_test.ts": [...node, ...sshServer],
   "tests/integration/audit_test.ts": [],

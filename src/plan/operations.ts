@@ -76,6 +76,7 @@ const operations = {
   restore_start: noSecrets,
   restore_undo: noSecrets,
   restore_settings: noSecrets,
+  restore_pod_range: noSecrets,
   upload_snapshot: noSecrets,
   restart_kubelet: noSecrets,
   recover_check: noSecrets,

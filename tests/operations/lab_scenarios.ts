@@ -19,6 +19,7 @@ import { networkScenarios } from "./network_scenarios.ts";
 import { oldSnapshotScenarios } from "./old_snapshot_scenarios.ts";
 import { packScenarios } from "./pack_scenarios.ts";
 import { packageScenarios } from "./package_scenarios.ts";
+import { podRangeScenarios } from "./pod_range_scenarios.ts";
 import { problemScenarios } from "./problem_scenarios.ts";
 import { recoveryScenarios } from "./recovery_scenarios.ts";
 import { refusalScenarios } from "./refusal_scenarios.ts";
@@ -58,6 +59,7 @@ const all: readonly Scenario[] = [
   ...sizeScenarios,
   ...snapshotScenarios,
   ...oldSnapshotScenarios,
+  ...podRangeScenarios,
   ...recoveryScenarios,
   ...adoptScenarios,
   ...applyScenarios,

@@ -39,6 +39,7 @@ interface Run {
 const workerOperations = [
   ...["api_address", "apply_settings", "upgrade_node", "reboot_node", "ssh_key", "clean"],
   ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services", "pull_images"],
+  "restore_pod_range",
 ];
 
 const addonValues = addonFiles(resolvedDefinition({ addons: [resolvedAddon()] }))

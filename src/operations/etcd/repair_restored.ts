@@ -3,10 +3,11 @@ import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
 import { findReadyMasters } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { SnapshotDifferences } from "../../snapshots/compare_snapshot.ts";
-import { namesOf } from "../../definition/cluster_definition.ts";
+import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import type { Stage } from "../change.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
+import { movesPodRanges, podRangeNodes, restorePodRanges } from "./pod_ranges.ts";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
 export function neededRepairs(differences: SnapshotDifferences): string[] {
@@ -47,8 +48,11 @@ export async function repairRestored(
   for (const name of masters) await sequence.run(name, "use_keys");
 }
 
-/** What {@link repairRestored} can run. @param repairs undefined: they are not known yet */
-export function repairScripts(repairs?: readonly string[]): PlannedScript[] {
+/** What {@link finishRestore} can run. @param repairs undefined: they are not known yet */
+export function repairScripts(
+  definition: ClusterDefinition,
+  repairs?: readonly string[],
+): PlannedScript[] {
   const has = (repair: string): boolean => repairs?.includes(repair) ?? true;
   return scriptsOf([
     has("settings") && "restore_settings",
@@ -57,22 +61,25 @@ export function repairScripts(repairs?: readonly string[]): PlannedScript[] {
     has("join-tokens") && "disable_join_tokens",
     has("secrets") && "rewrite_secrets",
     has("secrets") && "use_keys",
+    movesPodRanges(definition) && "restore_pod_range",
   ]);
 }
 
 /** Describes the field `repairs`. */
 export const repairsMeaning =
-  "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`.";
+  "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`. " +
+  "After a restore to empty machines, also `pod-ranges`.";
 
 /**
- * Does the repairs that a restore has recorded in the assets.
+ * Does the repairs that a restore has recorded in the assets, and moves pods into the restored ranges of their nodes.
  * @param bare names of the masters without a control plane. `hakube install` gives them the current keys
  */
 export async function finishRestore(
   sequence: OperationSequence,
-  { plan, assets, ports }: LiveCluster,
+  cluster: LiveCluster,
   bare: readonly string[] = [],
 ): Promise<void> {
+  const { plan, assets, ports } = cluster;
   const { directory, clusterRecord } = assets;
   const encryption = new EncryptionKeyAssets({ plan, directory, ports });
   await repairRestored(sequence, clusterRecord?.repairs ?? [], {
@@ -80,7 +87,15 @@ export async function finishRestore(
     keyName: (await encryption.keys())[0]?.name ?? "",
     dropOldKeys: () => assets.change(() => encryption.dropOldKeys()),
   });
+  await restorePodRanges(sequence, podRangeNodes(cluster), cluster.say);
   if (sequence.failed === undefined) await recordRepairs(ports, directory, []);
+}
+
+/** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no repair. */
+export async function finishRestoreLater({ plan, assets, ports }: LiveCluster): Promise<void> {
+  if (!movesPodRanges(plan.definition)) return;
+  const repairs = new Set(assets.clusterRecord?.repairs).add("pod-ranges");
+  await recordRepairs(ports, assets.directory, [...repairs]);
 }
 
 /**
@@ -90,9 +105,11 @@ export async function finishRestore(
  */
 export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boolean }): Stage[] {
   const repairs = cluster.assets.clusterRecord?.repairs ?? [];
-  const nodes = namesOf(cluster.plan.definition.masters);
+  const { definition } = cluster.plan;
+  const masters = namesOf(definition.masters);
+  const nodes = [...new Set([...masters, ...podRangeNodes(cluster)])];
   const run = async (sequence: OperationSequence): Promise<void> => {
-    if (options.onlyIfReady && (await findReadyMasters(cluster)).length < nodes.length) {
+    if (options.onlyIfReady && (await findReadyMasters(cluster)).length < masters.length) {
       return cluster.say("the restore stays unfinished until all masters work");
     }
     await finishRestore(sequence, cluster);
@@ -100,6 +117,6 @@ export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boole
   return repairs.length === 0 ? [] : [{
     title: "finish the restore, and update in its data",
     details: repairs,
-    runs: { nodes, scripts: repairScripts(repairs), run },
+    runs: { nodes, scripts: repairScripts(definition, repairs), run },
   }];
 }

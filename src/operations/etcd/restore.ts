@@ -31,7 +31,7 @@ import type { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
-import { finishRestore, repairScripts } from "./repair_restored.ts";
+import { finishRestore, finishRestoreLater, repairScripts } from "./repair_restored.ts";
 import {
   backupDirectory,
   planRestore,
@@ -126,11 +126,15 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
   const run = async (sequence: OperationSequence): Promise<void> => {
     const replace = () => replaceData(sequence, cluster, planned);
     // Without any control plane, `hakube install` does it.
-    const repair = inputs.bare === "yes" ? undefined : () => finishRestore(sequence, cluster, bare);
+    const repair = () =>
+      inputs.bare === "yes" ? finishRestoreLater(cluster) : finishRestore(sequence, cluster, bare);
     isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
     if (isComplete) await recordTrustedCAs(cluster.ports, cluster.assets.directory);
   };
-  const scripts = [...restoreScripts(inputs), ...inputs.bare === "yes" ? [] : repairScripts()];
+  const scripts = [
+    ...restoreScripts(inputs),
+    ...inputs.bare === "yes" ? [] : repairScripts(definition),
+  ];
   return {
     document: restoreFields(summary),
     heading,

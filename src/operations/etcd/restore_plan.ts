@@ -9,6 +9,7 @@ import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import type { RepairPlan } from "./plan_repairs.ts";
+import { movesPodRanges } from "./pod_ranges.ts";
 import { repairsMeaning } from "./repair_restored.ts";
 import { backupDirectoryField } from "./run_claimed.ts";
 
@@ -80,6 +81,10 @@ export function describeRestore(
     "Their API servers are down in the meantime.",
     `All changes to "${clusterName}" since the snapshot will be lost.`,
     "Containers keep running, except those that are not in the snapshot.",
+    ...linesIf([
+      movesPodRanges(definition),
+      "If a node has joined or was replaced since the snapshot, its pods may restart with new addresses.",
+    ]),
     `Each master keeps a copy of its current data in ${backupDirectory}`,
     ...linesIf([workers.length > 0, `The kubelets of ${workers.length} workers are restarted.`]),
     ...linesIf([

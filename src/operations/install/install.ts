@@ -84,6 +84,8 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const working = cluster.masters.filter(({ facts }) => facts.controlPlane).map(({ node }) => node);
   const addons = request.names.length > 0 ? noAddons : await planAddons(cluster, namesOf(working));
   const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
+  const repairs = repairStages(cluster, { onlyIfReady: true });
+  const isLastForWorkers = repairs.length === 0;
   return {
     document: {
       ...installPlanFields(plan, nodes, planned, assets.directory, leftOut),
@@ -95,9 +97,8 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...service.stages,
       ...release.stages,
       ...await joiningStages(cluster, nodes, joiningMasters),
-      // The stages after it use only masters.
-      bootScriptStage(cluster, "run the boot scripts", nodes, { planned, isLastForWorkers: true }),
-      ...repairStages(cluster, { onlyIfReady: true }),
+      bootScriptStage(cluster, "run the boot scripts", nodes, { planned, isLastForWorkers }),
+      ...repairs,
       ...addons.stages,
     ],
     hints: [...comparisonHint(changed.length, nodes.length), ...leftOutHint(leftOut)],

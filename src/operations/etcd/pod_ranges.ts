@@ -1,0 +1,34 @@
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { findNetworkProvider } from "../../plan/network/network_providers.ts";
+import type { OperationSequence } from "../sequence.ts";
+
+/** Kubernetes gives a node its range of pod addresses when the node joins, so a snapshot can have other ranges. */
+
+/** Whether hakube can move pods into the restored ranges. Its script knows only flannel. */
+export function movesPodRanges(definition: ClusterDefinition): boolean {
+  return findNetworkProvider(definition)?.name === "flannel";
+}
+
+/** Names of the nodes whose range hakube checks. A node that is off gets the right one when it boots. */
+export function podRangeNodes({ plan: { definition }, runs }: LiveCluster): string[] {
+  if (!movesPodRanges(definition)) return [];
+  return namesOf(allNodes(definition)).filter((name) => runs.nodes.has(name));
+}
+
+/** Moves the pods of each node into its restored range. flannel needs Services for this, so other repairs come first. */
+export async function restorePodRanges(
+  sequence: OperationSequence,
+  nodes: readonly string[],
+  say: (message: string) => void,
+): Promise<void> {
+  await Promise.all(nodes.map((name) =>
+    sequence.runAll([name], "restore_pod_range", {}, (fact) => {
+      if (fact !== "podRange") return;
+      say(
+        `warning: hakube could not confirm that "${name}" uses its restored range of pod addresses; ` +
+          "if hakube verify names this node, reboot it",
+      );
+    })
+  ));
+}
