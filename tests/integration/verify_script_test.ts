@@ -139,3 +139,10 @@ Deno.test("verify keeps the cause at the end of a long problem", async () => {
   assert.match(value, /^m0 runs no pod: .* \.\.\. .*'cni0' already has .* 10\.244\.0\.1\/24$/);
   assert.ok(value.length <= 200, value);
 });
+
+Deno.test("verify does not say that CoreDNS answers on one node if it answers on none", async () => {
+  await using node = await ScriptedNode.make("verify");
+  await node.addProgram("kubectl", "true");
+  await node.write("/run/hakube/bundle/nodes", "m0 True\nw0 True\n");
+  assert.equal((await node.call("dns_is_on_two_nodes")).stderr, "problem no CoreDNS answers\n");
+});

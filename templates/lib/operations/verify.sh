@@ -238,8 +238,8 @@ dns_is_on_two_nodes() {
   local hosts
   hosts=$(kubectl_admin --namespace=kube-system get endpointslices --selector=kubernetes.io/service-name=kube-dns \
     --output='jsonpath={range .items[*].endpoints[?(@.conditions.ready==true)]}{.nodeName}{"\n"}{end}' | sort --unique)
+  [ -n "$hosts" ] || fail_check 'no CoreDNS answers'
   report_detail "on ${hosts//$'\n'/, }"
-  if [ -z "$hosts" ]; then report_problem 'no CoreDNS answers'; fi
   if [ "$(wc --lines <<<"$hosts")" -lt 2 ] && [ "$(wc --lines <"$bundle/nodes")" -ge 2 ]; then
     report_problem "CoreDNS answers on one node only: $hosts"
   fi
