@@ -3,7 +3,6 @@ import { type Administrator, expectSuccess } from "../e2e/administrator.ts";
 import { lab, onMachine } from "../e2e/lab.ts";
 import { labVersion } from "../e2e/lab_versions.ts";
 import { until } from "../e2e/timeline.ts";
-import { untilVerified } from "./inherited_cluster.ts";
 import { measureSeconds } from "./running_cluster.ts";
 import type { AddMetric, Scenario } from "./scenario.ts";
 
@@ -33,15 +32,23 @@ async function restoreRanges(admin: Administrator, addMetric: AddMetric): Promis
   await hakube("etcd", "snapshot", "swapped.db");
 
   addMetric("restore", await measureSeconds(() => restore("original.db")));
-  await untilVerified(admin);
+  await untilChecksPass(admin);
   await assertPodsAreIn(admin, original);
 
   await lab("wipe", "m0");
   await hakube("known-hosts", "forget", "m0");
   await restore("swapped.db");
   await hakube("install");
-  await untilVerified(admin);
+  await untilChecksPass(admin);
   await assertPodsAreIn(admin, original.toReversed());
+}
+
+/** With one master, the exit code of `verify` only says that the cluster is not highly available. */
+async function untilChecksPass(admin: Administrator): Promise<void> {
+  await until(300, "all checks of verify to pass", async () => {
+    const { stdout, stderr } = await admin.hakube("verify");
+    return /^lab: passed/m.test(stdout) ? undefined : `${stderr}${stdout}`;
+  });
 }
 
 async function rangesOf(admin: Administrator): Promise<string[]> {

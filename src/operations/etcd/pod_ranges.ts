@@ -5,6 +5,9 @@ import type { OperationSequence } from "../sequence.ts";
 
 /** Kubernetes gives a node its range of pod addresses when the node joins, so a snapshot can have other ranges. */
 
+/** The repair that the assets record after a restore to empty masters, where no API server could name the ranges. */
+export const podRangeRepair = "pod-ranges";
+
 /** Whether hakube can move pods into the restored ranges. Its script knows only flannel. */
 export function movesPodRanges(definition: ClusterDefinition): boolean {
   return findNetworkProvider(definition)?.name === "flannel";
@@ -16,7 +19,14 @@ export function podRangeNodes({ plan: { definition }, runs }: LiveCluster): stri
   return namesOf(allNodes(definition)).filter((name) => runs.nodes.has(name));
 }
 
-/** Moves the pods of each node into its restored range. flannel needs Services for this, so other repairs come first. */
+/** Like {@link podRangeNodes}, but none unless a restore has left this work to a later command. */
+export function nodesWithUncheckedRange(cluster: LiveCluster): string[] {
+  return cluster.assets.clusterRecord?.repairs?.includes(podRangeRepair)
+    ? podRangeNodes(cluster)
+    : [];
+}
+
+/** Moves the pods of each node into its restored range. The API and kube-proxy must work. */
 export async function restorePodRanges(
   sequence: OperationSequence,
   nodes: readonly string[],

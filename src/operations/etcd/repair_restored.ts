@@ -7,7 +7,7 @@ import { type ClusterDefinition, namesOf } from "../../definition/cluster_defini
 import type { Stage } from "../change.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
-import { movesPodRanges, podRangeNodes, restorePodRanges } from "./pod_ranges.ts";
+import { movesPodRanges, podRangeNodes, podRangeRepair, restorePodRanges } from "./pod_ranges.ts";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
 export function neededRepairs(differences: SnapshotDifferences): string[] {
@@ -94,7 +94,7 @@ export async function finishRestore(
 /** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no repair. */
 export async function finishRestoreLater({ plan, assets, ports }: LiveCluster): Promise<void> {
   if (!movesPodRanges(plan.definition)) return;
-  const repairs = new Set(assets.clusterRecord?.repairs).add("pod-ranges");
+  const repairs = new Set(assets.clusterRecord?.repairs).add(podRangeRepair);
   await recordRepairs(ports, assets.directory, [...repairs]);
 }
 

@@ -13,10 +13,11 @@ import { namesOf, type NodeDefinition } from "../../definition/cluster_definitio
 import { InterruptedError, UsageError } from "../../errors.ts";
 import { noAddons, planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { nodesWithUncheckedRange, restorePodRanges } from "../etcd/pod_ranges.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { scriptsOf } from "../planned_scripts.ts";
-import type { OperationSequence } from "../sequence.ts";
+import { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { describeChanges } from "../settings/settings.ts";
 import { hasEtcdSettings } from "../upgrade/installed_versions.ts";
@@ -144,11 +145,15 @@ export function bootScriptStage(
   const { plan, assets: { directory } } = cluster;
   const known = planned ?? { inProgress: [], changed: [] };
   const mayReturn = planned === undefined || planned.bootstrap.returning !== undefined;
+  const restored = nodesWithUncheckedRange(cluster);
   const current = async () => planned ??= await planInstallation(cluster, nodes, false);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const installation = await current();
     const turns = await orderRiskyRuns(cluster, nodes);
-    sequence.add(...await installation.run({ turns, isLastForWorkers }));
+    const ranges = new OperationSequence(sequence.runs);
+    const beforeFinalSteps = (): Promise<void> => restorePodRanges(ranges, restored, cluster.say);
+    const outcomes = await installation.run({ turns, isLastForWorkers, beforeFinalSteps });
+    sequence.add(...outcomes, ...ranges.outcomes);
     await recordTaints(cluster.ports, cluster.assets, plan.definition);
     if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
     throw new InterruptedError("stopped before the final steps, which configure the cluster", [
@@ -162,7 +167,11 @@ export function bootScriptStage(
     // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
     ...(planned === undefined && { check: async () => void await current() }),
     document: async () => installPlanFields(plan, nodes, await current(), directory),
-    runs: { nodes: namesOf(nodes), scripts: scriptsOf([mayReturn && "allow_return"]), run },
+    runs: {
+      nodes: [...new Set([...namesOf(nodes), ...restored])],
+      scripts: scriptsOf([mayReturn && "allow_return", restored.length > 0 && "restore_pod_range"]),
+      run,
+    },
   };
 }
 

@@ -25,6 +25,8 @@ export interface BootRuns {
   readonly turns?: readonly (readonly string[])[];
   /** Whether the command has no more work for a worker after its boot script. hakube then logs out there. */
   readonly isLastForWorkers?: boolean;
+  /** Work that needs the API, and that the final steps depend on, because they wait for the pods of CoreDNS. */
+  readonly beforeFinalSteps?: () => Promise<void>;
 }
 
 /** An installation whose bootstrap is planned. Nothing changes on the nodes until {@link run}. */
@@ -121,7 +123,7 @@ export class Installation {
       waiting.get(nodeName) ?? this.#runAfter([], nodeName, how)
     );
     const [outcomes] = await Promise.all([Promise.all(all), before]);
-    return await this.#finishCluster(outcomes);
+    return await this.#finishCluster(outcomes, how);
   }
 
   async #runAfter(
@@ -169,12 +171,13 @@ export class Installation {
   }
 
   /** Runs the steps that are needed once per cluster. */
-  async #finishCluster(outcomes: NodeOutcome[]): Promise<NodeOutcome[]> {
+  async #finishCluster(outcomes: NodeOutcome[], how: BootRuns): Promise<NodeOutcome[]> {
     const stillRunning = outcomes.some(({ state }) =>
       state === "disconnected" || state === "detached"
     );
     const master = this.#finishingMaster(outcomes);
     if (stillRunning || master === undefined) return outcomes;
+    await how.beforeFinalSteps?.();
     this.clusterPhaseSkipped = this.#options.stop.aborted;
     if (this.clusterPhaseSkipped) return outcomes;
     const finished = await this.#runPhase(master, "cluster");

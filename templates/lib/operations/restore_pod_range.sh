@@ -68,7 +68,8 @@ old_addresses() {
   ip -oneline address show scope global | awk '$2 == "cni0" { print $4 }' | sort | comm -23 - <(wanted_addresses)
 }
 
-# Another node may have had this range before the restore. flannel keeps its route to that node.
+# Another node may have had this range before the restore. flannel does not delete its route to that node.
+# The kernel does, but only for IPv4 through the tunnel, when the tunnel loses its old address.
 old_routes() {
   local address family
   for address in $(wanted_addresses); do
