@@ -1,4 +1,5 @@
 import { repositoryRoot } from "../../scripts/repository_files.ts";
+import { writeScenarioPage } from "../operations/scenario_page.ts";
 import { currentChecksums, readProofs, unproven, writeProofSection } from "./proof_record.ts";
 import { print } from "./print.ts";
 
@@ -15,6 +16,7 @@ if (Deno.args.some((word) => word !== "--list")) {
   Deno.exit(2);
 }
 await writeProofSection();
+await writeScenarioPage();
 const commands = await remaining();
 if (Deno.args.includes("--list")) {
   for (const command of commands) await print(command);

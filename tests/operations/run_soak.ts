@@ -6,7 +6,7 @@ import { endProgramsOnInterruption } from "../lab_runs/interruption.ts";
 import { print } from "../lab_runs/print.ts";
 import { writeScenarioPage } from "./scenario_page.ts";
 import { sleep, SoakCluster } from "./soak_cluster.ts";
-import { addSoakResult, type SoakResult } from "./soak_record.ts";
+import { addSoakResult, soakChecksum, soakRecordFor, type SoakResult } from "./soak_record.ts";
 import { type SoakStep, soakSteps } from "./soak_steps.ts";
 import { assertNothingLost } from "./steady_client.ts";
 
@@ -43,6 +43,7 @@ const repeat = [
 ];
 await print(`to repeat: ${repeat.join(" ")} --seed=${values.seed}`);
 endProgramsOnInterruption();
+const code = await soakChecksum();
 const cluster = await SoakCluster.create();
 let passed = 0;
 let failed = await succeeds(() => cluster.install()) ? 0 : 1;
@@ -114,7 +115,7 @@ async function succeeds(work: () => Promise<void>): Promise<boolean> {
 }
 
 async function write(result: SoakResult, isFirst: boolean): Promise<void> {
-  const record = JSON.parse(await Deno.readTextFile(recordFile));
+  const record = soakRecordFor(code, JSON.parse(await Deno.readTextFile(recordFile)));
   const next = addSoakResult(record, result, new Date().toISOString(), isFirst);
   await Deno.writeTextFile(recordFile, `${JSON.stringify(next, null, 2)}\n`);
   await writeScenarioPage();

@@ -3,7 +3,7 @@ import { resultsPage, writeSection } from "../lab_runs/page_sections.ts";
 import { labScenarios } from "./lab_scenarios.ts";
 import type { Metric } from "./scenario.ts";
 import { limitOf, type RecordedRun } from "./scenario_record.ts";
-import type { SoakRecord, SoakTotals } from "./soak_record.ts";
+import { soakChecksum, type SoakRecord, type SoakTotals } from "./soak_record.ts";
 import { soakSteps } from "./soak_steps.ts";
 
 /** The metrics of the API client, which have a table of their own with these columns. */
@@ -31,7 +31,8 @@ export async function writeScenarioPage(): Promise<void> {
     "operations",
     scenarioSection(await read("scenario_record.json")),
   );
-  await writeSection(resultsPage, "soak", soakSection(await read("soak_record.json")));
+  const soak = soakSection(await read("soak_record.json"), await soakChecksum());
+  await writeSection(resultsPage, "soak", soak);
 }
 
 /** A scenario with its recorded runs, oldest first. */
@@ -91,20 +92,27 @@ function measurementRows({ title, runs }: Result): string[][] {
     .map(([name, text], index) => [index === 0 ? title : "", name, text]);
 }
 
-/** Returns the totals of the soak test. */
-export function soakSection({ runs, seconds, steps }: SoakRecord): string {
+/** Returns the totals of the soak test, and says whether they are for the current code. */
+export function soakSection(
+  { code, runs, seconds, steps }: SoakRecord,
+  currentCode: string,
+): string {
   if (runs === 0) return "Not run.";
   const results = Object.values(steps);
   const sum = (key: keyof SoakTotals) => results.reduce((total, step) => total + step[key], 0);
   const gap = Math.max(...results.map(({ longestGap }) => longestGap));
   const slowest = soakSteps.find(({ id }) => steps[id]?.longestGap === gap);
+  const notRun = soakSteps.filter(({ id }) => steps[id] === undefined).map(({ what }) => what);
   return [
-    `- duration: ${(seconds / 3600).toFixed(1)} hours in ${runs} runs`,
+    `These results are for ${code === currentCode ? "this" : "older"} code:`,
+    "",
+    `- duration: ${(seconds / 3600).toFixed(1)} hours in ${runs} ${runs === 1 ? "run" : "runs"}`,
     `- operations and faults: ${sum("count")}, of which ${sum("failed")} failed`,
     `- failed API requests: ${sum("failedRequests")} of ${sum("requests")}`,
     `- lost writes: ${sum("lostWrites")}`,
     `- missed watch events: ${sum("missedEvents")}`,
     `- longest time without a response: ${digits(gap)} s (${slowest?.what})`,
+    ...notRun.length === 0 ? [] : [`- steps that did not run: ${notRun.join("; ")}`],
   ].join("\n");
 }
 

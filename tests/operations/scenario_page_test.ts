@@ -3,13 +3,13 @@ import { findSection, resultsPage, unformatted } from "../lab_runs/page_sections
 import { labScenarios } from "./lab_scenarios.ts";
 import { scenarioSection, soakSection } from "./scenario_page.ts";
 import { addRun, type RecordedRun } from "./scenario_record.ts";
-import { addSoakResult, type SoakRecord } from "./soak_record.ts";
+import { addSoakResult, soakChecksum, type SoakRecord, soakRecordFor } from "./soak_record.ts";
 
 const here = import.meta.url;
 const [scenario] = labScenarios;
 assert.ok(scenario !== undefined);
 const { id, title } = scenario;
-const noSoak = { runs: 0, date: "", seconds: 0, steps: {} };
+const noSoak = { code: "1", runs: 0, date: "", seconds: 0, steps: {} };
 
 function run(seconds: number, ok = true): RecordedRun {
   const metrics = { back: seconds, requests: { failed: 1, of: seconds }, what: `in ${seconds}` };
@@ -103,7 +103,7 @@ Deno.test("soakSection() adds up the results of the soak test", () => {
     (record, result, index) => addSoakResult(record, result, "2026-12-24T09:30:00Z", index !== 1),
     noSoak,
   );
-  const page = soakSection(soak);
+  const page = soakSection(soak, "1");
   assert.match(page, /^- duration: 1\.5 hours in 2 runs$/m);
   assert.match(page, /^- operations and faults: 3, of which 1 failed$/m);
   assert.match(
@@ -111,6 +111,15 @@ Deno.test("soakSection() adds up the results of the soak test", () => {
     /^- failed API requests: 3 of 300\n- lost writes: 0\n- missed watch events: 1$/m,
   );
   assert.match(page, /^- longest time without a response: 3\.0 s \(reboot a node .*\)$/m);
+  assert.match(page, /^- steps that did not run: replace a master that lost its disk; upgrade /m);
+});
+
+Deno.test("the hours of the soak test only count for the code that they ran on", () => {
+  const soak = { ...noSoak, runs: 1, seconds: 3600 };
+  assert.match(soakSection(soak, "1"), /^These results are for this code:/);
+  assert.match(soakSection(soak, "2"), /^These results are for older code:/);
+  assert.deepEqual(soakRecordFor("1", soak), soak);
+  assert.deepEqual(soakRecordFor("2", soak), { ...noSoak, code: "2" });
 });
 
 Deno.test("docs/test-results.md matches the records", async () => {
@@ -118,7 +127,7 @@ Deno.test("docs/test-results.md matches the records", async () => {
   const page = await Deno.readTextFile(resultsPage);
   const sections = {
     operations: scenarioSection(await read("scenario_record.json")),
-    soak: soakSection(await read("soak_record.json")),
+    soak: soakSection(await read("soak_record.json"), await soakChecksum()),
   };
   for (const [name, text] of Object.entries(sections)) {
     assert.deepEqual(

@@ -1,7 +1,11 @@
+import { repositoryFiles } from "../../scripts/repository_files.ts";
+import { codeChecksum } from "../lab_runs/code_checksum.ts";
 import type { ClientReport } from "./steady_client.ts";
 
-/** The results of all runs of the soak test. */
+/** The results of all runs of the soak test on one version of the code. */
 export interface SoakRecord {
+  /** The result of {@link soakChecksum} when these runs started. */
+  readonly code: string;
   readonly runs: number;
   /** ISO 8601 date of the last run. */
   readonly date: string;
@@ -41,6 +45,16 @@ const nothing: SoakTotals = {
   longestGap: 0,
 };
 
+/** The checksum of hakube and of the soak test's steps in the working tree. */
+export async function soakChecksum(): Promise<string> {
+  return codeChecksum(await repositoryFiles(), ["tests/operations/soak_steps.ts"]);
+}
+
+/** The record that a run on this code adds to. Hours on other code prove nothing about it, so they do not count. */
+export function soakRecordFor(code: string, record: SoakRecord): SoakRecord {
+  return record.code === code ? record : { code, runs: 0, date: "", seconds: 0, steps: {} };
+}
+
 /** Adds the result of a step. @param isFirst whether it is the first step of a run */
 export function addSoakResult(
   record: SoakRecord,
@@ -59,6 +73,7 @@ export function addSoakResult(
     longestGap: Math.max(before.longestGap, client.longestGap),
   };
   return {
+    code: record.code,
     runs: record.runs + (isFirst ? 1 : 0),
     date: date.slice(0, 10),
     seconds: record.seconds + Math.round(seconds),
