@@ -137,3 +137,10 @@ Deno.test("docs/test-results.md matches the records", async () => {
     );
   }
 });
+
+Deno.test("the README repeats the soak test's figure from docs/test-results.md", async () => {
+  const section = findSection(await Deno.readTextFile(resultsPage), "soak");
+  const readme = await Deno.readTextFile(new URL("../../README.md", here));
+  const quoted = readme.match(/\[([\d,]+ of [\d,]+) API requests fail\]/)?.[1];
+  assertHas(section, `- failed API requests: ${quoted?.replaceAll(",", "")}`);
+});
