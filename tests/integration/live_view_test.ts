@@ -45,6 +45,8 @@ sshTest(
     await using site = await InstallSite.make({ masters: 1, workers: 2 });
     const window = { columns: 80, rows: 40 };
     await using hakube = await startInstall(site, window);
+    // On a busy machine, the other nodes can finish before w1 has printed its line.
+    await hakube.until("waiting 日本語");
     await hakube.until("• 1 running   ✓ 2 ok");
     const [m0 = "", w0 = "", w1 = "", gap, total = ""] = (await screenLines(hakube, window)).slice(
       -5,

@@ -107,6 +107,8 @@ export class LiveRunView implements RunView {
   }
 
   #draw(): void {
+    // In Deno 2.6, a timer that is due can still fire after it was stopped.
+    if (this.#stopTicking === undefined) return;
     const window = this.#terminal.window();
     if (window === undefined) return;
     const lines = liveLines([...this.#nodes.values()], {

@@ -12,6 +12,7 @@ class Scene {
   readonly clock = new FixedClock();
   readonly view: LiveRunView;
   #tick: (() => void) | undefined;
+  #lastTick: (() => void) | undefined;
 
   constructor(nodes: readonly string[], size = { columns: 60, rows: 10 }) {
     this.terminal = new EmulatedTerminal(size);
@@ -20,7 +21,7 @@ class Scene {
       clock: this.clock,
       terminalType: "xterm",
       ticker: (action) => {
-        this.#tick = action;
+        this.#tick = this.#lastTick = action;
         return () => this.#tick = undefined;
       },
     }, nodes);
@@ -33,6 +34,11 @@ class Scene {
   tick(seconds: number): void {
     this.clock.advance({ seconds });
     this.#tick?.();
+  }
+
+  /** Calls the action of a ticker that was stopped. */
+  tickLate(): void {
+    this.#lastTick?.();
   }
 
   start(node: string): void {
@@ -157,4 +163,18 @@ Deno.test("LiveRunView is fast enough for 500 nodes and 1000 events per second",
   // This is ten seconds of an installation. It takes only a fraction of that, even on a busy machine.
   const milliseconds = performance.now() - start;
   assert.ok(milliseconds < 5000, `${milliseconds} ms`);
+});
+
+Deno.test("LiveRunView draws nothing if its timer fires after a pause or the summary", async () => {
+  const scene = new Scene(["m0"]);
+  const { view, terminal } = scene;
+  view.resume();
+  scene.start("m0");
+  view.pause();
+  scene.tickLate();
+  assert.deepEqual(await terminal.lines(), []);
+  view.resume();
+  view.summarize([outcome("m0", {})]);
+  scene.tickLate();
+  assert.deepEqual(await terminal.lines(), ["", "1 of 1 nodes ok, nothing changed"]);
 });
