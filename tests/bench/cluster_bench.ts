@@ -143,7 +143,7 @@ async function findPodProblem(): Promise<string | undefined> {
   const wrong = lines.find((line) => !/ (\d+)\/\1 +Running /.test(line));
   if (wrong !== undefined) return wrong;
   const names = lines.map((line) => line.split(/ +/)[1] ?? "")
-    .map((name) => name.replace(/(-[0-9a-z]{8,10})?-[0-9a-z]{5}$/, "")).toSorted();
+    .map((name) => name.replace(/^(coredns|kube-flannel-ds|kube-proxy)-.*/, "$1")).toSorted();
   return names.join() === pods.join() ? undefined : names.join();
 }
 
