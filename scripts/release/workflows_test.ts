@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { z } from "zod";
 import { presetPins } from "../../src/catalog/presets.ts";
-import { ProgramFiles, runInProcess } from "../../tests/fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../../tests/support/fakes/cli_context.ts";
 import { repositoryRoot } from "../repository_files.ts";
 
 const stepShape = z.object({

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { runInProcess } from "../../tests/fakes/cli_context.ts";
-import { Browser } from "../../tests/integration/browser.ts";
+import { runInProcess } from "../../tests/support/fakes/cli_context.ts";
+import { Browser } from "../../tests/support/browser.ts";
 import { repositoryRoot } from "../repository_files.ts";
 
 /** Has the lines that the picture shows, so that a test without a browser can compare them with the page. */
-export const inspectionText = "tests/screens/inspect.txt";
+export const inspectionText = "tests/cli/screens/inspect.txt";
 
 /** Opens one short step, removes all but the step before it, and returns the text that is left. */
 const openStep = `

@@ -14,8 +14,8 @@ import {
   loadBalancer,
   machines,
   networkNamespace,
-} from "../../tests/e2e/lab.ts";
-import { outputOf } from "../../tests/run_program.ts";
+} from "../../tests/lab/cluster/lab.ts";
+import { outputOf } from "../../tests/support/run_program.ts";
 import { cleanEnvironment, hakubeCommand } from "../hakube_command.ts";
 import { repositoryRoot } from "../repository_files.ts";
 import { type Scene, sessionPicture, sessionScenes } from "./session_scenes.ts";

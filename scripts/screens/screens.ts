@@ -1,6 +1,6 @@
 import { liveLines, unicodeMarks } from "../../src/cli/progress/live_lines.ts";
 import { type ScreenLine, span } from "../../src/cli/progress/live_screen.ts";
-import { type ExampleNodes, fewNodes, manyNodes } from "../../tests/fakes/example_nodes.ts";
+import { type ExampleNodes, fewNodes, manyNodes } from "../../tests/support/fakes/example_nodes.ts";
 import type { SourceFile } from "../source_file.ts";
 import { svgScreen } from "./svg_screen.ts";
 
@@ -20,7 +20,7 @@ export function screenFiles(): SourceFile[] {
   const examples = { "5-nodes": fewNodes(), "500-nodes": manyNodes() };
   const texts = Object.entries(examples).flatMap(([name, nodes]) =>
     sizes.map(([columns, rows]) => ({
-      path: `tests/screens/${name}-${columns}x${rows}.txt`,
+      path: `tests/cli/screens/${name}-${columns}x${rows}.txt`,
       text: screen(nodes, columns, rows).map(plainText).join(""),
     }))
   );

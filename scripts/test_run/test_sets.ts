@@ -14,19 +14,19 @@ const slowFolders = /^tests\/(integration|fuzz|property)\//;
 
 /** Tests that take one command through very many states, or provoke every error. */
 const slowFiles: readonly string[] = [
-  "tests/cli/assets_recover_test.ts",
-  "tests/cli/certificate_renewal_test.ts",
-  "tests/cli/damaged_states_test.ts",
-  "tests/cli/in_effect_test.ts",
-  "tests/errors/catalogue_test.ts",
+  "tests/slow/states/assets_recover_test.ts",
+  "tests/slow/states/certificate_renewal_test.ts",
+  "tests/slow/states/damaged_states_test.ts",
+  "tests/slow/states/in_effect_test.ts",
+  "tests/slow/errors/catalogue_test.ts",
 ];
 
 /** The tests with real programs that are part of the quick set. They log in to a real SSH server. */
 const quickIntegrationTests: readonly string[] = [
-  "tests/integration/install_sshd_test.ts",
-  "tests/integration/sshd_command_test.ts",
-  "tests/integration/sshd_host_key_test.ts",
-  "tests/integration/sshd_login_test.ts",
+  "tests/programs/quick/install_sshd_test.ts",
+  "tests/programs/quick/sshd_command_test.ts",
+  "tests/programs/quick/sshd_host_key_test.ts",
+  "tests/programs/quick/sshd_login_test.ts",
 ];
 
 /**
@@ -34,19 +34,19 @@ const quickIntegrationTests: readonly string[] = [
  * such as those of secrets and of writes, do not belong here, however long they take.
  */
 const nightlyFiles: readonly string[] = [
-  "tests/fuzz/megabytes_test.ts",
-  "tests/integration/addon_charts_test.ts",
-  "tests/integration/addon_manifests_test.ts",
-  "tests/integration/addon_property_test.ts",
-  "tests/integration/api_address_test.ts",
-  "tests/integration/apply_network_test.ts",
-  "tests/integration/firewall_test.ts",
-  "tests/integration/inspection_page_test.ts",
-  "tests/integration/install_many_test.ts",
-  "tests/integration/preflight_network_test.ts",
-  "tests/integration/rotate_ca_test.ts",
-  "tests/integration/slow_etcd_test.ts",
-  "tests/integration/steady_client_test.ts",
+  "tests/slow/nightly/megabytes_test.ts",
+  "tests/slow/nightly/addon_charts_test.ts",
+  "tests/slow/nightly/addon_manifests_test.ts",
+  "tests/slow/nightly/addon_property_test.ts",
+  "tests/slow/nightly/api_address_test.ts",
+  "tests/slow/nightly/apply_network_test.ts",
+  "tests/slow/nightly/firewall_test.ts",
+  "tests/slow/nightly/inspection_page_test.ts",
+  "tests/slow/nightly/install_many_test.ts",
+  "tests/slow/nightly/preflight_network_test.ts",
+  "tests/slow/nightly/rotate_ca_test.ts",
+  "tests/slow/nightly/slow_etcd_test.ts",
+  "tests/slow/nightly/steady_client_test.ts",
 ];
 
 /** The test files of a set. @param paths of all files in the repository */

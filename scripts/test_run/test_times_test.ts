@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { formatTimes, slowestFirst } from "./test_times.ts";
 
-const lint = "tests/integration/scripts_lint_test.ts";
-const age = "tests/integration/age_test.ts";
+const lint = "tests/programs/tooling/scripts_lint_test.ts";
+const age = "tests/programs/computer/age_test.ts";
 const files = ["src/a_test.ts", "tests/cli/b_test.ts", age, lint];
 
 Deno.test("slowestFirst() guesses without times", () => {

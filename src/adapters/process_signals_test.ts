@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runProgram } from "../../tests/run_program.ts";
+import { runProgram } from "../../tests/support/run_program.ts";
 
 Deno.test("SIGTERM ends a command whose handler does not", async () => {
   const program = `import { onSignals } from "${new URL("process_signals.ts", import.meta.url)}";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { Rendering } from "../../tests/fakes/rendering.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { Rendering } from "../../tests/support/fakes/rendering.ts";
 import { AssetsError } from "../errors.ts";
 import { lockAssets } from "./assets_lock.ts";
 import { readClusterRecord, writeClusterRecord } from "./cluster_record.ts";

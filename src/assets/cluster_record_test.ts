@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../../tests/fakes/fixed_clock.ts";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
+import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { AssetsError } from "../errors.ts";
 import {
   readClusterRecord,

@@ -74,7 +74,7 @@ const rewritten =
 
 /**
  * In a struct, `false`, `0` and an empty text are the same as no value, and the program uses its default. These fields
- * are pointers or maps, so there a zero is a choice. `tests/integration/kubeadm_fields_test.ts` checks the list.
+ * are pointers or maps, so there a zero is a choice. `tests/programs/kubernetes/kubeadm_fields_test.ts` checks the list.
  */
 const fieldsWithZero = Object.entries({
   "kubelet": `

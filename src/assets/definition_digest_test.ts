@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkText } from "../../tests/property/rendered_definition.ts";
+import { checkText } from "../../tests/support/property/rendered_definition.ts";
 import { definitionDigest } from "./definition_digest.ts";
 
 const node = { nodeName: "m0", privateIP: "10.88.0.10" };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { Rendering } from "../../tests/fakes/rendering.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { Rendering } from "../../tests/support/fakes/rendering.ts";
 import { createKubeconfig, kubeconfigText } from "./kubeconfig.ts";
 import { parseCertificate } from "./pki/x509_certificates.ts";
 

@@ -1,8 +1,8 @@
 import { deepEqual, rejects } from "node:assert/strict";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { refusal } from "../../tests/fakes/refusal.ts";
-import { Rendering } from "../../tests/fakes/rendering.ts";
-import { resolvedNode } from "../../tests/fakes/resolved_definition.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { refusal } from "../../tests/support/fakes/refusal.ts";
+import { Rendering } from "../../tests/support/fakes/rendering.ts";
+import { resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
 import { writeClusterRecord } from "./cluster_record.ts";
 
 const record = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { plainScript, Rendering } from "../../tests/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/fakes/resolved_definition.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { plainScript, Rendering } from "../../tests/support/fakes/rendering.ts";
+import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { NodePlan } from "../plan/plan.ts";
 import { planCluster } from "../plan/plan_cluster.ts";

@@ -43,7 +43,7 @@ const etcd36 = "3.6.14";
 const kubeadmApi = "v1beta4";
 
 /**
- * The supported releases, oldest first. `scripts/releases/releases.ts` finds new releases.
+ * The supported releases, oldest first. `scripts/upstream/upstream.ts` finds new releases.
  *
  * Sources:
  * - newest patch, pause and CoreDNS: the Go module k8s.io/kubernetes, with kubeadm's `constants.go`. The row of 1.38

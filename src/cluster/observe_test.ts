@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { damage, damagedStates } from "../../tests/fakes/damaged_states.ts";
-import { SimulatedCluster } from "../../tests/fakes/simulated_cluster.ts";
+import { damage, damagedStates } from "../../tests/support/fakes/damaged_states.ts";
+import { SimulatedCluster } from "../../tests/support/fakes/simulated_cluster.ts";
 
 /** The requests of the last command that wait for a dead master to time out. */
 function slowRequests({ requests }: SimulatedCluster): string[] {

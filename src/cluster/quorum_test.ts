@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fullStatus, guardedMembers, guardTable } from "../../tests/fakes/guard_table.ts";
+import { fullStatus, guardedMembers, guardTable } from "../../tests/support/fakes/guard_table.ts";
 import { computeQuorum, quorumHints, quorumViolation } from "./quorum.ts";
 
 Deno.test("quorumViolation() reports what would cost etcd its quorum, with the numbers", async (t) => {

@@ -1,7 +1,7 @@
 import { ok } from "node:assert/strict";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
-import { fc } from "../../tests/property/fast_check.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
+import { fc } from "../../tests/support/property/fast_check.ts";
 
 /** Checks a text: every problem has a position, and nothing but a DefinitionError is thrown. */
 function checkPositions(text: string): void {

@@ -1,8 +1,8 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { cpuUsage } from "node:process";
-import { definitionFacts } from "../../tests/fakes/definition_facts.ts";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
-import { validDefinition, validHostKey } from "../../tests/fakes/valid_definition.ts";
+import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { validDefinition, validHostKey } from "../../tests/support/fakes/valid_definition.ts";
 import { DefinitionError } from "../errors.ts";
 import { checkDefinition, type CheckedDefinition } from "./check_definition.ts";
 import { parseDefinition } from "./parse_definition.ts";

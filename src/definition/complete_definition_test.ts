@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/fakes/definition_facts.ts";
-import { siteCA } from "../../tests/fakes/site_ca.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
+import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
+import { siteCA } from "../../tests/support/fakes/site_ca.ts";
+import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 import { completeProxy, completeTrustedCAs } from "./complete_definition.ts";
 import type { DefinitionInput } from "./definition_schema.ts";
 

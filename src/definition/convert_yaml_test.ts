@@ -1,8 +1,8 @@
 import { deepEqual, equal, notEqual } from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { definitionFacts } from "../../tests/fakes/definition_facts.ts";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
-import { fc } from "../../tests/property/fast_check.ts";
+import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { fc } from "../../tests/support/property/fast_check.ts";
 import { definitionDigest } from "../assets/definition_digest.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
 import { checkDefinition } from "./check_definition.ts";

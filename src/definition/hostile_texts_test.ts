@@ -1,12 +1,12 @@
 import { deepEqual, ok } from "node:assert/strict";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
 import {
   neverAccepted,
   refusedByLists,
   textPaths,
   withText,
-} from "../../tests/fakes/hostile_definitions.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
+} from "../../tests/support/fakes/hostile_definitions.ts";
+import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 import { type JsonPath, toPointer } from "./json_path.ts";
 
 /** Returns true for strings that only reach the admin machine's file system or a serializer. */

@@ -1,7 +1,7 @@
 import { ok } from "node:assert/strict";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
-import { invalidDefinitions } from "../../tests/fakes/invalid_definitions.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { invalidDefinitions } from "../../tests/support/fakes/invalid_definitions.ts";
+import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 
 Deno.test("checkDefinition() reports each invalid definition at the right position", async (t) => {
   for (const { name, rule, text, place } of invalidDefinitions()) {

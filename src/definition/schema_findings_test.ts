@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { textProblems } from "../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../tests/fakes/valid_definition.ts";
+import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 
 Deno.test("schemaFindings() says to update hakube only for a higher definitionVersion", () => {
   const hint = (definitionVersion: unknown): string | undefined =>

@@ -6,7 +6,7 @@ import {
   mergedBytes,
   mergedText,
   writtenKubeconfig,
-} from "../../tests/fakes/kubeconfigs.ts";
+} from "../../tests/support/fakes/kubeconfigs.ts";
 import { UsageError } from "../errors.ts";
 
 const { clusters: [ownCluster], users: [ownUser], contexts } = addedKubeconfig;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
 import { allNodes } from "../definition/cluster_definition.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { ScriptInputs } from "../runs/script_runs.ts";

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { checkContext, machineFacts, nodeMeasurement } from "../../tests/fakes/machine_facts.ts";
-import { resolvedDefinition } from "../../tests/fakes/resolved_definition.ts";
+import {
+  checkContext,
+  machineFacts,
+  nodeMeasurement,
+} from "../../tests/support/fakes/machine_facts.ts";
+import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
 import { allNodes, type LoadBalancer } from "../definition/cluster_definition.ts";
 import type {
   Measurements,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { imageFindings, withImages } from "../../tests/fakes/image_findings.ts";
-import { Packing } from "../../tests/fakes/packing.ts";
-import { Hub, hubLogin } from "../../tests/lab/hub.ts";
+import { imageFindings, withImages } from "../../tests/support/fakes/image_findings.ts";
+import { Packing } from "../../tests/support/fakes/packing.ts";
+import { Hub, hubLogin } from "../../tests/support/servers/hub.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { flannel } from "../plan/network/flannel.ts";
 import { findRelease } from "../plan/release_catalog.ts";

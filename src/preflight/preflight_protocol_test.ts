@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { launcherConnection } from "../../tests/fakes/launcher_connection.ts";
+import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
 import { ConnectionError } from "../errors.ts";
 import { answers, openPreflight } from "./preflight_protocol.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../../tests/fakes/fixed_clock.ts";
-import { launcherConnection } from "../../tests/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../tests/fakes/node_facts.ts";
-import { resolvedNode } from "../../tests/fakes/resolved_definition.ts";
-import { SeededRandom } from "../../tests/fakes/seeded_random.ts";
+import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
+import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
+import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
+import { resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { AssetsError, ConnectionError, InterruptedError } from "../errors.ts";
 import {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { fc } from "../../tests/property/fast_check.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { fc } from "../../tests/support/property/fast_check.ts";
 import { denoFiles } from "../adapters/deno_files.ts";
 import { AssetsError } from "../errors.ts";
 import type { FileAppender, Files } from "../ports.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../../tests/fakes/fixed_clock.ts";
-import { launcherConnection } from "../../tests/fakes/launcher_connection.ts";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { nodeFacts } from "../../tests/fakes/node_facts.ts";
-import { Rendering } from "../../tests/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/fakes/resolved_definition.ts";
-import { SeededRandom } from "../../tests/fakes/seeded_random.ts";
+import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
+import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
+import { Rendering } from "../../tests/support/fakes/rendering.ts";
+import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
 import { planCluster } from "../plan/plan_cluster.ts";

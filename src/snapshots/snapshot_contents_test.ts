@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { snapshotWith } from "../../tests/fakes/sealed_snapshot.ts";
-import { fc } from "../../tests/property/fast_check.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { snapshotWith } from "../../tests/support/fakes/sealed_snapshot.ts";
+import { fc } from "../../tests/support/property/fast_check.ts";
 import { countObjects, readSnapshotContents } from "./snapshot_contents.ts";
 
 function read(bytes: Uint8Array) {

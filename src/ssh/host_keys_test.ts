@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../../tests/fakes/fixed_clock.ts";
-import { loginRoute } from "../../tests/fakes/login_route.ts";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
+import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
+import { loginRoute } from "../../tests/support/fakes/login_route.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { ConnectionError, type ConnectionFailure } from "../errors.ts";
 import type { HostKey } from "../ports.ts";
 import { HostKeys } from "./host_keys.ts";

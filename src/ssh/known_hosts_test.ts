@@ -1,8 +1,8 @@
 import assert, { equal } from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
-import { FixedClock } from "../../tests/fakes/fixed_clock.ts";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
+import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { lockAssets } from "../assets/assets_lock.ts";
 import {
   forgetHostKeys,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { KeyReadingSsh } from "../../tests/fakes/key_reading_ssh.ts";
-import { loginRoute, usualKeys } from "../../tests/fakes/login_route.ts";
-import { MemoryFiles } from "../../tests/fakes/memory_files.ts";
-import { noTerminal, typingPrompter } from "../../tests/fakes/typing_prompter.ts";
+import { KeyReadingSsh } from "../../tests/support/fakes/key_reading_ssh.ts";
+import { loginRoute, usualKeys } from "../../tests/support/fakes/login_route.ts";
+import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
+import { noTerminal, typingPrompter } from "../../tests/support/fakes/typing_prompter.ts";
 import { ConnectionError } from "../errors.ts";
 import type { LoginKey } from "../ports.ts";
 import { LoginKeys, type LoginKeysOptions } from "./login_keys.ts";

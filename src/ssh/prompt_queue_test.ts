@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { typingPrompter } from "../../tests/fakes/typing_prompter.ts";
+import { typingPrompter } from "../../tests/support/fakes/typing_prompter.ts";
 import { InterruptedError } from "../errors.ts";
 import type { QuestionText } from "../ports.ts";
 import { askInTurn } from "./prompt_queue.ts";

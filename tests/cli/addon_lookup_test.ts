@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { sha256 } from "../../src/assets/digest.ts";
-import { chartSources } from "../fakes/chart_sources.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { smallPack } from "../fakes/packing.ts";
-import { documentIn } from "../json_documents.ts";
-import { secretFile } from "../errors/provocation.ts";
+import { chartSources } from "../support/fakes/chart_sources.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { smallPack } from "../support/fakes/packing.ts";
+import { documentIn } from "../support/json_documents.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
 
 /** The `addons` commands that ask servers. */
 

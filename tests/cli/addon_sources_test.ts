@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { pack } from "tar-stream";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 
 /** Manifests and charts as people have them. `validate` reads them as kubectl and Helm would. */
 

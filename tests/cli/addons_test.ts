@@ -3,12 +3,12 @@ import { addonDigest } from "../../src/assets/scripts/addon_files.ts";
 import { sha256 } from "../../src/assets/digest.ts";
 import { traefik } from "../../src/importers/presets/preset_entries.ts";
 import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
-import { definitionPath } from "../errors/installed_site.ts";
-import { secretFile } from "../errors/provocation.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { runInit, textOf } from "../fakes/run_init.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { documentIn, documentsIn } from "../json_documents.ts";
+import { definitionPath } from "../support/fakes/installed_site.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { runInit, textOf } from "../support/fakes/run_init.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { documentIn, documentsIn } from "../support/json_documents.ts";
 import { valueAt } from "../../src/definition/json_path.ts";
 
 /** Tests the commands for add-ons with simulated nodes. */

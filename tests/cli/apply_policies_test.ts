@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Tests the policies of kubelets for CPUs and memory with simulated nodes. */
 

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readClusterRecord } from "../../src/assets/cluster_record.ts";
 import { valueAt } from "../../src/definition/json_path.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { definitionPath } from "../errors/installed_site.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { noTerminal, typingPrompter } from "../fakes/typing_prompter.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
-import { documentsIn } from "../json_documents.ts";
+import { definitionPath } from "../support/fakes/installed_site.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { noTerminal, typingPrompter } from "../support/fakes/typing_prompter.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
+import { documentsIn } from "../support/json_documents.ts";
 
 /** Tests `hakube apply` with simulated nodes. */
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
 
 /** Each cluster has its own assets, wherever hakube runs, and hakube does not touch the files of other programs. */
 

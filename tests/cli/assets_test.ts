@@ -1,7 +1,7 @@
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const identity = await generateX25519Identity();
 const recipient = await identityToRecipient(identity);

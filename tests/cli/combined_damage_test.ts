@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parseHostKey } from "../../src/ssh/known_hosts.ts";
-import { damage, damagedStates } from "../fakes/damaged_states.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
+import { damage, damagedStates } from "../support/fakes/damaged_states.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 /** Tests what the table of damaged states cannot show: the order of runs, two damages at once, and hints. */
 

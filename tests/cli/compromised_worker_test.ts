@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import type { Ssh } from "../../src/ports.ts";
 import { readCADigests } from "../../src/runs/connect_nodes.ts";
-import { definitionPath, installedSiteOf } from "../errors/installed_site.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { hostileSsh } from "../fakes/hostile_node.ts";
-import { resolvedDefinition } from "../fakes/resolved_definition.ts";
-import { apiList, nodeJson } from "../fakes/api_lists.ts";
+import { definitionPath, installedSiteOf } from "../support/fakes/installed_site.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { hostileSsh } from "../support/fakes/hostile_node.ts";
+import { resolvedDefinition } from "../support/fakes/resolved_definition.ts";
+import { apiList, nodeJson } from "../support/fakes/api_lists.ts";
 
 const plan = planCluster(resolvedDefinition());
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { hakubeCommand } from "../../scripts/hakube_command.ts";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
-import { runProgram } from "../run_program.ts";
-import { inSite } from "./program_process.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { runProgram } from "../support/run_program.ts";
+import { inSite } from "../support/program_process.ts";
 
 /** What people type who know kubectl, terraform, kind and other tools. */
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 
 const definition = "masters: [10.88.0.10]\nworkers: [10.88.0.20]\n";
 

@@ -18,10 +18,10 @@ import {
 import { repositoryFiles } from "../../scripts/repository_files.ts";
 import type { SourceFile } from "../../scripts/source_file.ts";
 import type { FileInfo } from "../../src/ports.ts";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { markInstalled } from "../fakes/installed_assets.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
 import { secretPatterns } from "../../src/cli/session/git_ignore.ts";
 import { stagedSecrets } from "./staged_secrets.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { valueAt } from "../../src/definition/json_path.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { documentsIn } from "../json_documents.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { documentsIn } from "../support/json_documents.ts";
 
 /** Tests that plans say what their drains would break. */
 

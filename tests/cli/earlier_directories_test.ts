@@ -6,10 +6,10 @@ import { operationCommand } from "../../src/cli/options.ts";
 import { setDefaultDirectories } from "../../src/cli/session/cluster_directories.ts";
 import { snapshotPath } from "../../src/snapshots/take_snapshot.ts";
 import { ConnectionError } from "../../src/errors.ts";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { markInstalled } from "../fakes/installed_assets.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { markInstalled } from "../support/fakes/installed_assets.ts";
 
 /** The first hakube had assets, logs, snapshots and a relative SSH key in the working directory. */
 

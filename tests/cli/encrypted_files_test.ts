@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { armor, Encrypter } from "age-encryption";
 import { exitCodes } from "../../src/errors.ts";
-import { secretFile } from "../errors/provocation.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { agePair } from "../fakes/team.ts";
-import { typingPrompter } from "../fakes/typing_prompter.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { agePair } from "../support/fakes/team.ts";
+import { typingPrompter } from "../support/fakes/typing_prompter.ts";
 import { parseHostKey } from "../../src/ssh/known_hosts.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 const pair = await agePair();
 

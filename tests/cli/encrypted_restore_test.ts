@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { decryptSnapshot } from "../../src/snapshots/fetch_snapshot.ts";
-import { MemoryFiles } from "../fakes/memory_files.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { MemoryFiles } from "../support/fakes/memory_files.ts";
+import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 const identity = await generateIdentity();
 const recipient = await identityToRecipient(identity);

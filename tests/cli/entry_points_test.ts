@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { hakubeCommand } from "../../scripts/hakube_command.ts";
-import { temporaryDirectory } from "../package/temporary_directory.ts";
-import { runProgram } from "../run_program.ts";
+import { temporaryDirectory } from "../support/temporary_directory.ts";
+import { runProgram } from "../support/run_program.ts";
 
 /** What happens before the command line is parsed: in the npm package's command, and in `main.ts`. */
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const path = "/site/cluster.json";
 const assets = "/site/assets";

@@ -4,10 +4,10 @@ import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { markInstalled } from "../fakes/installed_assets.ts";
-import { Rendering } from "../fakes/rendering.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { Rendering } from "../support/fakes/rendering.ts";
 
 const path = "/site/cluster.yaml";
 const masters = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import type { CommandContext } from "../../src/cli/cli_context.ts";
 import { buildProgram } from "../../src/cli/program.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 
 Deno.test("help and --help print the same text", async () => {
   for (const command of [[], ["install"], ["known-hosts"], ["known-hosts", "forget"], ["help"]]) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { secretLines } from "../fakes/secret_lines.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { secretLines } from "../support/fakes/secret_lines.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const place = ["/site/cluster.json", "--assets-dir", "/site/assets"];
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
 import {
   neverAccepted,
   refusedByLists,
   textPaths,
   withText,
-} from "../fakes/hostile_definitions.ts";
-import { invalidDefinitions } from "../fakes/invalid_definitions.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+} from "../support/fakes/hostile_definitions.ts";
+import { invalidDefinitions } from "../support/fakes/invalid_definitions.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const path = "/site/cluster.json";
 const valid = JSON.stringify(validDefinition(), null, 2);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { NodeFacts } from "../../src/runs/launcher.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Tests which nodes get a certificate for joining with their boot script. */
 

@@ -8,13 +8,13 @@ import { buildProgram } from "../../src/cli/program.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
 import { changingCommands } from "../../src/cli/progress/run_documents.ts";
 import type { NodeOutcome, PublicEvent } from "../../src/runs/run_events.ts";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { oldDefinitions } from "../fakes/old_definitions.ts";
-import { operationDocuments } from "../fakes/operation_documents.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
-import { documentIn, documentsIn } from "../json_documents.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { oldDefinitions } from "../support/fakes/old_definitions.ts";
+import { operationDocuments } from "../support/fakes/operation_documents.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { documentIn, documentsIn } from "../support/json_documents.ts";
 
 /** Commands that print no JSON document, and the reason. */
 const exceptions: Readonly<Record<string, string>> = {
@@ -54,17 +54,17 @@ const elsewhere: Readonly<Record<string, string>> = {
   AddonsPinned: "tests/cli/addon_lookup_test.ts",
   AddonsAdded: "tests/cli/addons_test.ts",
   AdoptionPlan: "tests/cli/adopt_test.ts",
-  AssetsRecoveryPlan: "tests/cli/assets_recover_test.ts",
-  ApplyPlan: "tests/integration/operations_json_test.ts",
-  Cancellation: "tests/integration/cancel_test.ts",
+  AssetsRecoveryPlan: "tests/slow/states/assets_recover_test.ts",
+  ApplyPlan: "tests/programs/commands/operations_json_test.ts",
+  Cancellation: "tests/programs/commands/cancel_test.ts",
   Pack: "tests/cli/pack_test.ts",
   ProgressEvent: "below",
   RunSummary: "below",
-  PreflightReport: "tests/integration/preflight_sshd_test.ts",
-  LogEvent: "tests/integration/logs_test.ts",
-  SnapshotReport: "tests/integration/etcd_verify_test.ts",
+  PreflightReport: "tests/programs/commands/preflight_sshd_test.ts",
+  LogEvent: "tests/programs/commands/logs_test.ts",
+  SnapshotReport: "tests/programs/etcd/etcd_verify_test.ts",
   Stage: "tests/cli/apply_test.ts",
-  Timeline: "tests/integration/logs_test.ts",
+  Timeline: "tests/programs/commands/logs_test.ts",
 };
 
 Deno.test("a test prints every kind of document", async () => {

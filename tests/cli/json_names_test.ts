@@ -9,10 +9,10 @@ import { withOlderNames } from "../../src/cli/output/json_names.ts";
 import { olderNames } from "../../src/cli/output/older_names.ts";
 import { withJsonNames } from "../../src/cli/output/terminal.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../fakes/cli_context.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { assertOlderDocument } from "../json_documents.ts";
+import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { assertOlderDocument } from "../support/json_documents.ts";
 
 /** Returns a function that runs a command in a directory with a valid and an invalid definition. */
 function site(): (line: string, names: string) => Promise<ProgramResult> {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 
 async function scriptWith(settings: string): Promise<string> {
   const files = new ProgramFiles();

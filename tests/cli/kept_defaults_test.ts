@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
-import { markInstalled } from "../fakes/installed_assets.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { markInstalled } from "../support/fakes/installed_assets.ts";
 
 const definition = "/site/cluster.yaml";
 const addresses = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";

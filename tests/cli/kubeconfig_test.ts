@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const kubeconfig = ["kubeconfig", "/site/cluster.json", "--assets-dir", "/site/assets"];
 

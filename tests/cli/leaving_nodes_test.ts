@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { firstReleaseAnswer } from "../fakes/first_release.ts";
-import { controlPlaneManifests } from "../fakes/observed_masters.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
+import { firstReleaseAnswer } from "../support/fakes/first_release.ts";
+import { controlPlaneManifests } from "../support/fakes/observed_masters.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 /** Tests nodes that are in the cluster, but no longer in the definition. */
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PackedCluster } from "../fakes/packed_cluster.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { PackedCluster } from "../support/fakes/packed_cluster.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Someone replaces a secret. Then a colleague uses the files from before. */
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { typingPrompter } from "../fakes/typing_prompter.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
-import { inSite, runHakube } from "./program_process.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { typingPrompter } from "../support/fakes/typing_prompter.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { inSite, runHakube } from "../support/program_process.ts";
 
 const render = ["render", "/home/me/cluster.json", "--assets-dir", "/home/me/assets"];
 

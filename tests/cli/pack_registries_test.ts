@@ -4,9 +4,9 @@ import { sha256 } from "../../src/assets/digest.ts";
 import { fullImageName } from "../../src/definition/image_name.ts";
 import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
 import { HttpFailure } from "../../src/ports.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { Packing, smallPack } from "../fakes/packing.ts";
-import { Hub, hubLogin } from "../lab/hub.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { Packing, smallPack } from "../support/fakes/packing.ts";
+import { Hub, hubLogin } from "../support/servers/hub.ts";
 
 /** `pack` against a registry with the rules of Docker Hub, under its real names. */
 

@@ -4,10 +4,10 @@ import { parse } from "yaml";
 import { sha256 } from "../../src/assets/digest.ts";
 import { packIndexShape } from "../../src/pack/pack_index.ts";
 import { HttpFailure } from "../../src/ports.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { kubernetesPath, sourceImages, unsignedKey } from "../fakes/pack_sources.ts";
-import { Packing, smallPack } from "../fakes/packing.ts";
-import { documentIn } from "../json_documents.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { kubernetesPath, sourceImages, unsignedKey } from "../support/fakes/pack_sources.ts";
+import { Packing, smallPack } from "../support/fakes/packing.ts";
+import { documentIn } from "../support/json_documents.ts";
 
 const layer = "shared layer ".repeat(300);
 const layerPath = `/blobs/sha256:${sha256(layer)}`;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 
 const relay = "quay.io/cilium/hubble-relay:v1.20.2";
 const ownFlannel = { version: "0.29.0", sha256: "a".repeat(64) };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inSite, runHakube, runHakubeInShell, treeOf } from "./program_process.ts";
+import { inSite, runHakube, runHakubeInShell, treeOf } from "../support/program_process.ts";
 
 Deno.test("render writes the assets, and does not touch them the second time", () =>
   inSite(async (cwd) => {

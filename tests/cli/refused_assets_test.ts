@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../fakes/fixed_clock.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { recordSettings, writeClusterRecord } from "../../src/assets/cluster_record.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
-import { markInstalled } from "../fakes/installed_assets.ts";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const definition = "/site/cluster.json";
 const where = ["--assets-dir", "/site/assets"];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 /** No command takes the last node that accepts pods by accident. The nodes are simulated. */
 

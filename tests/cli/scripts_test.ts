@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
-import { withoutScripts } from "../fakes/received_files.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { documentsIn } from "../json_documents.ts";
+import { withoutScripts } from "../support/fakes/received_files.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { documentsIn } from "../support/json_documents.ts";
 
 /** Tests where the code comes from that nodes get. */
 

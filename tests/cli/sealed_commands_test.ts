@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { WorkTrees } from "../../src/git/work_trees.ts";
 import { nodePaths } from "../../src/plan/node_paths.ts";
-import { secretFile } from "../errors/provocation.ts";
-import { adoptableCluster } from "../fakes/adoptable_cluster.ts";
-import { allCommands } from "../fakes/all_commands.ts";
-import type { MemoryFiles } from "../fakes/memory_files.ts";
-import { Packing, smallPack } from "../fakes/packing.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
-import { agePair, sealedTexts } from "../fakes/team.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
-import { KeysOnNodes } from "../fakes/keys_on_nodes.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
+import { adoptableCluster } from "../support/fakes/adoptable_cluster.ts";
+import { allCommands } from "../support/fakes/all_commands.ts";
+import type { MemoryFiles } from "../support/fakes/memory_files.ts";
+import { Packing, smallPack } from "../support/fakes/packing.ts";
+import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
+import { agePair, sealedTexts } from "../support/fakes/team.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
+import { KeysOnNodes } from "../support/fakes/keys_on_nodes.ts";
 
 /**
  * Runs every command in a new clone, with only an identity. Whenever a node runs a script, and at the end, the encrypted
@@ -68,7 +68,7 @@ const rows: Readonly<Record<string, Row>> = {
 };
 
 const withoutRow = {
-  "assets import": "brings the encrypted file with it; see tests/integration/team_test.ts",
+  "assets import": "brings the encrypted file with it; see tests/programs/computer/team_test.ts",
   "init": "only saves host keys in the assets",
 };
 

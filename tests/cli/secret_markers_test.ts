@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { secretFiles } from "../../src/plan/secret_files.ts";
-import { secretFile } from "../errors/provocation.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /**
  * Each secret file has a marker, and the nodes print every secret that they get. `secrets_told_test.ts` does the same

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
-import type { MemoryFiles } from "../fakes/memory_files.ts";
-import { outputOf } from "../run_program.ts";
+import type { MemoryFiles } from "../support/fakes/memory_files.ts";
+import { outputOf } from "../support/run_program.ts";
 
 /** The words of a guide before a file with a secret, which the reader creates or another program writes. */
 const namedSecret = new RegExp(

@@ -6,9 +6,9 @@ import {
 } from "../../src/assets/cluster_record.ts";
 import { defaultKubernetes } from "../../src/catalog/kubernetes.ts";
 import { hakubeVersion } from "../../src/version.ts";
-import { definitionPath, installedSite } from "../errors/installed_site.ts";
-import { type ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { FixedClock } from "../fakes/fixed_clock.ts";
+import { definitionPath, installedSite } from "../support/fakes/installed_site.ts";
+import { type ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
 
 const manifest = "/site/assets/manifest.json";
 const record = "/site/assets/cluster.json";

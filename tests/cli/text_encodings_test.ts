@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 
 /** Files as Windows PowerShell, old editors and other systems write them. */
 

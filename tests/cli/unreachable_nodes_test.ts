@@ -4,11 +4,11 @@ import { Ssh2 } from "../../src/adapters/ssh2/ssh2.ts";
 import type { CommandContext } from "../../src/cli/cli_context.ts";
 import { createEd25519KeyFile } from "../../src/assets/openssh_key.ts";
 import { buildProgram } from "../../src/cli/program.ts";
-import { definitionPath, installedSite } from "../errors/installed_site.ts";
-import { runInProcess } from "../fakes/cli_context.ts";
-import { FakeTerminal } from "../fakes/fake_terminal.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
-import { validHostKey } from "../fakes/valid_definition.ts";
+import { definitionPath, installedSite } from "../support/fakes/installed_site.ts";
+import { runInProcess } from "../support/fakes/cli_context.ts";
+import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
+import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 /** Returns the full names of all commands that log in to nodes. */
 function commandsWithLogin(parent: CommandUnknownOpts, name = ""): string[] {

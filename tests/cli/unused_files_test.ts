@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { z } from "zod";
 import { definitionSchema } from "../../src/definition/definition_schema.ts";
 import { formsOf } from "../../src/definition/keys/schema_at.ts";
-import { secretFile } from "../errors/provocation.ts";
-import { sealedSnapshot } from "../fakes/sealed_snapshot.ts";
-import { SimulatedCluster } from "../fakes/simulated_cluster.ts";
+import { secretFile } from "../support/fakes/provocation.ts";
+import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Other people edit the files that a definition names. That must not stop a backup, a restore, a login or `status`. */
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { MemoryFiles } from "../fakes/memory_files.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { MemoryFiles } from "../support/fakes/memory_files.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 /** Returns all commands and subcommands in the help: `["known-hosts", "forget"]`. */
 async function commands(parent: readonly string[] = []): Promise<string[][]> {

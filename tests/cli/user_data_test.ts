@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import { ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
-import { SeededRandom } from "../fakes/seeded_random.ts";
-import { validDefinition } from "../fakes/valid_definition.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { SeededRandom } from "../support/fakes/seeded_random.ts";
+import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const userData = ["user-data", "/site/cluster.json", "--assets-dir", "/site/assets"];
 

@@ -1,4 +1,4 @@
-import { Hub } from "./hub.ts";
+import { Hub } from "../support/servers/hub.ts";
 
 /** `lab serve --hub` starts this with the lab's address and the directory of its certificates. */
 

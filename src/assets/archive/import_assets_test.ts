@@ -1,9 +1,9 @@
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import assert from "node:assert/strict";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
-import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
-import { refusal } from "../../../tests/fakes/refusal.ts";
-import { Rendering } from "../../../tests/fakes/rendering.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
+import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
+import { refusal } from "../../../tests/support/fakes/refusal.ts";
+import { Rendering } from "../../../tests/support/fakes/rendering.ts";
 import { writeClusterRecord } from "../cluster_record.ts";
 import { createDecrypter, decryptFile } from "./age_file.ts";
 import { exportAssets } from "./export_assets.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
-import { SeededRandom } from "../../../tests/fakes/seeded_random.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
+import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import { AssetsError } from "../../errors.ts";
 import {
   createCA,

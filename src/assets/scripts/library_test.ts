@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
-import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
-import { otherDefinitions } from "../../../tests/fakes/other_definitions.ts";
-import { resolvedAddon, resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
-import { planSample, sampleNames } from "../../../tests/golden/rendered_samples.ts";
+import { ProgramFiles } from "../../../tests/support/fakes/cli_context.ts";
+import { otherDefinitions } from "../../../tests/support/fakes/other_definitions.ts";
+import {
+  resolvedAddon,
+  resolvedDefinition,
+} from "../../../tests/support/fakes/resolved_definition.ts";
+import { planSample, sampleNames } from "../../../tests/support/rendered_samples.ts";
 import { completeHost } from "../../definition/host_settings.ts";
 import { newWorker } from "../../plan/autoscaling.ts";
 import { operationNames } from "../../plan/operations.ts";

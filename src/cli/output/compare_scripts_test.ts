@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { applyPatch, formatPatch } from "diff";
-import { fc } from "../../../tests/property/fast_check.ts";
+import { fc } from "../../../tests/support/property/fast_check.ts";
 import { ScriptComparer, type ScriptPatch } from "./compare_scripts.ts";
 import { scriptDifference } from "./diff_view.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
 import type { NodeFinding } from "../../preflight/preflight_checks.ts";
 import { makeReport } from "../../preflight/preflight_report.ts";
 import { type PreflightDetail, printPreflight } from "./preflight_view.ts";

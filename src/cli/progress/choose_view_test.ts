@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../tests/fakes/fake_terminal.ts";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
-import { SeededRandom } from "../../../tests/fakes/seeded_random.ts";
+import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
+import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import type { CliContext, CommandContext, GlobalOptions } from "../cli_context.ts";
 import { createRunView } from "./choose_view.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
 import { InterruptedError } from "../../errors.ts";
 import type { Choice } from "../../ports.ts";
 import type { CliContext, EndingSignal } from "../cli_context.ts";

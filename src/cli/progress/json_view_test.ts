@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../tests/fakes/fake_terminal.ts";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
+import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { JsonRunView } from "./json_view.ts";
 

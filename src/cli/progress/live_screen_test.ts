@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { EmulatedTerminal } from "../../../tests/fakes/emulated_terminal.ts";
-import { fc } from "../../../tests/property/fast_check.ts";
+import { EmulatedTerminal } from "../../../tests/support/fakes/emulated_terminal.ts";
+import { fc } from "../../../tests/support/property/fast_check.ts";
 import { safe } from "../../safe_text.ts";
 import { textWidth } from "../output/table.ts";
 import { cutLine, lineWidth, LiveScreen, type ScreenLine, span } from "./live_screen.ts";

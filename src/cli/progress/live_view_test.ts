@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { EmulatedTerminal } from "../../../tests/fakes/emulated_terminal.ts";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
+import { EmulatedTerminal } from "../../../tests/support/fakes/emulated_terminal.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { safe } from "../../safe_text.ts";

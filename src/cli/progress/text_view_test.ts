@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
 import { ConnectionError } from "../../errors.ts";
 import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, ProgressEvent } from "../../runs/run_events.ts";

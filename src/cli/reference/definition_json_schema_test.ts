@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { Ajv } from "ajv";
 import { parse } from "jsonc-parser";
-import { samplesDirectory } from "../../../tests/golden/rendered_samples.ts";
+import { samplesDirectory } from "../../../tests/support/rendered_samples.ts";
 import {
   neverAccepted,
   refusedByLists,
   textPaths,
   withText,
-} from "../../../tests/fakes/hostile_definitions.ts";
-import { invalidDefinitions } from "../../../tests/fakes/invalid_definitions.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+} from "../../../tests/support/fakes/hostile_definitions.ts";
+import { invalidDefinitions } from "../../../tests/support/fakes/invalid_definitions.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { listKeys } from "../../definition/keys/list_keys.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";

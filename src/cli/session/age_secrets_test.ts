@@ -1,6 +1,6 @@
 import { deepEqual, rejects } from "node:assert/strict";
-import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
-import { typingPrompter } from "../../../tests/fakes/typing_prompter.ts";
+import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
+import { typingPrompter } from "../../../tests/support/fakes/typing_prompter.ts";
 import { readEncryption } from "./age_secrets.ts";
 
 Deno.test("readEncryption() says why it asks for the passphrase again", async () => {

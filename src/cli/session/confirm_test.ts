@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { noTerminal } from "../../../tests/fakes/typing_prompter.ts";
+import { noTerminal } from "../../../tests/support/fakes/typing_prompter.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import { confirmName } from "./confirm.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
+import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import type { FileInfo } from "../../ports.ts";
 import { readLocalCharts } from "./local_charts.ts";
 

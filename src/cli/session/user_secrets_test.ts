@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
-import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
+import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { parseCredentials, readUserSecrets } from "./user_secrets.ts";
 import type { CliContext } from "../cli_context.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { FixedClock } from "../../../tests/fakes/fixed_clock.ts";
-import { SeededRandom } from "../../../tests/fakes/seeded_random.ts";
+import { FixedClock } from "../../../tests/support/fakes/fixed_clock.ts";
+import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import { createCA } from "../../assets/pki/x509_certificates.ts";
 import { describeCertificate, expiringSoon, nodeCertificateUse } from "./list_certificates.ts";
 

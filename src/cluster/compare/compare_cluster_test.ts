@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { firstReleaseAnswer } from "../../../tests/fakes/first_release.ts";
-import { inEffectAnswer, storedAnswer } from "../../../tests/fakes/nodes_in_effect.ts";
-import { observedMasters } from "../../../tests/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { firstReleaseAnswer } from "../../../tests/support/fakes/first_release.ts";
+import { inEffectAnswer, storedAnswer } from "../../../tests/support/fakes/nodes_in_effect.ts";
+import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition, resolvedNode } from "../../../tests/fakes/resolved_definition.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../../tests/support/fakes/resolved_definition.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { compareTaints } from "./compare_taints.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { firstReleaseAnswer } from "../../../tests/fakes/first_release.ts";
-import { controlPlaneManifests } from "../../../tests/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { firstReleaseAnswer } from "../../../tests/support/fakes/first_release.ts";
+import { controlPlaneManifests } from "../../../tests/support/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import {
   assertFixedSettings,
   clusterSettings,

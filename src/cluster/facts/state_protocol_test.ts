@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { launcherConnection } from "../../../tests/fakes/launcher_connection.ts";
+import { launcherConnection } from "../../../tests/support/fakes/launcher_connection.ts";
 import { openPreflight } from "../../preflight/preflight_protocol.ts";
 import { openStateSession } from "./state_protocol.ts";
 

@@ -1,6 +1,6 @@
 import { deepEqual, ok } from "node:assert/strict";
-import { brokenRules, textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 
 /** Returns three masters. The second one has these keys. */
 function withMaster1(keys: Record<string, unknown>): Record<string, unknown> {

@@ -1,6 +1,6 @@
 import { deepEqual, match } from "node:assert/strict";
-import { brokenRules, textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 
 const rules = (hooks: Record<string, unknown>): string[] => brokenRules({ hooks });
 

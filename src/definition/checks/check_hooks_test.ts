@@ -1,7 +1,7 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { definitionFacts } from "../../../tests/fakes/definition_facts.ts";
-import { brokenRules, textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
+import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { hookTextProblem } from "./check_hooks.ts";
 
 Deno.test("checkHooks() requires bundled hooks or readable scripts", () => {

@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
-import { brokenRules } from "../../../tests/fakes/definition_problems.ts";
-import { validHostKey } from "../../../tests/fakes/valid_definition.ts";
+import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { validHostKey } from "../../../tests/support/fakes/valid_definition.ts";
 
 function hostKeyRules(sshHostKey: string): string[] {
   return brokenRules({ workers: [{ nodeName: "w0", privateIP: "10.88.0.20", sshHostKey }] });

@@ -1,6 +1,6 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { brokenRules, textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 
 Deno.test("checkNetworks() rejects host bits and suggests the network", () => {
   deepEqual(brokenRules({ podNetworkCIDR: "10.33.0.1/12" }), ["not-canonical /podNetworkCIDR"]);

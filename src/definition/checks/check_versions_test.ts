@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { brokenRules, textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
+import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 
 function versionProblem(kubernetesVersion: string): string {
   const text = JSON.stringify(validDefinition({ kubernetesVersion }));

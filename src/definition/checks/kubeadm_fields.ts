@@ -5,7 +5,7 @@ import { compareVersions } from "../version.ts";
  * `number`, `duration`, `quantity`, `any`, or another type here. `[]` means a list, and `{}` an object with any keys.
  *
  * Sources: kubeadm `v1beta4`, `k8s.io/kubelet/config/v1beta1` and `k8s.io/kube-proxy/config/v1alpha1`. For a new release
- * of Kubernetes, `tests/integration/kubeadm_fields_test.ts` lists what is missing.
+ * of Kubernetes, `tests/programs/kubernetes/kubeadm_fields_test.ts` lists what is missing.
  */
 const fieldsByType: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   ClusterConfiguration: {

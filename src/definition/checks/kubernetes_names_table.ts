@@ -1,4 +1,4 @@
-// Written by `scripts/releases/write_names.ts`.
+// Written by `scripts/upstream/write_names.ts`.
 
 /** Flags, admission plugins and feature gates, by the releases of Kubernetes that have them. */
 export const namesTable = {

@@ -1,10 +1,10 @@
 import { deepEqual, equal, match, ok, throws } from "node:assert/strict";
 import { parse, stripComments } from "jsonc-parser";
-import { definitionFacts } from "../../../tests/fakes/definition_facts.ts";
-import { textProblems } from "../../../tests/fakes/definition_problems.ts";
-import { oldDefinitions } from "../../../tests/fakes/old_definitions.ts";
-import { validDefinition } from "../../../tests/fakes/valid_definition.ts";
-import { fc } from "../../../tests/property/fast_check.ts";
+import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
+import { textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { oldDefinitions } from "../../../tests/support/fakes/old_definitions.ts";
+import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
+import { fc } from "../../../tests/support/property/fast_check.ts";
 import { DefinitionError } from "../../errors.ts";
 import { migrateDefinition, type Migration } from "./migrate_definition.ts";
 

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../../tests/fakes/definition_facts.ts";
-import { kubeadmMachine, memberList, nodeLine } from "../../../tests/fakes/kubeadm_machine.ts";
+import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
+import {
+  kubeadmMachine,
+  memberList,
+  nodeLine,
+} from "../../../tests/support/fakes/kubeadm_machine.ts";
 import { checkDefinition } from "../../definition/check_definition.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
@@ -11,7 +15,7 @@ import {
   type KubeadmCluster,
   runningSettings,
 } from "./adopted_definition.ts";
-import { apiList } from "../../../tests/fakes/api_lists.ts";
+import { apiList } from "../../../tests/support/fakes/api_lists.ts";
 
 /** A part of what kubeadm 1.37 stores. */
 const clusterConfiguration = `

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { ProgramFiles } from "../../../tests/fakes/cli_context.ts";
-import { launcherConnection } from "../../../tests/fakes/launcher_connection.ts";
-import { MemoryFiles } from "../../../tests/fakes/memory_files.ts";
-import { nodeFacts } from "../../../tests/fakes/node_facts.ts";
-import { PlannedInstallation } from "../../../tests/fakes/planned_installation.ts";
-import { Rendering } from "../../../tests/fakes/rendering.ts";
-import { resolvedDefinition } from "../../../tests/fakes/resolved_definition.ts";
+import { ProgramFiles } from "../../../tests/support/fakes/cli_context.ts";
+import { launcherConnection } from "../../../tests/support/fakes/launcher_connection.ts";
+import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
+import { nodeFacts } from "../../../tests/support/fakes/node_facts.ts";
+import { PlannedInstallation } from "../../../tests/support/fakes/planned_installation.ts";
+import { Rendering } from "../../../tests/support/fakes/rendering.ts";
+import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { readTemplates } from "../../assets/templates.ts";
 import { AssetsError, ConnectionError } from "../../errors.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PackedCluster } from "../../../tests/fakes/packed_cluster.ts";
-import { unsignedKey } from "../../../tests/fakes/pack_sources.ts";
+import { PackedCluster } from "../../../tests/support/fakes/packed_cluster.ts";
+import { unsignedKey } from "../../../tests/support/fakes/pack_sources.ts";
 
 Deno.test("checkContents() lets preflight find other systems, and accept a key that has expired since", async () => {
   const packed = await PackedCluster.install({

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { parse } from "smol-toml";
-import { resolvedDefinition, resolvedNode } from "../../../tests/fakes/resolved_definition.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../../tests/support/fakes/resolved_definition.ts";
 import { packHostsToml } from "../containerd_config.ts";
 import { planCluster, planNewWorker } from "../plan_cluster.ts";
 import { mirrorUrls } from "./pack_mirror.ts";

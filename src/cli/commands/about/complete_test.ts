@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../../../../tests/fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
 
 const definition = `{
   // Names are completed even if the definition is invalid.

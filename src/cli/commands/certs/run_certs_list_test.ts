@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../../tests/support/fakes/fake_terminal.ts";
 import { ConnectionError } from "../../../errors.ts";
 import type { ListedCertificate } from "../../../cluster/certificates/list_certificates.ts";
 import { certificateList, printCertificates, printRenewalHints } from "./run_certs_list.ts";

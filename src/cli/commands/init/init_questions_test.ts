@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
-import { runInProcess } from "../../../../tests/fakes/cli_context.ts";
-import { runInit, textOf } from "../../../../tests/fakes/run_init.ts";
-import { type TypingPrompter, typingPrompter } from "../../../../tests/fakes/typing_prompter.ts";
+import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
+import { runInit, textOf } from "../../../../tests/support/fakes/run_init.ts";
+import {
+  type TypingPrompter,
+  typingPrompter,
+} from "../../../../tests/support/fakes/typing_prompter.ts";
 import { ConnectionError, InterruptedError } from "../../../errors.ts";
 import type { Ssh } from "../../../ports.ts";
 

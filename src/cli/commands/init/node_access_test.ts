@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { launcherConnection } from "../../../../tests/fakes/launcher_connection.ts";
-import { resolvedDefinition } from "../../../../tests/fakes/resolved_definition.ts";
+import { launcherConnection } from "../../../../tests/support/fakes/launcher_connection.ts";
+import { resolvedDefinition } from "../../../../tests/support/fakes/resolved_definition.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
-import { FixedClock } from "../../../../tests/fakes/fixed_clock.ts";
-import { MemoryFiles } from "../../../../tests/fakes/memory_files.ts";
+import { FixedClock } from "../../../../tests/support/fakes/fixed_clock.ts";
+import { MemoryFiles } from "../../../../tests/support/fakes/memory_files.ts";
 import { lockAssets } from "../../../assets/assets_lock.ts";
 import { OverlayFiles } from "../../../assets/overlay_files.ts";
-import { FakeTerminal } from "../../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../../tests/support/fakes/fake_terminal.ts";
 import { printLoginTests, saveAcceptedKeys, testLogins } from "./node_access.ts";
 
 const clock = new FixedClock();

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition, resolvedNode } from "../../../../tests/fakes/resolved_definition.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../../../tests/support/fakes/resolved_definition.ts";
 import { clusterPicture, type Picture } from "./cluster_picture.ts";
 
 function picture(masters: number, workers: number, width: number): Picture {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FakeTerminal } from "../../../../tests/fakes/fake_terminal.ts";
+import { FakeTerminal } from "../../../../tests/support/fakes/fake_terminal.ts";
 import type { RunOutput } from "../../../runs/follow_run.ts";
 import { JsonLogView, type LogView, TextLogView } from "./run_logs.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fc } from "../../../../tests/property/fast_check.ts";
+import { fc } from "../../../../tests/support/property/fast_check.ts";
 import type { Outcome, RunTimeline } from "../../../cluster/timeline.ts";
 import { timelineChart } from "./run_timeline.ts";
 

@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { channelTo, SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
+import { readJson, Site } from "./stored_site.ts";
+
+/** Runs the current commands with the assets, the pack and the simulated nodes of 32fa728d. */
+
+type Answer = Record<string, string>;
+
+async function clusterOfRelease(): Promise<SimulatedCluster> {
+  await using site = await Site.of("32fa728d");
+  const { stored, addons, nodes } = await readJson(site.path("answers.json"));
+  const files = await site.inMemory();
+  const cluster = await SimulatedCluster.resume(files, nodes as Record<string, Answer>);
+  cluster.answers = { stored: stored as Answer, addons: addons as Answer };
+  cluster.machines = { osId: "debian", osVersion: "12" };
+  answerAsMirror(cluster, true);
+  return cluster;
+}
+
+/** @param hasPack otherwise the masters are empty, and hakube has to read the file */
+function answerAsMirror(cluster: SimulatedCluster, hasPack: boolean): void {
+  const packs = `${cluster.plan.definition.pack?.sha256} 1.36.8 2026-12-27T12:00:00.000Z ,`;
+  const answers: Readonly<Record<string, object>> = {
+    survey: hasPack
+      ? { packs, isComplete: true, status: "401" }
+      : { packs: "", isComplete: false, status: "" },
+    parts: { parts: "", damaged: "", free: 2 ** 40 },
+  };
+  const answer = (request: Uint8Array): Promise<{ pieces: object[] }> => {
+    const name = new TextDecoder().decode(request).split(" ")[0] ?? "";
+    return Promise.resolve({ pieces: [answers[name] ?? assert.fail(name)] });
+  };
+  const greeting = { hakube: "pack", protocol: 1 };
+  cluster.runPackProgram = () => Promise.resolve(channelTo({ greeting, answer }, []));
+}
+
+Deno.test("status finds a cluster of 32fa728d healthy, before and after a render", async () => {
+  const cluster = await clusterOfRelease();
+  for (const command of ["status", "render", "status"]) {
+    const { code, stdout, stderr } = await cluster.hakube(command);
+    assert.equal(code, 0, `${command}: ${stdout}${stderr}`);
+    assert.doesNotMatch(stderr, /edited|has changed since the assets/);
+  }
+});
+
+Deno.test("status notices that hakube 0.1.0 has run its script on an updated node", async () => {
+  const cluster = await clusterOfRelease();
+  await cluster.edit({});
+  for (const [node, scriptTime] of [["m0", 1001], ["w0", 5000]] as const) {
+    const lines =
+      `${scriptTime}  /var/lib/hakube/script.sh\n0644 root 1000  /var/lib/hakube/version`;
+    cluster.damages.add({ node, from: "1000  /var/lib/hakube/script.sh", to: lines });
+  }
+  const { code, stdout } = await cluster.hakube("status");
+  assert.equal(code, 0, stdout);
+  assert.deepEqual(stdout.match(/\w+(?=: hakube 0\.1\.0 has run an old boot script)/g), ["w0"]);
+});
+
+Deno.test("plans name the services that new boot scripts restart, and only these", async () => {
+  const cluster = await clusterOfRelease();
+  answerAsMirror(cluster, false);
+  await cluster.edit({});
+  const restarts = async (command: string): Promise<string[]> => {
+    const { stdout, stderr } = await cluster.hakube(command, "--dry-run");
+    return `${stdout}${stderr}`.match(/restarts (?!hakube-api-failover)\S+ on .*/g) ?? [];
+  };
+  // The unit of the mirror has restrictions that it lacked in that release.
+  const mirror = "restarts hakube-mirror on m0, m1, m2";
+  assert.deepEqual(await restarts("apply"), [mirror]);
+  cluster.damages.add({
+    node: "m1",
+    from: /\w{64}(?= {2}\/etc\/hakube\/api-proxy\.cfg)/,
+    to: "0".repeat(64),
+  });
+  for (const command of ["apply", "install"]) {
+    assert.deepEqual(await restarts(command), [
+      mirror,
+      "restarts hakube-api-proxy on m1, which ends open connections to the API",
+    ]);
+  }
+});
+
+Deno.test("apply accepts the pack of 32fa728d, and plans only new boot scripts", async () => {
+  const cluster = await clusterOfRelease();
+  answerAsMirror(cluster, false);
+  for (const render of [[], ["--render"]]) {
+    const { code, stdout, stderr } = await cluster.hakube(
+      "apply",
+      "--dry-run",
+      "--json",
+      ...render,
+    );
+    assert.equal(code, 0, `${stdout}${stderr}`);
+    const plan = stdout.trim().split("\n").map((line) => JSON.parse(line))
+      .find(({ kind }) => kind === "ApplyPlan") as Record<string, { rule: string }[]>;
+    assert.deepEqual([plan["install"], plan["remove"], plan["settings"]], [[], [], []]);
+    assert.deepEqual(plan["addons"], { apply: [], remove: [], objects: [], unknown: [] });
+    assert.deepEqual(plan["differences"]?.filter(({ rule }) => rule !== "boot-script"), []);
+    if (render.length === 0) assert.deepEqual(plan["update"], []);
+  }
+});

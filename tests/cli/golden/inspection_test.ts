@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { type ScriptPhase, scriptSteps } from "../../../src/assets/inspection/script_code.ts";
+import { clusterParts } from "../../../src/plan/parts/cluster_parts.ts";
+import { partsByRole } from "../../../src/plan/parts/node_parts.ts";
+import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { otherDefinitions } from "../../support/fakes/other_definitions.ts";
+import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { planSample, sampleNames, sampleScripts } from "../../support/rendered_samples.ts";
+
+Deno.test("inspect: every step of every sample has a description and functions", async () => {
+  const seen: Record<ScriptPhase, Set<string>> = {
+    node: new Set(),
+    cluster: new Set(),
+  };
+  const plans = [
+    ...await Promise.all((await sampleNames()).map(planSample)),
+    // No sample has snapshots or autoscaling.
+    ...Object.values(otherDefinitions).map((keys) => planCluster(resolvedDefinition(keys))),
+  ];
+  for (const plan of plans) {
+    for (const script of (await sampleScripts(plan)).values()) {
+      for (const phase of ["node", "cluster"] as const) {
+        for (const { name, kind, functions } of scriptSteps(script, phase)) {
+          seen[phase].add(name);
+          assert.equal(functions.length, kind === "step" ? 2 : 1, name);
+        }
+      }
+    }
+  }
+  // Every part must also be in some script. Only user data has "identity".
+  const namesOf = (parts: readonly { name: string }[]) => new Set(parts.map(({ name }) => name));
+  assert.deepEqual(seen.node.add("identity"), namesOf(Object.values(partsByRole).flat()));
+  assert.deepEqual(seen.cluster, namesOf(clusterParts));
+});
+
+Deno.test("inspect: every file and secret of a plan belongs to a step of its script", async () => {
+  for (const sample of await sampleNames()) {
+    const plan = await planSample(sample);
+    const scripts = await sampleScripts(plan);
+    for (const { node: { nodeName }, files, secrets } of plan.nodes) {
+      const steps = scriptSteps(scripts.get(nodeName) ?? "", "node").map(({ name }) => name);
+      for (const { step, path } of files) {
+        // Only the upgrade of a running cluster writes these files.
+        if (step === "upgrade") continue;
+        assert.ok(steps.includes(step), `${sample} ${path}`);
+      }
+      for (const { installAs } of secrets) {
+        if (installAs !== undefined) assert.ok(steps.includes(installAs.step), installAs.path);
+      }
+    }
+  }
+});

@@ -1,0 +1,26 @@
+import { type Administrator, expectSuccess } from "../cluster/administrator.ts";
+import { inNetwork } from "../cluster/lab.ts";
+import { until } from "../../support/until.ts";
+
+/** The release that `deno task bench:apply` compares the current code with. */
+export const comparedCommit = "32fa728d";
+
+/**
+ * Installs three masters and two workers in the lab, with the default load balancer.
+ * @param command starts hakube
+ * @returns the definition
+ */
+export async function installBenchCluster(
+  admin: Administrator,
+  command: readonly string[],
+): Promise<object> {
+  const hakube = (...words: string[]) =>
+    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
+  const { definition } = admin;
+  await admin.define(definition, "json");
+  await hakube("render", "cluster.json");
+  await hakube("install", "cluster.json", "--accept-new-host-keys");
+  await hakube("kubeconfig", "cluster.json", "--output", "kubeconfig");
+  await until(120, "all pods Running", () => admin.findPodProblem());
+  return definition;
+}

@@ -1,0 +1,37 @@
+import { repositoryRoot } from "../../../../scripts/repository_files.ts";
+import { outputOf, runProgram } from "../../../support/run_program.ts";
+
+/** A released version of hakube, which runs from a copy of its source. */
+export class ReleasedHakube implements AsyncDisposable {
+  private constructor(readonly directory: string) {}
+
+  /** Takes the source from the history of this repository. @throws Error if the clone lacks the commit */
+  static async fromCommit(commit: string): Promise<ReleasedHakube> {
+    const git = ["git", "-C", repositoryRoot];
+    if ((await runProgram([...git, "cat-file", "-e", `${commit}^{commit}`])).code !== 0) {
+      throw new Error(`this clone does not have the release ${commit}: git fetch --unshallow`);
+    }
+    const release = new ReleasedHakube(await Deno.makeTempDir({ prefix: "hakube-release-" }));
+    const cwd = release.directory;
+    try {
+      await outputOf([...git, "archive", `--output=${cwd}/source.tar`, commit]);
+      await outputOf(["tar", "--extract", "--file=source.tar"], { cwd });
+      // The lab's network does not reach a package registry.
+      await outputOf([Deno.execPath(), "cache", "--quiet", "main.ts"], { cwd });
+      return release;
+    } catch (error) {
+      await release[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** The command line that runs it, with the same permissions as for users. */
+  get command(): string[] {
+    const options = ["--quiet", `--config=${this.directory}/deno.json`, "-P=hakube"];
+    return [Deno.execPath(), "run", ...options, `${this.directory}/main.ts`];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Deno.remove(this.directory, { recursive: true });
+  }
+}

@@ -1,0 +1,98 @@
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
+import { exitCodes } from "../../../../src/errors.ts";
+import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
+import { addMachines, addressOf, inNetwork } from "../../cluster/lab.ts";
+import { agePair } from "../../../support/fakes/team.ts";
+import { outputOf } from "../../../support/run_program.ts";
+import { measureSeconds } from "./running_cluster.ts";
+import type { AddMetric, Scenario } from "./scenario.ts";
+import { readSecret } from "./stored_secrets.ts";
+
+/** Tests a cluster that two people share through Git. */
+export const teamScenarios: readonly Scenario[] = [{
+  id: "team",
+  title: "Share a cluster through Git",
+  what:
+    "One person installs a master and pushes. A second one clones, and with only their own age identity and SSH key " +
+    "adds a worker, replaces the encryption key and pushes. `apply` of the first one refuses before `git pull`, and " +
+    "works afterwards. No commit has a plain key",
+  run: shareCluster,
+}];
+
+/** A person with a home directory, a clone, and an identity that is next to it. */
+async function join(home: string) {
+  const { identity, recipient } = await agePair();
+  const cwd = `${home}/cluster`;
+  await Deno.mkdir(cwd, { recursive: true });
+  await Deno.writeTextFile(`${home}/age.key`, identity, { mode: 0o600 });
+  const env = ["env", "SSH_AUTH_SOCK=", `HAKUBE_IDENTITY_FILE=${home}/age.key`];
+  return {
+    recipient,
+    definition: `${cwd}/cluster.yaml`,
+    shell: (script: string) => outputOf(["sh", "-ec", script], { cwd }),
+    hakube: (line: string) =>
+      inNetwork([...env, ...hakubeCommand(), ...line.split(" ")], { cwd, seconds: 600 }),
+  };
+}
+
+const clone = "git clone -q ../../origin .";
+const push =
+  "git add -A; git -c user.name=admin -c user.email=admin@example.org commit -qm change; git push -q";
+
+async function shareCluster(addMetric: AddMetric): Promise<void> {
+  await using admin = await Administrator.withFreshMachines(["m0"]);
+  const [first, second] = [
+    await join(`${admin.directory}/first`),
+    await join(`${admin.directory}/second`),
+  ];
+  await first.shell(`git init -q --bare ../../origin; ${clone}; cp -p ../../key ..`);
+  const recipients = [first.recipient, second.recipient];
+  const masters = [{ nodeName: "m0", privateIP: addressOf("m0"), schedulable: true }];
+  await Deno.writeTextFile(
+    first.definition,
+    stringify({ ...admin.definition, masters, sshLoginKey: "../key", recipients }),
+  );
+  for (
+    const line of [
+      "render",
+      "install --accept-new-host-keys",
+      "kubeconfig --output ../../kubeconfig",
+    ]
+  ) {
+    await expectSuccess(first.hakube(line));
+  }
+  await expectSuccess(
+    admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
+  );
+  await first.shell(push);
+
+  // Each person's own SSH key opens only the machine that this person installs.
+  await second.shell(`${clone}; ssh-keygen -q -t ed25519 -N '' -f ../key`);
+  await expectSuccess(second.hakube("ssh m0 -- true"));
+  await addMachines(`${admin.directory}/second/key.pub`, ["w0"]);
+  const workers = [{ nodeName: "w0", privateIP: addressOf("w0") }];
+  await Deno.writeTextFile(
+    second.definition,
+    stringify({ ...parse(await Deno.readTextFile(second.definition)), workers }),
+  );
+  const measure = async (name: string, line: string) =>
+    addMetric(name, await measureSeconds(() => expectSuccess(second.hakube(line))));
+  await measure("worker added", "apply --render --yes --accept-new-host-keys");
+  await measure("key replaced", "rotate encryption-key --yes");
+  await second.shell(push);
+
+  const refused = await first.hakube("apply --yes");
+  assert.equal(refused.code, exitCodes.assets, refused.stderr);
+  assert.match(refused.stderr, /old copy.*encryption key\n {2}hint: .*git pull\n/);
+  await first.shell("git pull -q");
+  for (const line of ["apply --yes", "ssh w0 -- true"]) await expectSuccess(first.hakube(line));
+  assert.equal(await admin.findNodeProblem(2), undefined);
+  assert.equal(await readSecret(admin, "old", "key"), "old");
+  assert.equal(await first.shell("git status --short assets/secrets.age"), "");
+  const history = await first.shell("git log --patch");
+  assert.ok(!/^\+-----BEGIN [A-Z ]*PRIVATE KEY|AGE-SECRET-KEY-1/m.test(history));
+  const keys = (await first.shell("cat assets/pki/kubernetes/encryption.key*")).match(/\S{44}/g);
+  assert.deepEqual(keys?.map((key) => history.includes(key)), [false, false]);
+}

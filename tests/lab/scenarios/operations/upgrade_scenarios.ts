@@ -1,0 +1,109 @@
+import assert from "node:assert/strict";
+import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
+import { Administrator, etcdctl, expectSuccess } from "../../cluster/administrator.ts";
+import { HakubeProcess } from "../../cluster/hakube_process.ts";
+import { labDefinition, machines, masters } from "../../cluster/lab.ts";
+import { newerEtcd } from "../../../support/lab_versions.ts";
+import { until } from "../../../support/until.ts";
+import { oldDefinition, oldRelease } from "./old_release.ts";
+import { measureSeconds } from "./running_cluster.ts";
+import type { AddMetric, Scenario } from "./scenario.ts";
+import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
+
+/** Tests the upgrade of a cluster in use. */
+export const upgradeScenarios: readonly Scenario[] = [{
+  id: "upgrade",
+  title: "Upgrade Kubernetes and etcd",
+  what:
+    "A cluster is upgraded to the next minor version of Kubernetes and etcd while a client reads and " +
+    "writes. hakube is killed during the upgrade, and continues when it is started again",
+  build: [oldRelease.kubernetesVersion],
+  run: upgrade,
+}];
+
+const versions = { kubernetesVersion: defaultKubernetes, etcdVersion: newerEtcd };
+
+async function upgrade(addMetric: AddMetric): Promise<void> {
+  await using admin = await Administrator.withFreshMachines();
+  await admin.define(await oldDefinition(admin.key));
+  await expectSuccess(admin.hakube("render"));
+  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  await expectSuccess(
+    admin.hakube("kubeconfig", "--output", "kubeconfig", "--ttl", "30d"),
+  );
+  const nothing = await admin.hakube("upgrade");
+  assert.equal(nothing.code, 0, nothing.stderr);
+  assert.match(nothing.stderr, /all nodes already have the versions/);
+
+  await admin.define(await labDefinition(admin.key, undefined, versions));
+  assert.equal(
+    (await admin.hakube("upgrade")).code,
+    4,
+    "must ask for a render first",
+  );
+  await expectSuccess(admin.hakube("render"));
+  const install = await admin.hakube("install");
+  assert.equal(install.code, 7, install.stderr);
+  assert.match(install.stderr, /hakube apply/);
+  assert.deepEqual(await plannedNodes(admin), [...masters, ...masters, "w0", "w1"]);
+
+  const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
+  const seconds = await measureSeconds(async () => {
+    const done = await killDuringUpgrade(admin.directory);
+    const left = await plannedNodes(admin);
+    assert.ok(left.length > 0 && left.length < 8, `left after ${done}: ${left.join(", ")}`);
+    await expectSuccess(admin.hakube("upgrade", "--yes"));
+  });
+  addMetric("complete upgrade", seconds);
+  const report = await client.stop();
+  addClientMetrics(addMetric, report);
+
+  await assertUpgraded(admin);
+  assertNothingLost(report);
+  assert.ok(report.failed.length * 100 <= report.requests, report.failed.join("\n"));
+  const again = await admin.hakube("upgrade");
+  assert.match(again.stderr, /all nodes already have the versions/);
+}
+
+/** Returns the nodes in the planned order of the upgrade. */
+async function plannedNodes(admin: Administrator): Promise<string[]> {
+  const dryRun = await admin.hakube("upgrade", "--dry-run", "--json");
+  assert.equal(dryRun.code, 0, dryRun.stderr);
+  // The plan is on the last line, after one event per reachable node.
+  const { etcd, masters, workers } = JSON.parse(dryRun.stdout.trim().split("\n").at(-1) ?? "");
+  return [etcd, masters, workers].flat(2).map(({ node }) => node);
+}
+
+/** Kills hakube while it upgrades the control plane of the second master. The node continues by itself. */
+async function killDuringUpgrade(directory: string): Promise<string> {
+  const middle = Promise.withResolvers<void>();
+  const command = ["upgrade", "--yes"];
+  const upgrading = new HakubeProcess(directory, command, ({ event, node, step }) => {
+    if (event === "step-started" && node === "m1" && step === "control-plane") middle.resolve();
+  });
+  const ended = upgrading.exit().then(({ code, stderr }) => {
+    middle.reject(new Error(`the upgrade exited too early, with code ${code}: ${stderr}`));
+  });
+  await middle.promise;
+  await upgrading.kill();
+  await ended;
+  return "m1 control-plane";
+}
+
+async function assertUpgraded(admin: Administrator): Promise<void> {
+  const kubelets = await expectSuccess(admin.kubectl(
+    ...["get", "nodes", "--no-headers"],
+    "--output=custom-columns=V:.status.nodeInfo.kubeletVersion,U:.spec.unschedulable",
+  ));
+  const lines = kubelets.trim().split("\n").map((line) => line.replaceAll(/\s+/g, " "));
+  assert.deepEqual([...new Set(lines)], [`v${versions.kubernetesVersion} <none>`]);
+  for (const master of masters) {
+    const server = `--server=https://${machines[master]}:6443`;
+    const version = await expectSuccess(admin.kubectl("version", "--output=json", server));
+    assert.equal(JSON.parse(version).serverVersion.gitVersion, `v${versions.kubernetesVersion}`);
+    const status = await expectSuccess(etcdctl(master, "endpoint", "status"));
+    assert.ok(status.includes(`, ${versions.etcdVersion},`), status);
+  }
+  assert.equal(await admin.findNodeProblem(), undefined);
+  await until(120, "all system pods Running", () => admin.findPodProblem());
+}

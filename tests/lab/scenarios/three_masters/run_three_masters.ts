@@ -1,0 +1,87 @@
+import { repositoryRoot } from "../../../../scripts/repository_files.ts";
+import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
+import { evidence, lab, labProgram } from "../../cluster/lab.ts";
+import { endProgramsOnInterruption } from "../../runner/interruption.ts";
+import { print } from "../../runner/print.ts";
+import { oldRelease } from "../operations/old_release.ts";
+import { measureSeconds } from "../operations/running_cluster.ts";
+import { outputOf } from "../../../support/run_program.ts";
+import { describeSystem } from "../../vm/slow_machine.ts";
+import { startContainers } from "./container_site.ts";
+import { nodeNames, type Site } from "./site.ts";
+import { stages } from "./stages.ts";
+import { startVirtualMachines } from "./vm_site.ts";
+
+/**
+ * `deno task test:three-masters [--vm | --public]` installs three masters, cuts the power of one, replaces it, and
+ * upgrades the cluster. The machines are the lab's containers, virtual machines with Debian 13 in the lab, or
+ * containers that use the public sources.
+ */
+
+const [where = "", ...others] = Deno.args;
+if (!["", "--vm", "--public"].includes(where) || others.length > 0) {
+  await print("usage: deno task test:three-masters [--vm | --public]");
+  Deno.exit(2);
+}
+endProgramsOnInterruption();
+const admin = await Administrator.make();
+await using site = await startSite(admin.key);
+const system = (await expectSuccess(site.run("m0", describeSystem))).trim();
+await print(`machines: ${system}`);
+// The lab's containers have the control groups of their host, whatever they are.
+if (where !== "" && !system.endsWith("cgroup2fs")) throw new Error("this test needs cgroup v2");
+const all = stages(site, admin.directory);
+let passed = 0;
+try {
+  for (const [name, work] of all) {
+    await print(`${name} ... ok (${(await measureSeconds(work)).toFixed(0)} s)`);
+    passed++;
+  }
+} catch (error) {
+  const failure = `${all[passed]?.[0]} ... FAILED\n${error instanceof Error ? error.stack : error}`;
+  await print(failure);
+  await saveJournals(`${admin.directory}/logs`);
+  await evidence.saveAdministrator(admin.directory);
+  await evidence.saveMachines([]);
+  await print(evidence.keep(failure));
+  Deno.exitCode = 1;
+}
+await Deno.remove(admin.directory, { recursive: true });
+// The same format as `deno test`.
+const failed = passed < all.length ? 1 : 0;
+await print(`\n${failed === 0 ? "ok" : "FAILED"} | ${passed} passed | ${failed} failed`);
+
+/**
+ * The evidence cannot read the disks of machines outside of the lab, so the machines are asked. The last lines are
+ * printed too, because nothing else is left of a workflow's machine.
+ */
+async function saveJournals(directory: string): Promise<void> {
+  await Deno.mkdir(directory, { recursive: true });
+  for (const name of nodeNames) {
+    const journal = await site.run(name, "journalctl --boot --no-pager")
+      .then(({ stdout, stderr }) => stdout + stderr, String);
+    await Deno.writeTextFile(`${directory}/${name}.journal.txt`, journal);
+    await print(
+      `--- the end of the journal of ${name}\n${journal.split("\n").slice(-30).join("\n")}`,
+    );
+  }
+}
+
+async function startSite(key: string): Promise<Site> {
+  if (where === "--public") {
+    // These settings keep the machines apart from those that a user or the demo has started.
+    Deno.env.set("HAKUBE_MACHINES_NAME", "three");
+    Deno.env.set("HAKUBE_MACHINES_NET", "10.91.0");
+    Deno.env.set("HAKUBE_MACHINES_DIR", `${Deno.env.get("HOME")}/.cache/hakube-three-masters`);
+    return await startContainers(`${repositoryRoot}infra-providers/nspawn/machines`, key);
+  }
+  await outputOf([labProgram, "build", oldRelease.kubernetesVersion]);
+  await lab("down");
+  await lab("serve");
+  if (where === "") {
+    return await startContainers(labProgram, key, { mirrors: JSON.parse(await lab("mirrors")) });
+  }
+  const machines = await startVirtualMachines(key);
+  const remove = () => machines[Symbol.asyncDispose]().then(() => lab("down"));
+  return { ...machines, [Symbol.asyncDispose]: async () => void await remove() };
+}

@@ -1,0 +1,209 @@
+import { checkIds } from "../../../src/preflight/preflight_checks.ts";
+import { cleanEnvironment, hakubeCommand } from "../../../scripts/hakube_command.ts";
+import { secretPieces, walk } from "../../support/secret_search.ts";
+import { outputOf, runProgram } from "../../support/run_program.ts";
+import { renderTestAssets } from "../../support/ssh/install_site.ts";
+import { type LoginNode, makeLoginNode } from "../../support/ssh/login_node.ts";
+import { makeKey } from "../../support/ssh/sshd.ts";
+import { TerminalProcess } from "../../support/terminal_process.ts";
+
+/** All secrets that a user gives to hakube. Each of them is unique. */
+export const userSecrets = {
+  login: "login-horse-battery-1",
+  sudo: "sudo-horse-battery-2",
+  mirror: "mirror-horse-battery-3",
+  registry: "registry-horse-battery-4",
+  cloud: "Cloud0horse1Battery2staple5",
+  passphrase: "passphrase-horse-battery-6",
+  s3: "s3-horse-battery-7",
+} as const;
+
+const secretFiles = [
+  ...["assets/pki", "login", "locked", "mirror.login", "registry.login", "s3.login"],
+  ...["cloud.conf", "login.password", "sudo.password", "wrong.password", "kubeconfig"],
+];
+
+export interface HakubeOutput {
+  readonly code: number;
+  readonly text: string;
+}
+
+/**
+ * A node whose user has a password for the login and another one for sudo, and a definition with one secret of each
+ * kind. All programs that hakube and sshd start are recorded.
+ */
+export class SecretSite implements AsyncDisposable {
+  /** Directory of the recorded program starts. */
+  readonly #traces: string;
+  readonly #loginNode: LoginNode;
+  #runs = 0;
+
+  private constructor(loginNode: LoginNode, traces: string) {
+    this.#loginNode = loginNode;
+    this.#traces = traces;
+  }
+
+  /**
+   * @param key the SSH key to use; `locked` has a passphrase
+   * @param methods what sshd asks for
+   */
+  static async make(
+    key: "login" | "locked" = "login",
+    methods = "publickey,password",
+  ): Promise<SecretSite> {
+    const traces = await Deno.makeTempDir({ prefix: "hakube-traces-" });
+    try {
+      const loginNode = await makeLoginNode({
+        users: { ann: userSecrets.login },
+        sudoers: ["Defaults rootpw", "ann ALL=(ALL) ALL"],
+        sshd: ["PasswordAuthentication yes", `AuthenticationMethods ${methods}`],
+        wrapper: traced(`${traces}/node`),
+      });
+      const site = new SecretSite(loginNode, traces);
+      await site.#prepare(key);
+      return site;
+    } catch (error) {
+      await Deno.remove(traces, { recursive: true });
+      throw error;
+    }
+  }
+
+  get directory(): string {
+    return this.#loginNode.sshd.directory;
+  }
+
+  /** The user's known_hosts file, with the node's host key. */
+  get knownHosts(): string {
+    return `${this.directory}/.ssh/known_hosts`;
+  }
+
+  get node(): LoginNode["node"] {
+    return this.#loginNode.node;
+  }
+
+  /** Runs hakube. @param command the start of a command line that runs it */
+  async run(args: readonly string[], command = hakubeCommand()): Promise<HakubeOutput> {
+    const settings = { ...this.#options, clearEnv: true };
+    const { code, stdout, stderr } = await runProgram(this.#command(args, command), settings);
+    return { code, text: stdout + stderr };
+  }
+
+  /** Runs hakube at a terminal. */
+  type(args: readonly string[]): TerminalProcess {
+    return TerminalProcess.start(this.#command(args, hakubeCommand()), this.#options);
+  }
+
+  /** All secrets of the site in the forms in which they could leak: raw and in base64. */
+  async pieces(): Promise<string[]> {
+    const keys = ["login", "locked"].map((name) => Deno.readTextFile(`${this.directory}/${name}`));
+    const lines = (await Promise.all(keys)).flatMap((text) => text.split("\n").slice(2, -2));
+    const logins = ["mirror", "registry"].map((name) => `${name}:${userSecrets[name as "mirror"]}`);
+    return [
+      ...await secretPieces(`${this.directory}/assets`),
+      ...Object.values(userSecrets),
+      ...[...Object.values(userSecrets), ...logins].map((text) => btoa(text).slice(0, -4)),
+      ...lines,
+    ];
+  }
+
+  /** All files that hakube wrote on this machine, except the ones that contain secrets on purpose. */
+  async *writtenFiles(): AsyncGenerator<[path: string, text: string]> {
+    for (const root of [this.directory, this.#traces]) {
+      for await (const path of walk(root)) {
+        const name = path.slice(root.length + 1);
+        if (root === this.directory && secretFiles.some((file) => name.startsWith(file))) continue;
+        yield [path, await Deno.readTextFile(path)];
+      }
+    }
+  }
+
+  /** The number of programs that were started, on this machine and on the node. */
+  async programCount(): Promise<number> {
+    let count = 0;
+    for await (const path of walk(this.#traces)) {
+      count += (await Deno.readTextFile(path)).split("execve(").length - 1;
+    }
+    return count;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#loginNode[Symbol.asyncDispose]();
+    await Deno.remove(this.#traces, { recursive: true });
+  }
+
+  #command(args: readonly string[], command: readonly string[]): string[] {
+    return [...traced(`${this.#traces}/hakube-${++this.#runs}`), ...command, ...args];
+  }
+
+  get #options(): { readonly cwd: string; readonly env: Record<string, string> } {
+    const env = {
+      ...cleanEnvironment(this.directory),
+      TMPDIR: `${this.directory}/tmp`,
+      HAKUBE_TEST_RUNNER: "setsid",
+      NO_COLOR: "1",
+      TERM: "xterm",
+    };
+    return { cwd: this.directory, env };
+  }
+
+  async #prepare(key: string): Promise<void> {
+    const { directory } = this;
+    await Deno.mkdir(`${directory}/tmp`);
+    const secrets = {
+      "mirror.login": `mirror:${userSecrets.mirror}\n`,
+      "registry.login": `registry:${userSecrets.registry}\n`,
+      "s3.login": `key:${userSecrets.s3}\n`,
+      "cloud.conf": `[Global]\npassword = "${userSecrets.cloud}"\n`,
+      "login.password": `${userSecrets.login}\n`,
+      "sudo.password": `${userSecrets.sudo}\n`,
+      // Another account's password must not leak either.
+      "wrong.password": `${userSecrets.mirror}\n`,
+    };
+    for (const [name, text] of Object.entries(secrets)) {
+      await Deno.writeTextFile(`${directory}/${name}`, text, { mode: 0o600 });
+    }
+    const { sshd, node } = this.#loginNode;
+    await sshd.authorize(await makeKey(`${directory}/login`, "-t", "ed25519"));
+    const locked = ["-t", "ed25519", "-N", userSecrets.passphrase];
+    await sshd.authorize(await makeKey(`${directory}/locked`, ...locked));
+    const hash = await outputOf(["openssl", "passwd", "-6", "-salt", "salt", userSecrets.sudo]);
+    const shadow = `${node.directory}/etc/shadow`;
+    const users = await Deno.readTextFile(shadow);
+    await Deno.writeTextFile(shadow, users.replace("root:*:", `root:${hash.trim()}:`));
+    await Deno.mkdir(`${directory}/.ssh`);
+    const hostKey = [...sshd.hostKeys][0]?.join(" ");
+    await Deno.writeTextFile(this.knownHosts, `[127.0.0.1]:${sshd.port} ${hostKey}\n`);
+    await this.define("cluster.json", { sshLoginKey: `${directory}/${key}` });
+    await renderTestAssets(directory);
+  }
+
+  /** Writes a definition. @param overrides top-level keys to replace */
+  async define(name: string, overrides: Record<string, unknown>): Promise<void> {
+    const { directory, port } = this.#loginNode.sshd;
+    const registry = { url: "https://127.0.0.1:1", credentialsFile: "./registry.login" };
+    const mirror = { url: "https://127.0.0.1:1/k8s", credentialsFile: "./mirror.login" };
+    const definition = {
+      clusterName: "site",
+      masterLoadBalancerAddress: "10.88.0.1",
+      sshLoginUser: "ann",
+      sshPort: port,
+      sshLoginKey: `${directory}/login`,
+      ignorePreflight: checkIds,
+      mirrors: { kubernetesPackages: mirror, images: { "registry.k8s.io": registry } },
+      hooks: { cloudProvider: "external", cloudProviderConfig: "./cloud.conf" },
+      snapshots: {
+        recipient: "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+        s3: { url: "https://127.0.0.1:1/backups", credentialsFile: "./s3.login" },
+      },
+      masters: [{ nodeName: "m0", privateIP: "10.88.0.1", sshHost: "127.0.0.1" }],
+      ...overrides,
+    };
+    await Deno.writeTextFile(`${directory}/${name}`, JSON.stringify(definition));
+  }
+}
+
+/** The start of a command line that records the arguments and environment of every program started. */
+function traced(file: string): string[] {
+  const options = ["--follow-forks", "--quiet=all", "--string-limit=1000000", "--no-abbrev"];
+  return ["strace", ...options, "--trace=execve,execveat", `--output=${file}`, "--"];
+}

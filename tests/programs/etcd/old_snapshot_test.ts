@@ -1,0 +1,145 @@
+// needs: node namespaces, ip, openssl, etcd, etcdctl, etcdutl, kube-apiserver
+// needs: kube-controller-manager, kubeadm, kubectl
+import assert from "node:assert/strict";
+import { denoClock } from "../../../src/adapters/deno_clock.ts";
+import { denoFiles } from "../../../src/adapters/deno_files.ts";
+import { denoRandom } from "../../../src/adapters/deno_random.ts";
+import { readAcceptedKeys } from "../../../src/assets/accepted_keys.ts";
+import { CAAssets } from "../../../src/assets/rotate_cas.ts";
+import {
+  EncryptionKeyAssets,
+  ServiceAccountKeyAssets,
+} from "../../../src/assets/rotate_shared_keys.ts";
+import { readSnapshotScript, readStateScript } from "../../../src/assets/templates.ts";
+import { planRepairs, prepareRepairs } from "../../../src/operations/etcd/plan_repairs.ts";
+import { changeableAssets } from "../../../src/assets/change_assets.ts";
+import { checkAssets } from "../../../src/assets/check_assets.ts";
+import { replaceSettings } from "../../../src/assets/cluster_record.ts";
+import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
+import { examineSnapshot } from "../../../src/snapshots/examine_snapshot.ts";
+import { compareWithAssets } from "../../../src/cluster/compare_keys.ts";
+import { checkTrial, trialSecret } from "../../../src/snapshots/restore_trial.ts";
+import { checkSnapshotFile } from "../../../src/snapshots/receive_snapshot.ts";
+import { countObjects } from "../../../src/snapshots/snapshot_contents.ts";
+import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
+import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import type { Ports } from "../../../src/ports.ts";
+import { until } from "../../support/until.ts";
+import { markInstalled } from "../../support/fakes/installed_assets.ts";
+import { Rendering } from "../../support/fakes/rendering.ts";
+import { ApiSite } from "../../support/kubernetes/api_site.ts";
+
+/** Reads what a real API server has stored in a real etcd, and compares it with assets that move on. */
+
+const ports = { files: denoFiles, clock: denoClock, random: denoRandom } as Ports;
+
+Deno.test("a snapshot is compared with the current keys and settings", async (t) => {
+  await using api = await ApiSite.start();
+  const { plan, member } = api.site;
+  const directory = `${api.site.directory}/assets`;
+  const file = `${api.site.directory}/old.db`;
+  const run = async (commands: string) => {
+    const { code, stdout } = await api.shell(`set -e; kubectl="bash /run/master.sh kubectl_admin"
+      ${commands}`);
+    assert.equal(code, 0, stdout);
+    return stdout;
+  };
+  await run(`config=--config=/etc/hakube/kubeadm-init.yaml
+    sed -i 's/${plan.definition.masterLoadBalancerAddress.host}/${member.address}/' /etc/kubernetes/*.conf
+    kubeadm init phase upload-config kubeadm $config
+    kubeadm init phase upload-config kubelet $config
+    kubeadm init phase addon kube-proxy $config
+    head --bytes=600000 /dev/urandom >/run/large
+    for name in large deleted; do $kubectl create secret generic $name --from-file=/run/large; done
+    $kubectl delete secret deleted
+    $kubectl create serviceaccount robot
+    echo '{"apiVersion":"v1","kind":"Secret","type":"kubernetes.io/service-account-token",
+      "metadata":{"name":"token","annotations":{"kubernetes.io/service-account.name":"robot"}}}' | $kubectl create -f -`);
+  await until(60, "the controllers", async () => {
+    const found = await run(`$kubectl get secret token -o yaml; $kubectl get cm -n kube-system`);
+    return /token: .*kube-root-ca/s.test(found) ? undefined : found;
+  });
+  const program = await readSnapshotScript(denoFiles);
+  {
+    await using session = await SnapshotSession.open(member.connection(), program, "m0");
+    const { pieces } = await session.take(() => {});
+    await denoFiles.writeChunks(file, pieces, { mode: 0o600, replace: false });
+  }
+  await Object.assign(new Rendering(denoFiles, directory), { clock: denoClock })
+    .render(plan.definition);
+  await markInstalled(ports, directory);
+  await replaceSettings(ports, directory, { settings: clusterSettings(plan) });
+  const load = async () => ({
+    plan,
+    warnings: [],
+    assets: await checkAssets(plan, directory, ports, { allowEdited: true }),
+  });
+  const options = { plan, directory, ports };
+  const encryption = new EncryptionKeyAssets(options);
+  await member.addFile("/run/state.sh", new TextEncoder().encode(await readStateScript(denoFiles)));
+  const reported = new Map([[
+    "m0",
+    await run("source <(sed '$d' /run/state.sh); shared_key_digests"),
+  ]]);
+
+  await t.step("nothing differs at first", async () => {
+    assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, []);
+    const keys = await readAcceptedKeys(options);
+    const digests = keys.flatMap(({ kind, digests }) => digests.map((one) => `${kind}:${one}`));
+    assert.deepEqual(reported.get("m0")?.trim().split(" ").sort(), digests.sort());
+  });
+  await t.step("a temporary etcd has the same objects, and leaves nothing behind", async () => {
+    const examined = await examineSnapshot(file, await load(), ports);
+    assert.ok(examined);
+    const { contents, keys } = examined;
+    assert.equal(new Map(countObjects(contents)).get("secrets"), 2);
+    const upload = {
+      ...await checkSnapshotFile(denoFiles, file),
+      pieces: denoFiles.readChunks(file),
+    };
+    {
+      await using session = await SnapshotSession.open(member.connection(), program, "m0");
+      const answer = await session.tryRestore(upload, trialSecret(contents), () => {});
+      assert.deepEqual(checkTrial(answer, contents, keys), {
+        problems: [],
+        secret: { name: "default/large", keyName: "key1" },
+      });
+      assert.equal(checkTrial({ objects: 1, value: "" }, contents, keys).problems.length, 2);
+    }
+    assert.equal(await run("ls /var/lib/hakube/snapshots; pgrep --count --exact etcd"), "1\n");
+  });
+  await t.step("each rotation is noticed, and the old key comes back for the restore", async () => {
+    for (const key of [encryption, new ServiceAccountKeyAssets(options), new CAAssets(options)]) {
+      while (await key.advance() !== "only");
+      await key.finish();
+    }
+    assert.equal(compareWithAssets(await readAcceptedKeys(options), reported).length, 5);
+    const old = `${directory}/pki/kubernetes/encryption.key.old`;
+    await Deno.writeTextFile(old, `${btoa("x".repeat(32))}\n${await Deno.readTextFile(old)}`);
+    const cluster = await load();
+    const fit = await planRepairs(file, cluster, ports);
+    assert.ok(fit);
+    assert.deepEqual(fit.repairs, ["secrets", "tokens", "ca"]);
+    const assets = changeableAssets(plan, cluster.assets, ports);
+    await prepareRepairs(fit, { plan, assets, ports });
+    assert.deepEqual(assets.clusterRecord?.repairs, fit.repairs);
+    assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2", "key1"]);
+    assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, fit.repairs);
+    await encryption.dropOldKeys();
+    assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2"]);
+  });
+  await t.step("settings are named, and left to apply while the nodes lack them", async () => {
+    const { definition } = plan;
+    const kubeadm = { ...definition.kubeadm, kubeletConfiguration: { maxPods: 200 } };
+    const changed = { ...await load(), plan: planCluster({ ...definition, kubeadm }) };
+    const fit = await planRepairs(file, changed, ports);
+    assert.deepEqual(fit?.differences.settings, ["kubelet.maxPods"]);
+    assert.ok(fit.leftToApply !== undefined && !fit.repairs.includes("settings"));
+  });
+  await t.step("a key that is gone, or another one with its name, is refused", async () => {
+    for (const text of ["", `key1 ${btoa("x".repeat(32))}\n`]) {
+      await Deno.writeTextFile(`${directory}/pki/kubernetes/encryption.key.old`, text);
+      await assert.rejects(planRepairs(file, await load(), ports), /key that is missing: key1$/);
+    }
+  });
+});

@@ -1,0 +1,159 @@
+// needs: node namespaces
+import assert from "node:assert/strict";
+import { completeHost } from "../../../src/definition/host_settings.ts";
+import type { HostInput } from "../../../src/definition/keys/host_keys.ts";
+import { ScriptedNode } from "../../support/node/scripted_node.ts";
+
+/** Runs the step with real files and kernel settings. systemd and the watch are stand-ins; the scenario `host` has both. */
+
+const text = "$(touch /run/ran) `id` \\n\nEND_OF_FILE\n";
+const setting = "/proc/sys/net/ipv4/tcp_rmem";
+
+async function workerWith(host: HostInput): Promise<ScriptedNode> {
+  const worker = await ScriptedNode.make(undefined, "worker", (definition) => ({
+    ...definition,
+    workers: definition.workers.map((node) => ({
+      ...node,
+      ...completeHost({
+        fileText: (name) => name === "disk" ? "What=/dev/sdb\nWhere=/var/lib/etcd" : text,
+      }, host),
+    })),
+  }));
+  await worker.writeDecisions({});
+  await worker.addProgram("systemctl", 'echo "$@" >>/run/systemctl; [ $1 != show ] || date');
+  await worker.addProgram("kubectl", "");
+  await worker.addProgram("curl", "");
+  await worker.write("/etc/kubernetes/kubelet.conf", "");
+  await worker.write("/etc/old", "original\n");
+  return worker;
+}
+
+/** In a network of its own, so that no setting of this machine changes. `call` runs code in the boot script. */
+async function run(
+  { node }: ScriptedNode,
+  commands: string,
+): Promise<{ stdout: string; stderr: string }> {
+  await Deno.writeTextFile(
+    `${node.directory}/run/test.sh`,
+    `call() { bash /run/script.sh eval "$1"; }\necho 4096 8192 16384 >${setting}\n${commands}`,
+  );
+  return await node.shell("unshare --net bash /run/test.sh");
+}
+
+const host: HostInput = {
+  sysctl: { "net.ipv4.tcp_rmem": "4096 9000 20000" },
+  files: {
+    "/etc/old": { source: "a", restart: "reader" },
+    "/etc/new/file": { source: "a", mode: "0755" },
+  },
+};
+
+const show = `cat /etc/old ${setting}; find /etc/new /etc/sysctl.d /etc/hakube -type f`;
+const asBefore = "original\n4096\t8192\t16384\n";
+
+Deno.test("host writes files and settings as they are, and puts the originals back without the key", async () => {
+  await using worker = await workerWith(host);
+  const { stdout, stderr } = await run(
+    worker,
+    `
+    call 'watch_machine() { :; }; apply_host_settings; host_has_settings; host_state' && cat /etc/new/file
+    call 'unset -f host_settings_files; runs_pods() { false; }; apply_host_settings'
+    ${show}; ls /run/ran; grep --count 'restart reader' /run/systemctl`,
+  );
+  const state =
+    "file /etc/new/file \nfile /etc/old reader\nsysctl net.ipv4.tcp_rmem 4096 9000 20000\n";
+  assert.equal(stdout, `${state}${text}${asBefore}2\n`, stderr);
+});
+
+Deno.test("a node undoes a change of host that fails, or after which it does not work", async () => {
+  const cases = [[host, /did not work with/], [{
+    ...host,
+    sysctl: { ...host.sysctl, "net.ipv4.tcp_wmem": "many" },
+  }, /does not accept many/]] as const;
+  for (const [wanted, words] of cases) {
+    await using worker = await workerWith(wanted);
+    const { stdout, stderr } = await run(
+      worker,
+      `call 'watch_machine() { false; }; apply_host_settings' || { ${show}; call 'saved_paths $originals'; }`,
+    );
+    assert.equal(stdout, asBefore, stderr);
+    assert.match(stderr, words);
+  }
+});
+
+Deno.test("a node that has joined refuses a disk that would hide its data", async () => {
+  await using worker = await workerWith({
+    files: { "/etc/systemd/system/var-lib-containerd.mount": "disk" },
+  });
+  const { stdout, stderr } = await run(
+    worker,
+    "call apply_host_settings; find /etc -name '*.mount'",
+  );
+  assert.equal(stdout, "");
+  assert.match(stderr, /containerd cannot move to another disk/);
+});
+
+Deno.test("the next run tries an interrupted change again, and can still undo it", async () => {
+  await using worker = await workerWith(host);
+  const { stdout, stderr } = await run(
+    worker,
+    `call 'watch_machine() { exit; }; apply_host_settings'; call host_has_settings
+    call 'watch_machine() { false; }; apply_host_settings'; ${show}`,
+  );
+  assert.equal(stdout, asBefore, stderr);
+  assert.match(stderr, /an earlier change did not finish/);
+});
+
+Deno.test("a service that stops during the watch gets its old file back", async () => {
+  await using worker = await workerWith(host);
+  await worker.addProgram(
+    "systemctl",
+    '[ "$1 $3" != "is-active reader" ] || [ ! -e /run/stopped ]',
+  );
+  const { stdout, stderr } = await run(
+    worker,
+    `call 'watch_machine() { touch /run/stopped; }; apply_host_settings'; ${show}`,
+  );
+  assert.equal(stdout, asBefore, stderr);
+  assert.match(stderr, /reader has stopped/);
+});
+
+Deno.test("a reset unmounts and disables a disk, also after a run that did not finish", async () => {
+  await using worker = await workerWith({
+    files: { "/etc/systemd/system/var-lib-etcd.mount": "disk" },
+  });
+  const { stdout, stderr } = await run(
+    worker,
+    "rm /etc/kubernetes/*; call 'change_host; remove_host_settings'; grep mount /run/systemctl",
+  );
+  assert.equal(stdout, "stop var-lib-etcd.mount\ndisable --quiet var-lib-etcd.mount\n", stderr);
+});
+
+Deno.test("no disk is mounted over data, or in place of another disk", async () => {
+  const cases: [HostInput, string, RegExp][] = [
+    [{ services: ["var-lib-etcd.mount"] }, "", /etcd cannot move/],
+    [
+      { files: { "/etc/systemd/system/var-lib-etcd.mount": "disk" } },
+      "mount -t tmpfs other /var/lib/etcd;",
+      /another disk than .dev.sdb/,
+    ],
+  ];
+  for (const [wanted, prepare, words] of cases) {
+    await using worker = await workerWith(wanted);
+    assert.match(
+      (await run(worker, `mkdir /var/lib/etcd; ${prepare} call apply_host_settings`)).stderr,
+      words,
+    );
+  }
+});
+
+Deno.test("a machine that joins by itself gets the same files, settings and services", async () => {
+  await using worker = await workerWith({ ...host, services: ["reader"] });
+  const once =
+    new URL("../../../templates/lib/steps/host_settings_once.sh", import.meta.url).pathname;
+  const { stdout, stderr } = await run(
+    worker,
+    `call '. ${once}; set_up_host' && cat /etc/old ${setting} && tail -n 1 /run/systemctl`,
+  );
+  assert.equal(stdout, `${text}4096\t9000\t20000\nenable --quiet --now reader\n`, stderr);
+});

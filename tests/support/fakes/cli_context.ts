@@ -1,0 +1,107 @@
+import { fileURLToPath } from "node:url";
+import { denoFiles } from "../../../src/adapters/deno_files.ts";
+import type { CliContext } from "../../../src/cli/cli_context.ts";
+import { runProgram } from "../../../src/cli/program.ts";
+import type { Files, Http, Ports, Prompter, Ssh } from "../../../src/ports.ts";
+import { FakeTerminal } from "./fake_terminal.ts";
+import { FixedClock } from "./fixed_clock.ts";
+import { MemoryFiles } from "./memory_files.ts";
+import { SeededRandom } from "./seeded_random.ts";
+import { noTerminal } from "./typing_prompter.ts";
+
+const templates = fileURLToPath(new URL("../../../templates/", import.meta.url));
+
+/** A test can run hundreds of commands, and each one reads the whole library. */
+const readTemplates = new Map<string, Uint8Array | undefined>();
+
+/** A file system in memory that also contains hakube's templates. */
+export class ProgramFiles extends MemoryFiles {
+  override async read(path: string): Promise<Uint8Array | undefined> {
+    if (!path.startsWith(templates)) return await super.read(path);
+    if (!readTemplates.has(path)) readTemplates.set(path, await denoFiles.read(path));
+    return readTemplates.get(path)?.slice();
+  }
+
+  override list(path: string): Promise<string[]> {
+    return path.startsWith(templates) ? denoFiles.list(path) : super.list(path);
+  }
+}
+
+export interface ProgramResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Everything outside the program that a test can replace. */
+export interface ProgramEnvironment {
+  readonly files?: Files;
+  readonly stdin?: string;
+  /** Replaces `stdin`. */
+  readonly readInput?: CliContext["readInput"];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Default: there is no terminal. */
+  readonly prompter?: Prompter;
+  /** The fixed time of the clock. */
+  readonly now?: string;
+  /** Default: no machine can be reached. */
+  readonly ssh?: Ssh;
+  /** Default: no server can be reached. */
+  readonly http?: Http;
+  /** Default: the same bytes in each command. */
+  readonly random?: Ports["random"];
+}
+
+/** Runs hakube in this process, without a terminal and without a network. */
+export async function runInProcess(
+  args: readonly string[],
+  {
+    files = new ProgramFiles(),
+    stdin = "",
+    readInput = () => Promise.resolve(new TextEncoder().encode(stdin)),
+    environment = { HOME: "/home/me", USER: "me" },
+    prompter = noTerminal,
+    now,
+    ssh = noNetwork,
+    http = { get: rejectConnection },
+    random = new SeededRandom(),
+  }: ProgramEnvironment,
+): Promise<ProgramResult> {
+  const terminal = new FakeTerminal();
+  const context: CliContext = {
+    ports: { ...offlinePorts(files, now), ssh, http, prompter, random },
+    openTerminal: () => terminal,
+    readInput,
+    startedBy: () => "me@here",
+    onInterrupt: () => () => {},
+    exit: (code) => {
+      throw new Error(`exit ${code}`);
+    },
+    environment: (name) => environment[name],
+  };
+  const code = await runProgram(args, context);
+  return { code, stdout: terminal.stdout, stderr: terminal.stderr };
+}
+
+/** Ports without a terminal and without a network. @param now the fixed time of the clock */
+export function offlinePorts(files: Files, now?: string): Ports {
+  return {
+    files,
+    http: { get: rejectConnection },
+    ssh: noNetwork,
+    installedSsh: { connect: rejectConnection },
+    prompter: noTerminal,
+    clock: new FixedClock(now),
+    random: new SeededRandom(),
+  };
+}
+
+const rejectConnection = (): Promise<never> =>
+  Promise.reject(new Error("tried to connect to a machine"));
+
+const noNetwork: Ssh = {
+  connect: rejectConnection,
+  readLoginKey: rejectConnection,
+  parseLoginKey: rejectConnection,
+  agentKeys: () => Promise.resolve([]),
+};

@@ -1,0 +1,37 @@
+import { checkDefinition } from "../../../src/definition/check_definition.ts";
+import type { DefinitionFacts } from "../../../src/definition/definition_facts.ts";
+import { parseDefinition } from "../../../src/definition/parse_definition.ts";
+import { DefinitionError, type Problem } from "../../../src/errors.ts";
+import { definitionFacts } from "./definition_facts.ts";
+import { validDefinition } from "./valid_definition.ts";
+
+/**
+ * Returns all problems of a definition, including warnings.
+ * @throws every error that is not a DefinitionError
+ */
+export function textProblems(
+  text: string,
+  facts: DefinitionFacts = definitionFacts(),
+  file = "cluster.json",
+): readonly Problem[] {
+  try {
+    return checkDefinition(parseDefinition(text, file), facts).warnings;
+  } catch (error) {
+    if (error instanceof DefinitionError) return error.problems;
+    throw error;
+  }
+}
+
+/**
+ * Returns the rules that {@link validDefinition} breaks with these overrides, as `rule /path` or `warning:rule /path`. It
+ * omits the usual warning about dockerVersion.
+ */
+export function brokenRules(
+  overrides: Record<string, unknown>,
+  facts: Partial<DefinitionFacts> = {},
+): string[] {
+  const text = JSON.stringify(validDefinition({ dockerVersion: undefined, ...overrides }));
+  return textProblems(text, definitionFacts(facts)).map(({ severity, rule, path }) =>
+    `${severity === "warning" ? "warning:" : ""}${rule} ${path}`
+  );
+}

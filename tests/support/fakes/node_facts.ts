@@ -1,0 +1,36 @@
+import type { NodeFacts } from "../../../src/runs/launcher.ts";
+
+/** The facts that the launcher reports about a new machine. @param overrides facts to replace */
+export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
+  return {
+    hakube: "ready",
+    protocol: 1,
+    run: null,
+    lastRun: null,
+    lastChange: null,
+    runs: [],
+    etcdData: false,
+    etcdHadQuorum: false,
+    etcdPeerUrl: "",
+    etcdClusterId: "",
+    claim: undefined,
+    etcdVersion: "",
+    initialised: "no-etcd",
+    removedNodes: [],
+    controlPlane: false,
+    joined: false,
+    kubeletHasCertificate: false,
+    caSha256: "",
+    sharedKeys: "",
+    secretHistory: "",
+    endedCertificates: [],
+    kubeadmVersion: "",
+    kubeletVersion: "",
+    containerdVersion: "",
+    scriptSha256: "",
+    hakubeVersion: "",
+    unfinished: false,
+    clock: 1,
+    ...overrides,
+  };
+}

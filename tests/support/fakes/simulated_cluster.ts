@@ -1,0 +1,699 @@
+import assert from "node:assert/strict";
+import { ConnectionError } from "../../../src/errors.ts";
+import { Readable } from "node:stream";
+import { Buffer } from "node:buffer";
+import { OutdatedAssetsError } from "../../../src/assets/check_assets.ts";
+import { replaceSettings } from "../../../src/assets/cluster_record.ts";
+import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
+import { sha256 } from "../../../src/assets/digest.ts";
+import { readKubernetesCA } from "../../../src/assets/kubernetes_ca.ts";
+import {
+  certificateFacts,
+  daysUntil,
+  splitCertificates,
+} from "../../../src/assets/pki/certificate_facts.ts";
+import { issueCertificate } from "../../../src/assets/pki/x509_certificates.ts";
+import { loadCluster } from "../../../src/cli/session/load_cluster.ts";
+import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
+import type { NodeDefinition, Taint } from "../../../src/definition/cluster_definition.ts";
+import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
+import { mirrorAssets } from "../../../src/plan/site/pack_mirror.ts";
+import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src/plan/taints.ts";
+import type { HostKey, LoginKey, Ssh, SshChannel } from "../../../src/ports.ts";
+import type { MachineFacts } from "../../../src/preflight/preflight_protocol.ts";
+import { bundleSecrets } from "../../../src/runs/bundle.ts";
+import type { NodeFacts } from "../../../src/runs/launcher.ts";
+import { definitionPath, installedSite } from "./installed_site.ts";
+import {
+  type ProgramEnvironment,
+  type ProgramFiles,
+  type ProgramResult,
+  runInProcess,
+} from "./cli_context.ts";
+import { FixedClock } from "./fixed_clock.ts";
+import { machineFacts } from "./machine_facts.ts";
+import { nodeFacts } from "./node_facts.ts";
+import { isBundledData, untar } from "./received_files.ts";
+import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
+import { answersToRules } from "./damaged_states.ts";
+import { healthyAnswer } from "./observed_masters.ts";
+import { sealedSnapshot } from "./sealed_snapshot.ts";
+import { SeededRandom } from "./seeded_random.ts";
+import { validHostKey } from "./valid_definition.ts";
+import { apiList, nodeJson } from "./api_lists.ts";
+
+const assetsDir = "/site/assets";
+const kubeletCertificate = "/var/lib/kubelet/pki/kubelet.crt";
+const apiCertificate = "/etc/kubernetes/pki/apiserver.crt";
+
+interface SimulatedNode {
+  readonly definition: NodeDefinition;
+  kubernetesVersion: string;
+  /** The boot script that ran last, and its plan. */
+  script: string;
+  installed: ClusterPlan;
+  /** The plan whose settings it has. */
+  settings: ClusterPlan;
+  /** Whether its machine was lost, although the cluster still knows it. */
+  isLost: boolean;
+  /** Replaces what it would report about its files and services. */
+  report?: Readonly<Record<string, string>> | undefined;
+  /** As kubectl prints them. */
+  taints: string[];
+  /** PEM, by path. */
+  readonly certificates: Map<string, string>;
+}
+
+/** A change by hand, as the answers of the nodes show it. */
+export interface Damage {
+  /** Without it, the change is in what the cluster stores. */
+  readonly node?: string;
+  /** Without it, the change is in all fields of the answer. */
+  readonly field?: string;
+  readonly from: string | RegExp;
+  readonly to: string;
+  /** The run that repairs it, such as `m0 apply_settings`. */
+  readonly repairedBy?: string;
+}
+
+/** A script of hakube on a node. */
+interface Program {
+  readonly greeting: object;
+  /** Gets each write after the script itself. `isLast`: the program exits after this output. */
+  readonly answer: (bytes: Uint8Array) => Promise<Output>;
+}
+
+type Output = { readonly pieces: readonly (object | string | Uint8Array)[]; isLast?: true };
+
+/**
+ * A healthy cluster for hakube's real commands, with a clock that a test advances. Its nodes keep the certificates that
+ * hakube sends. They do not run the scripts: they imitate what these do to
+ * members, versions and certificates, which the integration tests check with the real programs.
+ */
+export class SimulatedCluster {
+  readonly clock = new FixedClock();
+  /** The nodes that the cluster knows. Other machines are empty. */
+  readonly nodes = new Map<string, SimulatedNode>();
+  /** The runs of the last command, such as `m0 apply_settings`. */
+  readonly runs: string[] = [];
+  /** The nodes of each login in the last command. */
+  readonly logins: string[] = [];
+  /** The requests about the state of the cluster in the last command. */
+  readonly requests: string[] = [];
+  /** The code that nodes got in the last command: programs, and all files of bundles that are not data. */
+  readonly received: string[] = [];
+  /** Names of the nodes that do not answer. */
+  readonly unreachable = new Set<string>();
+  /** The keys that machines present. hakube does not get to check the others. */
+  readonly hostKeys = new Map<string, HostKey>();
+  /** Names of the nodes that accept no new pods. */
+  readonly cordoned = new Set<string>();
+  /** The run that fails. */
+  failing: string | undefined;
+  /** Gets the bundle of each run. @returns whether the run succeeds */
+  onRun: (bundle: ReadonlyMap<string, string>) => boolean = () => true;
+  /** What a run prints. */
+  output: (bundle: ReadonlyMap<string, string>) => string = () => "";
+  /** What all machines report to the preflight checks. */
+  machines: Partial<MachineFacts> = {};
+  /** Other answers to requests about the state of the cluster. */
+  answers: Readonly<Record<string, object | null>> = {};
+  /** What one node reports in place of the usual facts and answers. */
+  ownState: (name: string) => { facts?: Partial<NodeFacts>; answers?: Record<string, object> } =
+    () => ({});
+  /** The snapshots in S3, by name. */
+  readonly bucket = new Map<string, Uint8Array>();
+  /** What people have changed by hand. */
+  readonly damages = new Set<Damage>();
+  /** Starts the program that receives a pack on a master. */
+  runPackProgram: ((node: string, command: string) => Promise<SshChannel>) | undefined;
+  /** What the launcher of each machine has kept from earlier runs. */
+  readonly kept = new Map<string, Partial<NodeFacts>>();
+  readonly files: ProgramFiles;
+  /** The plan whose settings the cluster stores. */
+  #stored!: ClusterPlan;
+  readonly #random = new SeededRandom();
+  readonly #kubeadmHours: number;
+  #loaded!: LoadedCluster;
+  /** Whether the definition has changed since it was loaded. */
+  #isEdited = false;
+
+  private constructor(files: ProgramFiles, kubeadmHours: number) {
+    this.files = files;
+    this.#kubeadmHours = kubeadmHours;
+  }
+
+  /**
+   * Three masters and a worker with Kubernetes 1.36.0.
+   * @param hours kubeadm's `certificateValidityPeriod`
+   * @param changes to the definition
+   */
+  static async install(hours?: number, changes: object = {}): Promise<SimulatedCluster> {
+    const node = (nodeName: string, index: number) => ({
+      nodeName,
+      privateIP: `10.88.0.${10 + index}`,
+      sshHostKey: validHostKey,
+    });
+    const clusterConfiguration = hours ? { certificateValidityPeriod: `${hours}h` } : {};
+    const files = await installedSite({
+      overrides: {
+        masters: ["m0", "m1", "m2"].map(node),
+        workers: [node("w0", 10)],
+        kubernetesVersion: "1.36.0",
+        kubeadm: { clusterConfiguration },
+        ignorePreflight: ["sources", "etcd-disk", "load-balancer"],
+        sshJumpHost: undefined,
+        mirrors: undefined,
+        ...changes,
+      },
+    });
+    const cluster = new SimulatedCluster(files, hours ?? 8760);
+    await cluster.#load();
+    const { plan } = cluster.#loaded;
+    cluster.#stored = plan;
+    await replaceSettings(cluster.#ports, assetsDir, { settings: clusterSettings(plan) });
+    for (const { node } of plan.nodes) await cluster.#installNode(node.nodeName);
+    return cluster;
+  }
+
+  /**
+   * The cluster of existing assets in `/site`.
+   * @param reports what an earlier release has left on each node, until a run changes that node
+   */
+  static async resume(
+    files: ProgramFiles,
+    reports: Readonly<Record<string, Readonly<Record<string, string>>>>,
+  ): Promise<SimulatedCluster> {
+    const cluster = new SimulatedCluster(files, 8760);
+    await cluster.#load();
+    cluster.#stored = cluster.plan;
+    for (const [name, { taints, ...report }] of Object.entries(reports)) {
+      await cluster.#installNode(name);
+      cluster.#node(name).report = report;
+      if (taints === undefined) continue;
+      cluster.#node(name).taints = JSON.parse(taints || "[]")
+        .map((taint: Taint) => formatTaint({ ...taint, value: taint.value ?? "" }));
+    }
+    return cluster;
+  }
+
+  /** Runs a command of hakube for this cluster, at the time of the clock. */
+  hakube(...words: string[]): Promise<ProgramResult> {
+    return this.run([...words, "--file", definitionPath], {});
+  }
+
+  /** The same with another environment, and without the definition. */
+  async run(words: readonly string[], environment: ProgramEnvironment): Promise<ProgramResult> {
+    this.runs.length =
+      this.logins.length =
+      this.received.length =
+      this.requests.length =
+        0;
+    const now = this.clock.now().toISOString();
+    return await runInProcess(words, { files: this.files, now, ssh: this.#ssh(), ...environment });
+  }
+
+  /** The text of the definition. */
+  async definition(): Promise<string> {
+    return new TextDecoder().decode(await this.files.read(definitionPath));
+  }
+
+  /** Changes keys of the definition. */
+  async define(changes: object): Promise<void> {
+    const changed = { ...JSON.parse(await this.definition()), ...changes };
+    this.files.edit(definitionPath, JSON.stringify(changed));
+    this.#isEdited = true;
+  }
+
+  /** Changes keys of the definition, and renders it. */
+  async edit(changes: object): Promise<void> {
+    await this.define(changes);
+    const environment = { files: this.files, now: this.clock.now().toISOString() };
+    const { code, stderr } = await runInProcess(["render", definitionPath], environment);
+    assert.equal(code, 0, stderr);
+    await this.#load();
+  }
+
+  /** Does what `kubectl taint --overwrite` does. */
+  taint(name: string, ...changes: string[]): void {
+    const node = this.#node(name);
+    const replaced = changes.map(taintIdentity);
+    node.taints = [
+      ...node.taints.filter((taint) => !replaced.includes(taintIdentity(taint))),
+      ...changes.filter((change) => !isRemoval(change)),
+    ];
+  }
+
+  /** Replaces a node's machine with an empty one. */
+  wipe(name: string): void {
+    this.#node(name).isLost = true;
+    this.kept.delete(name);
+  }
+
+  /** The days left of all certificates in the assets and on the nodes, except those of CAs, by place. */
+  async daysLeft(): Promise<Map<string, number>> {
+    const found = [...this.nodes].flatMap(([name, { certificates }]) =>
+      [...certificates].map(([path, pem]) => [`${name}:${path}`, pem] as [string, string])
+    );
+    for (const { certificatePath: path } of this.#loaded.plan.certificates) {
+      found.push([path, new TextDecoder().decode(await this.files.read(`${assetsDir}/${path}`))]);
+    }
+    const leaves = found.filter(([place]) => !place.endsWith("ca.crt"));
+    return new Map(leaves.map(([place, pem]) => [place, this.#daysLeft(pem)]));
+  }
+
+  /** A node's boot script from the last render, and the secrets for one run. */
+  async bootFiles(name: string): Promise<{ script: string; secrets: Map<string, Uint8Array> }> {
+    const { plan, assets } = this.#loaded;
+    const sources = { assets, ports: this.#ports, credentials: new Map() };
+    const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
+    return { script: await assets.script(name), secrets };
+  }
+
+  /** From the last render. */
+  get plan(): ClusterPlan {
+    return this.#loaded.plan;
+  }
+
+  get #ports() {
+    return { files: this.files, clock: this.clock, random: this.#random };
+  }
+
+  #daysLeft(pem: string | undefined): number {
+    return pem === undefined ? -1 : daysUntil(certificateFacts(pem).notAfter, this.clock.now());
+  }
+
+  async #load(): Promise<void> {
+    const context = { ports: this.#ports } as unknown as Parameters<typeof loadCluster>[2];
+    this.#loaded = await loadCluster(definitionPath, { assetsDir, allowEdited: false }, context);
+    this.#isEdited = false;
+  }
+
+  #node(name: string): SimulatedNode {
+    const node = this.nodes.get(name);
+    assert.ok(node, name);
+    return node;
+  }
+
+  #isMaster(name: string): boolean {
+    return this.#node(name).definition.role === "master";
+  }
+
+  async #installNode(name: string): Promise<void> {
+    const { plan } = this.#loaded;
+    const { kubernetesVersion } = plan.definition;
+    const { script, secrets } = await this.bootFiles(name);
+    this.nodes.set(name, {
+      definition: getNodePlan(plan, name).node,
+      kubernetesVersion,
+      script,
+      installed: plan,
+      settings: this.#stored,
+      isLost: false,
+      taints: this.nodes.get(name)?.taints ??
+        firstTaints(plan.definition, getNodePlan(plan, name).node, "joinConfiguration")
+          .map(formatTaint),
+      certificates: new Map(),
+    });
+    const bundle = new Map(
+      [...secrets].map(([path, bytes]) => [`secrets/${path}`, new TextDecoder().decode(bytes)]),
+    );
+    this.#installSecrets(name, bundle);
+    this.#installKubeletCertificate(name, bundle);
+    if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
+  }
+
+  #installSecrets(name: string, bundle: ReadonlyMap<string, string>): void {
+    for (const { bundlePath, installAs } of getNodePlan(this.#loaded.plan, name).secrets) {
+      const pem = bundle.get(`secrets/${bundlePath}`);
+      if (pem !== undefined && installAs?.path.endsWith(".crt")) {
+        this.#node(name).certificates.set(installAs.path, pem);
+      }
+    }
+  }
+
+  #installKubeletCertificate(name: string, bundle: ReadonlyMap<string, string>): void {
+    const [pem = ""] = splitCertificates(bundle.get("secrets/node-certificate.pem") ?? "");
+    this.#node(name).certificates.set(kubeletCertificate, pem);
+  }
+
+  /** The API server's certificate stands for all that kubeadm issues. */
+  async #renewWithKubeadm(name: string): Promise<void> {
+    const { ca } = await readKubernetesCA(this.#loaded.assets);
+    const request = {
+      commonName: "kube-apiserver",
+      organization: undefined,
+      dnsNames: [name],
+      ipAddresses: [],
+      usages: ["serverAuth"],
+      validityHours: this.#kubeadmHours,
+    } as const;
+    const { certificatePem } = await issueCertificate(request, ca, this.#ports);
+    this.#node(name).certificates.set(apiCertificate, certificatePem);
+  }
+
+  /** @returns whether it has succeeded */
+  async #runScript(name: string, bundle: ReadonlyMap<string, string>): Promise<boolean> {
+    const { phase, force, days, leaving, first, taints } = JSON.parse(bundle.get("run.json") ?? "");
+    this.runs.push(`${name} ${phase}`);
+    for (const [path, text] of bundle) {
+      if (!isBundledData(path)) this.received.push(text);
+    }
+    const { startedBy } = JSON.parse(bundle.get("run.json") ?? "");
+    const lastChange = { startedBy, startedAt: this.clock.now().toISOString() };
+    this.kept.set(name, { ...this.kept.get(name), lastChange });
+    if (this.runs.at(-1) === this.failing || !this.onRun(bundle)) return false;
+    const secretHistory = bundle.get("secret-history")?.trim();
+    if (secretHistory) this.kept.set(name, { lastChange, secretHistory });
+    // The command itself may have rendered it.
+    if (this.#isEdited) {
+      await this.#load().catch((error) => assert.ok(error instanceof OutdatedAssetsError));
+    }
+    if (phase === "node" && !this.#isInstalled(name)) await this.#installNode(name);
+    if (phase === "forget") this.nodes.delete(leaving);
+    const node = this.#node(name);
+    const { plan } = this.#loaded;
+    if (phase === "node") Object.assign(node, { script: bundle.get("script.sh"), installed: plan });
+    if (phase === "apply_taints") {
+      for (
+        const [target = "", ...changes] of `${taints}`.split(" ").map((word) => word.split(","))
+      ) {
+        this.taint(target, ...changes);
+      }
+    }
+    if (phase === "apply_settings") node.settings = plan;
+    if (phase === "node" || phase === "apply_settings") node.report = undefined;
+    if (phase === "restore_settings" || phase === "apply_settings" && first === "yes") {
+      this.#stored = plan;
+    }
+    for (const damage of this.damages) {
+      if (damage.repairedBy === this.runs.at(-1)) this.damages.delete(damage);
+    }
+    const isDue = (path: string, minDays: string | undefined) =>
+      force === "yes" || this.#daysLeft(node.certificates.get(path)) < Number(minDays);
+    if (phase === "upgrade_node") {
+      // The upgrade has renewed certificates in the assets.
+      await this.#load();
+      this.#installSecrets(name, bundle);
+      node.kubernetesVersion = this.#loaded.plan.definition.kubernetesVersion;
+      if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
+    }
+    if (phase === "renew") {
+      this.#installSecrets(name, bundle);
+      if (isDue(apiCertificate, days)) await this.#renewWithKubeadm(name);
+    }
+    const steps = phase === "node" ? "script.sh" : `lib/operations/${phase}.sh`;
+    const renewalDays = /^renewal_days=(\d+)$/m.exec(bundle.get("script.sh") ?? "")?.[1];
+    if (
+      /step node-certificate/.test(bundle.get(steps) ?? "") &&
+      isDue(kubeletCertificate, renewalDays)
+    ) {
+      this.#installKubeletCertificate(name, bundle);
+    }
+    return true;
+  }
+
+  #isInstalled(name: string): boolean {
+    return this.nodes.get(name)?.isLost === false;
+  }
+
+  #ssh(): Ssh {
+    const key: LoginKey = { label: "key", fingerprint: "SHA256:key", handle: undefined };
+    const start = async (name: string, command: string): Promise<Program> => {
+      if (command.endsWith(" hakube-launcher")) return await this.#launcher(name);
+      if (command.endsWith(" hakube-state")) return this.#state(name);
+      if (command.endsWith(" hakube-preflight")) return this.#preflight(name);
+      if (command.endsWith(" hakube-addons")) return this.#addons();
+      assert.match(command, / hakube-snapshot$/);
+      return snapshotProgram(this.bucket);
+    };
+    return {
+      connect: async ({ nodeName }, { verifyHostKey }) => {
+        this.logins.push(nodeName);
+        const hostKey = this.hostKeys.get(nodeName);
+        if (hostKey !== undefined) await verifyHostKey(hostKey);
+        if (this.unreachable.has(nodeName)) {
+          return Promise.reject(new ConnectionError("unreachable", "no route to host", []));
+        }
+        return Promise.resolve({
+          user: "root",
+          run: async (command) =>
+            command.endsWith(" hakube-pack") && this.runPackProgram
+              ? await this.runPackProgram(nodeName, command)
+              : channelTo(await start(nodeName, command), this.received),
+          interactive: () => Promise.resolve({ code: 0, signal: undefined }),
+          [Symbol.asyncDispose]: () => Promise.resolve(),
+        });
+      },
+      readLoginKey: () => Promise.resolve(key),
+      parseLoginKey: () => Promise.resolve(key),
+      agentKeys: () => Promise.resolve([key]),
+    };
+  }
+
+  async #facts(name: string): Promise<NodeFacts> {
+    if (!this.#isInstalled(name)) return nodeFacts();
+    const { plan: { definition } } = this.#loaded;
+    const { kubernetesVersion, script } = this.#node(name);
+    const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
+    return nodeFacts({
+      ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
+      ...this.kept.get(name),
+      joined: true,
+      kubeletHasCertificate: true,
+      caSha256: this.ownState(name).facts?.caSha256 ??
+        sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
+      kubeadmVersion: kubernetesVersion,
+      kubeletVersion: kubernetesVersion,
+      containerdVersion: definition.containerdVersion,
+      scriptSha256: sha256(script),
+      clock: this.clock.monotonicSeconds(),
+      ...this.ownState(name).facts,
+    });
+  }
+
+  #preflight(name: string): Program {
+    const facts = machineFacts(getNodePlan(this.#loaded.plan, name).node, this.machines);
+    const answers: Readonly<Record<string, object>> = {
+      clock: { clock: this.clock.now().getTime() / 1000 },
+      facts,
+      keys: { ...facts, kubernetesPackages: "", containerdPackages: "", ...this.answers["keys"] },
+      get: { download: null },
+      kernel: { missing: [], ...this.answers["kernel"] },
+      offered: { packages: [], answered: true, ...this.answers["offered"] },
+      resolve: { address: "10.88.0.9" },
+      probe: { probe: [{ state: "open", node: "" }] },
+      accepted: { firewall: "", rules: [] },
+      absent: { absent: true, packages: [], ...this.answers["absent"] },
+      firewall: { commands: [], error: "" },
+    };
+    const answer = (bytes: Uint8Array) =>
+      Promise.resolve({ pieces: [answers[requestIn(bytes)] ?? assert.fail(requestIn(bytes))] });
+    return { greeting: { hakube: "preflight", protocol: 1 }, answer };
+  }
+
+  #addons(): Program {
+    let request = "";
+    const answer = (bytes: Uint8Array) => {
+      // A bundle follows this request.
+      request = request === "render" ? "rendered" : requestIn(bytes);
+      const { [request]: known = { records: "", objects: "" } } = this.answers;
+      const pieces = [known ?? "null\n"];
+      return Promise.resolve({ pieces: request === "render" ? [] : pieces });
+    };
+    return { greeting: { hakube: "addons", protocol: 2 }, answer };
+  }
+
+  async #launcher(name: string): Promise<Program> {
+    const greeting = await this.#facts(name);
+    const answer = async (bytes: Uint8Array): Promise<Output> => {
+      if (requestIn(bytes) === "describe") {
+        const { units, files, host = "" } = this.#inEffect(name);
+        return { pieces: [{ hakube: "described", text: `${units}\n\n${files}\n${host}` }] };
+      }
+      // The bundle follows the request.
+      if (requestIn(bytes) === "start") return { pieces: [] };
+      const bundle = await unpack(bytes);
+      const end = await this.#runScript(name, bundle)
+        ? { event: "end", result: "success", exit: "0" }
+        : { event: "end", result: "exit-code", exit: "1" };
+      return { pieces: [{ hakube: "started" }, `${this.output(bundle)}\x1e`, end], isLast: true };
+    };
+    return { greeting, answer };
+  }
+
+  /** What a master reports about the members of the cluster. */
+  #members(name: string): ReturnType<typeof healthyAnswer> {
+    const { plan } = this.#loaded;
+    const known = [...this.nodes.values()];
+    const { master: masters = [], worker: workers = [] } = Object.groupBy(
+      known.map(({ definition }) => definition),
+      ({ role }) => role,
+    );
+    const answer = healthyAnswer(
+      { ...plan, definition: { ...plan.definition, masters, workers } },
+      name,
+    );
+    const nodes = apiList([...masters, ...workers].map(({ nodeName, privateIP }) => {
+      const { isLost, kubernetesVersion, installed, taints } = this.#node(nodeName);
+      const known = installed.definition.masters.map(({ privateIP }) => privateIP);
+      return nodeJson(nodeName, {
+        address: privateIP,
+        ready: isLost ? "Unknown" : "True",
+        version: kubernetesVersion,
+        isCordoned: this.cordoned.has(nodeName),
+        taints: taints.map((taint) =>
+          /^(?<key>[^=:]+)=?(?<value>.*):(?<effect>\w+)$/.exec(taint)?.groups
+        ),
+        annotations: { "hakube/masters": known.join() },
+      });
+    }));
+    const health = JSON.stringify(masters.map(({ nodeName, privateIP }) => ({
+      endpoint: `https://${privateIP}:2379`,
+      health: this.#isInstalled(nodeName),
+    })));
+    const listening = masters.filter(({ nodeName }) => this.#isInstalled(nodeName))
+      .map(({ privateIP }) => `https://${privateIP}:2379\n`).join("");
+    const statuses = JSON.stringify(
+      JSON.parse(answer.etcd.statuses)
+        .filter(({ Endpoint }: { Endpoint: string }) => listening.includes(Endpoint)),
+    );
+    const etcd = { ...answer.etcd, health, listening, statuses };
+    return { ...answer, etcd, cluster: { ...answer.cluster, nodes } };
+  }
+
+  #inEffect(name: string): Record<string, string> {
+    const { plan, assets: { manifest } } = this.#loaded;
+    const node = this.nodes.get(name);
+    const secrets = new Map([[nodePaths.mirrorCA, manifest.files[mirrorAssets.ca] ?? ""]]);
+    const answer = {
+      ...inEffectAnswer(name, { installed: plan, script: "", ...node, secrets }),
+      ...node?.report,
+    };
+    const pem = node?.certificates.get(kubeletCertificate);
+    return this.#damaged({ ...answer, kubeletCertificate: btoa(pem ?? "") }, name);
+  }
+
+  #damaged(answer: Readonly<Record<string, string>>, name?: string): Record<string, string> {
+    const own = [...this.damages].filter(({ node }) => node === name);
+    return Object.fromEntries(
+      Object.entries(answer).map(([key, text]) => [
+        key,
+        own.filter(({ field = key }) => field === key).reduce(
+          (changed, { from, to }) => changed.replace(from, to),
+          text,
+        ),
+      ]),
+    );
+  }
+
+  #state(name: string): Program {
+    const { plan } = this.#loaded;
+    const isEmpty = !this.#isInstalled(name);
+    const { kubernetesVersion, certificates } = isEmpty
+      ? { kubernetesVersion: "", certificates: new Map() }
+      : this.#node(name);
+    const { etcd, master, cluster } = this.#members(name);
+    const etcdFiles = getNodePlan(plan, name).files
+      .map(({ path, content }) => `${sha256(content)}  ${path}\n`).join("");
+    master.certificates = [...certificates].filter(([, pem]) => pem !== "")
+      .map(([path, pem]) => `${path}\t${btoa(pem)}\n`).join("");
+    const answers: Readonly<Record<string, object>> = {
+      etcd,
+      master,
+      status: { etcd, master, cluster },
+      stored: this.#damaged(storedAnswer(this.#stored)),
+      in_effect: this.#inEffect(name),
+      ...answersToRules({
+        ...plan,
+        nodes: plan.nodes.filter(({ node }) => this.nodes.has(node.nodeName)),
+      }),
+      ready: { apiServers: master.apiServers },
+      versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles },
+      settings: {
+        manifests: "compared",
+        controlPlane: "",
+        given: "",
+        network: "",
+        cluster: "",
+        kubelet: "",
+        kubeProxy: "",
+      },
+      certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
+      workloads: { nodes: "complete", pods: "complete", budgets: "complete", volumes: "complete" },
+      ...this.ownState(name).answers,
+      ...this.answers,
+    };
+    const answer = (bytes: Uint8Array) => {
+      this.requests.push(requestIn(bytes));
+      const encode = (_: string, value: unknown) =>
+        typeof value === "string" ? Buffer.from(isEmpty ? "" : value).toString("base64") : value;
+      return Promise.resolve({
+        pieces: [`${JSON.stringify(answers[requestIn(bytes)], encode)}\n`],
+      });
+    };
+    return { greeting: { hakube: "state", protocol: 1 }, answer };
+  }
+}
+
+function requestIn(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes).split(/\s/)[0] ?? "";
+}
+
+const snapshotProgram = (bucket: ReadonlyMap<string, Uint8Array>): Program => ({
+  greeting: { hakube: "snapshot", protocol: 1 },
+  answer: (bytes) => {
+    const [request, configuration = ""] = new TextDecoder().decode(bytes).split(/\s/);
+    if (request === "fetch") return Promise.resolve(fromBucket(bucket, atob(configuration)));
+    if (request === "revision") {
+      return Promise.resolve({ pieces: [{ answer: "revision", revision: "1" }] });
+    }
+    const snapshot = sealedSnapshot(512);
+    const Status = { header: { cluster_id: "1" }, version: "3.6.14" };
+    const taken = {
+      answer: "taken",
+      size: snapshot.length,
+      contents: btoa(JSON.stringify({ hash: 1, revision: 1, totalKey: 1 })),
+      status: btoa(JSON.stringify([{ Status }])),
+    };
+    return Promise.resolve({ pieces: [taken, snapshot], isLast: true });
+  },
+});
+
+/** @param configuration of curl. It asks for a snapshot, or for the list of all */
+function fromBucket(bucket: ReadonlyMap<string, Uint8Array>, configuration: string): Output {
+  const keys = [...bucket.keys()].map((name) => `<Contents><Key>${name}</Key></Contents>`).join("");
+  const content = [...bucket].find(([name]) => configuration.includes(name))?.[1] ??
+    Buffer.from(`<ListBucketResult>${keys}</ListBucketResult>`);
+  return { pieces: [{ answer: "fetched", size: content.length }, content], isLast: true };
+}
+
+async function unpack(bundle: Uint8Array): Promise<Map<string, string>> {
+  return new Map([...await untar(bundle)].map(([path, bytes]) => [path, bytes.toString()]));
+}
+
+/** Connects hakube with a program. @param received gets the text of its script */
+export function channelTo({ greeting, answer }: Program, received: string[]): SshChannel {
+  const { promise: exit, resolve } = Promise.withResolvers<{ code: number; signal: undefined }>();
+  const stdout = new Readable({ read: () => {} });
+  let isOver = false;
+  const end = () => {
+    if (!isOver) stdout.push(null);
+    isOver = true;
+    resolve({ code: 0, signal: undefined });
+  };
+  let hasScript = false;
+  const write = async (bytes: Uint8Array) => {
+    const { pieces, isLast }: Output = hasScript ? await answer(bytes) : { pieces: [greeting] };
+    // The first line has the arguments.
+    if (!hasScript) received.push(new TextDecoder().decode(bytes).replace(/^set -- .*\n/, ""));
+    hasScript = true;
+    for (const piece of pieces) {
+      const isRaw = typeof piece === "string" || piece instanceof Uint8Array;
+      stdout.push(isRaw ? piece : `${JSON.stringify(piece)}\n`);
+    }
+    if (isLast) end();
+  };
+  return { stdout, stderr: Readable.from([]), exit, end, write };
+}

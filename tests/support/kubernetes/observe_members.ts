@@ -1,0 +1,24 @@
+import { denoFiles } from "../../../src/adapters/deno_files.ts";
+import { readStateScript } from "../../../src/assets/templates.ts";
+import { observeNodes } from "../../../src/cluster/observe.ts";
+import { statusFacts, type StatusObservation } from "../../../src/cluster/status.ts";
+import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import type { SshConnection } from "../../../src/ports.ts";
+
+/** Reads what `hakube status` reads, with the real `lib/sessions/state.sh`. @param connections to the first masters */
+export async function observeMembers(
+  plan: ClusterPlan,
+  connections: readonly SshConnection[],
+): Promise<StatusObservation> {
+  const nodes = plan.definition.masters.slice(0, connections.length);
+  return await observeNodes({
+    plan,
+    nodes,
+    program: await readStateScript(denoFiles),
+    concurrency: 1,
+    async withConnection(node, use) {
+      const connection = connections[nodes.indexOf(node)];
+      if (connection !== undefined) await use(connection);
+    },
+  }, statusFacts);
+}
