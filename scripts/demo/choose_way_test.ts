@@ -10,7 +10,14 @@ const suitable: MachineFacts = {
   memory: 4096,
   disk: 20_000,
 };
-const options = { masters: 3, workers: 2, fromSource: false, onlyPublic: false, yes: false };
+const options = {
+  masters: 3,
+  workers: 2,
+  fromSource: false,
+  prebuilt: false,
+  onlyPublic: false,
+  yes: false,
+};
 
 Deno.test("findObstacle() finds out why a machine cannot run the containers", () => {
   assert.equal(findObstacle(suitable), undefined);

@@ -2,11 +2,12 @@ import { existsSync } from "node:fs";
 import { parse } from "jsonc-parser";
 import { stringify } from "yaml";
 import type { DemoOptions } from "./demo_options.ts";
-import { type DemoState, directory, inDemo } from "./demo_state.ts";
+import { type DemoState, directory, inDemo, isPrebuilt } from "./demo_state.ts";
 import { hakubeCommand } from "../hakube_command.ts";
 import { repositoryRoot } from "../repository_files.ts";
 import type { Progress } from "./progress.ts";
 import { ProgramError, runForOutput, runOnTerminal, runProgram } from "./run_program.ts";
+import { mirrorVersion } from "./source_facts.ts";
 import { adviceNotice } from "./texts.ts";
 import { writeWrappers } from "./wrappers.ts";
 
@@ -63,7 +64,8 @@ async function startMachines(
   return `${keys.trim().split("\n").length} started, and a load balancer for kubectl`;
 }
 
-async function writeDefinition({ source, machines, env }: DemoState): Promise<string> {
+async function writeDefinition(state: DemoState): Promise<string> {
+  const { source, machines, env } = state;
   // The cluster of a demo that an earlier release has started follows this file.
   if (existsSync(inDemo("cluster.json"))) return "kept demo/cluster.json";
   let text: string;
@@ -74,7 +76,8 @@ async function writeDefinition({ source, machines, env }: DemoState): Promise<st
     await Deno.writeTextFile(mirrors, await runForOutput([machines, "mirrors"], env));
     text = await runForOutput([machines, "definition", "--mirrors", mirrors], env);
   }
-  await Deno.writeTextFile(inDemo("cluster.yaml"), demoDefinition(text), { mode: 0o600 });
+  const version = isPrebuilt(state) ? await mirrorVersion(state) : undefined;
+  await Deno.writeTextFile(inDemo("cluster.yaml"), demoDefinition(text, version), { mode: 0o600 });
   await runProgram({ words: [...hakubeCommand(), "validate"], cwd: directory });
   return "wrote demo/cluster.yaml";
 }
@@ -83,10 +86,12 @@ async function writeDefinition({ source, machines, env }: DemoState): Promise<st
  * Turns the JSON with comments that `machines` prints into what users get by default: YAML, and a load balancer on
  * each node. The load balancer of the machines only serves kubectl, so that it keeps working while a master is off.
  */
-export function demoDefinition(printed: string): string {
+export function demoDefinition(printed: string, kubernetesVersion?: string): string {
   const { masterLoadBalancerAddress, clusterName, ...others } = parse(printed);
   const host = new URL(`https://${masterLoadBalancerAddress}`).hostname;
-  return stringify({ clusterName, masterFQDNs: [host], ...others }, { lineWidth: 0 });
+  return stringify({ clusterName, kubernetesVersion, masterFQDNs: [host], ...others }, {
+    lineWidth: 0,
+  });
 }
 
 /** hakube shows its own progress: a live view on a terminal, otherwise one line per step. */

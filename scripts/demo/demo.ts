@@ -1,19 +1,15 @@
 import { cleanLine, safeDocument } from "../../src/safe_text.ts";
 import { NotConfirmedError } from "./ask.ts";
-import {
-  type BuildNeed,
-  findObstacle,
-  findShortages,
-  type MachineFacts,
-  type Obstacle,
-} from "./choose_way.ts";
+import { findObstacle, findShortages, type MachineFacts, type Obstacle } from "./choose_way.ts";
 import { createCluster, listNodes } from "./cluster.ts";
 import { type DemoOptions, demoUsage, parseDemoOptions } from "./demo_options.ts";
-import { type DemoState, diskDirectory, readState, writeState } from "./demo_state.ts";
+import { diskDirectory, readState, writeState } from "./demo_state.ts";
 import { readMachineFacts } from "./machine_facts.ts";
 import {
   chooseState,
   confirmBuild,
+  type DemoPlan,
+  downloadOrCompile,
   installPackages,
   NotPossibleError,
   remainingBuild,
@@ -26,7 +22,7 @@ import { denoDirectories, taskCommand } from "./task_command.ts";
 import { introduction, nextSteps, notPossible, resumeHint, sampleOnly } from "./texts.ts";
 
 /**
- * `deno task demo [--masters N] [--workers N] [--from-source] [--yes]`: creates a cluster on this machine. If that is
+ * `deno task demo [OPTION...]`: creates a cluster on this machine. If that is
  * not possible, it shows what hakube would run. A second run continues where the first one stopped.
  */
 
@@ -40,9 +36,10 @@ async function runDemo(options: DemoOptions): Promise<number> {
   const obstacle = findObstacle(facts);
   if (obstacle !== undefined) return await showSample(obstacle);
   progress.printLines(introduction(options));
-  const { state, build } = await loadOrChooseState(facts, options);
-  await confirmBuild(progress, build, options.yes);
-  await installPackages(progress, state, options.yes);
+  const plan = await loadOrChooseState(facts, options);
+  await confirmBuild(progress, plan, options.yes);
+  await installPackages(progress, plan.state, options.yes);
+  const { state, build } = await downloadOrCompile(progress, plan, options);
   await writeState(state);
   if (state.source === "mirror") await startMirror(progress, state, build);
   await createCluster(progress, state, options);
@@ -55,7 +52,7 @@ async function runDemo(options: DemoOptions): Promise<number> {
 async function loadOrChooseState(
   facts: MachineFacts,
   options: DemoOptions,
-): Promise<{ readonly state: DemoState; readonly build: BuildNeed }> {
+): Promise<DemoPlan> {
   const existing = await readState();
   if (existing !== undefined) return { state: existing, build: await remainingBuild(existing) };
   const chosen = await chooseState(progress, options);

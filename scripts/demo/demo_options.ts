@@ -4,8 +4,10 @@ import { parseArgs } from "node:util";
 export interface DemoOptions {
   readonly masters: number;
   readonly workers: number;
-  /** Install from a local mirror, even if the public package servers are reachable. */
+  /** Install from a local mirror, and compile all its programs. */
   readonly fromSource: boolean;
+  /** Install from a local mirror with downloaded programs, without asking the public package servers. */
+  readonly prebuilt: boolean;
   /** Install from the public package servers, and fail if they are not reachable. */
   readonly onlyPublic: boolean;
   /** Install missing packages and build the mirror without asking. */
@@ -17,6 +19,7 @@ export const demoUsage = `Creates a test cluster in containers on this machine.
   --masters N     1, 3 or more masters (default: 3)
   --workers N     workers (default: 2)
   --from-source   install from a local mirror that is built from source, without internet access
+  --prebuilt      install from a local mirror with the Kubernetes of conda-forge
   --public        install from the public package servers, and fail if they do not answer
   -y, --yes       install missing packages and build the mirror without asking`;
 
@@ -32,6 +35,7 @@ export function parseDemoOptions(args: readonly string[], isCi: boolean): DemoOp
       masters: { type: "string", default: "3" },
       workers: { type: "string", default: "2" },
       "from-source": { type: "boolean", default: false },
+      prebuilt: { type: "boolean", default: false },
       public: { type: "boolean", default: false },
       yes: { type: "boolean", short: "y", default: false },
     },
@@ -40,13 +44,13 @@ export function parseDemoOptions(args: readonly string[], isCi: boolean): DemoOp
   if (masters === 2) {
     throw new Error("--masters 2 is not useful: if one fails, both stop; use 1 or 3");
   }
-  if (values.public && values["from-source"]) {
-    throw new Error("use either --public or --from-source");
-  }
+  const sources = (["public", "prebuilt", "from-source"] as const).filter((name) => values[name]);
+  if (sources.length > 1) throw new Error(`use either --${sources.join(" or --")}`);
   return {
     masters,
     workers: parseCount("--workers", values.workers, 0, 80),
     fromSource: values["from-source"],
+    prebuilt: values.prebuilt,
     onlyPublic: values.public,
     yes: values.yes || isCi,
   };

@@ -2,11 +2,18 @@ import assert from "node:assert/strict";
 import { parseDemoOptions } from "./demo_options.ts";
 
 Deno.test("parseDemoOptions() applies defaults, and accepts every option", () => {
-  const defaults = { masters: 3, workers: 2, fromSource: false, onlyPublic: false, yes: false };
+  const defaults = {
+    masters: 3,
+    workers: 2,
+    fromSource: false,
+    prebuilt: false,
+    onlyPublic: false,
+    yes: false,
+  };
   assert.deepEqual(parseDemoOptions([], false), defaults);
   assert.deepEqual(
     parseDemoOptions(["--masters", "1", "--workers=0", "--from-source", "-y"], false),
-    { masters: 1, workers: 0, fromSource: true, onlyPublic: false, yes: true },
+    { masters: 1, workers: 0, fromSource: true, prebuilt: false, onlyPublic: false, yes: true },
   );
 });
 
@@ -23,5 +30,9 @@ Deno.test("parseDemoOptions() rejects invalid options", () => {
 
 Deno.test("parseDemoOptions() accepts only one source of packages", () => {
   assert.equal(parseDemoOptions(["--public"], false).onlyPublic, true);
+  assert.throws(
+    () => parseDemoOptions(["--prebuilt", "--from-source"], false),
+    /either --prebuilt or/,
+  );
   assert.throws(() => parseDemoOptions(["--public", "--from-source"], false), /either --public or/);
 });

@@ -50,6 +50,17 @@ export function stateFor(source: Source): DemoState {
   };
 }
 
+/** Selects a local mirror that downloads its programs where it can. */
+export function prebuiltState(): DemoState {
+  const state = stateFor("mirror");
+  return { ...state, env: { ...state.env, HAKUBE_LAB_PREBUILT: "yes" } };
+}
+
+/** Whether the state is from {@link prebuiltState}. */
+export function isPrebuilt({ env }: DemoState): boolean {
+  return env["HAKUBE_LAB_PREBUILT"] === "yes";
+}
+
 /** The directory that will contain the machines' disks, which need the most space. */
 export function diskDirectory(): string {
   return Deno.env.get("XDG_CACHE_HOME") ?? `${Deno.env.get("HOME")}/.cache`;

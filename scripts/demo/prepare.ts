@@ -1,12 +1,26 @@
+import { cleanLine } from "../../src/safe_text.ts";
 import { repositoryRoot } from "../repository_files.ts";
 import { confirm } from "./ask.ts";
-import { type BuildNeed, chooseSource, type Source } from "./choose_way.ts";
+import { type BuildNeed, chooseSource } from "./choose_way.ts";
 import type { DemoOptions } from "./demo_options.ts";
-import { type DemoState, labProgram, stateFor } from "./demo_state.ts";
+import {
+  type DemoState,
+  isPrebuilt,
+  labProgram,
+  prebuiltState,
+  readState,
+  stateFor,
+} from "./demo_state.ts";
 import type { Progress } from "./progress.ts";
-import { runForOutput, runOnTerminal, runProgram } from "./run_program.ts";
-import { findUnreachableHosts, readBuildNeed } from "./source_facts.ts";
+import { ProgramError, runForOutput, runOnTerminal, runProgram } from "./run_program.ts";
+import { findUnreachableHosts, mirrorVersion, readBuildNeed } from "./source_facts.ts";
 import { buildNotice, mirrorReason } from "./texts.ts";
+
+/** The machines of a demo, and what must be built before they can start. */
+export interface DemoPlan {
+  readonly state: DemoState;
+  readonly build: BuildNeed;
+}
 
 /** The demo cannot create a cluster on this machine. */
 export class NotPossibleError extends Error {
@@ -24,25 +38,26 @@ export class NotPossibleError extends Error {
  */
 export async function chooseState(
   progress: Progress,
-  { fromSource, onlyPublic }: DemoOptions,
-): Promise<{ readonly state: DemoState; readonly build: BuildNeed }> {
-  let choice: Source | { readonly problems: readonly string[] } = "public";
+  { fromSource, prebuilt, onlyPublic }: DemoOptions,
+): Promise<DemoPlan> {
+  const mirror = fromSource ? stateFor("mirror") : prebuiltState();
+  const wantsMirror = fromSource || prebuilt;
   let unreachable: readonly string[] = [];
   let build: BuildNeed | undefined;
   await progress.stage("sources", async (report) => {
-    if (!fromSource) {
+    if (!wantsMirror) {
       report("checking the public package servers");
       unreachable = await findUnreachableHosts();
     }
     if (onlyPublic && unreachable.length > 0) {
-      const help = "Without --public, the demo builds its packages from source.";
+      const help = "Without --public, the demo builds a local mirror.";
       throw new NotPossibleError([`cannot reach ${unreachable.join(", ")}`], help);
     }
-    if (fromSource || unreachable.length > 0) {
-      report("checking if packages can be built from source");
-      build = await readBuildNeed(labProgram, stateFor("mirror").env);
+    if (wantsMirror || unreachable.length > 0) {
+      report("checking if a local mirror can be built");
+      build = await readBuildNeed(labProgram, mirror.env);
     }
-    choice = chooseSource(unreachable, build);
+    const choice = chooseSource(unreachable, build);
     if (choice === "public") return "public package servers";
     if (choice === "mirror") return "chose a local mirror";
     throw new NotPossibleError(
@@ -50,8 +65,9 @@ export async function chooseState(
       "The demo needs the public package servers, or Go and a Go module proxy.",
     );
   });
-  if (build !== undefined) progress.printLines(mirrorReason(unreachable));
-  return { state: stateFor(choice), build: build ?? "nothing" };
+  if (build === undefined) return { state: stateFor("public"), build: "nothing" };
+  progress.printLines(mirrorReason(unreachable));
+  return { state: mirror, build };
 }
 
 /** Returns what must be built for an existing demo. An earlier build may have been interrupted. */
@@ -77,14 +93,44 @@ export async function installPackages(
   });
 }
 
-/** Explains what must be built, and asks if that takes a quarter of an hour. @throws NotConfirmedError */
+/** Explains what must be built, and asks if programs must be compiled. @throws NotConfirmedError */
 export async function confirmBuild(
   progress: Progress,
-  build: BuildNeed,
+  { state, build }: DemoPlan,
   assumeYes: boolean,
 ): Promise<void> {
-  progress.printLines(buildNotice(build));
+  progress.printLines(buildNotice(build, isPrebuilt(state)));
   if (build === "programs") await confirm("Build the mirror?", assumeYes);
+}
+
+/**
+ * Downloads the programs of a prebuilt mirror.
+ * @returns the same plan; or one that compiles everything, if the download fails and the user has not insisted on it
+ * @throws ProgramError, NotConfirmedError
+ */
+export async function downloadOrCompile(
+  progress: Progress,
+  plan: DemoPlan,
+  options: DemoOptions,
+): Promise<DemoPlan> {
+  const { machines, env } = plan.state;
+  if (!isPrebuilt(plan.state) || plan.build === "nothing") return plan;
+  try {
+    await progress.stage("download", async (report) => {
+      await runProgram({ words: [machines, "build", "--demo", "--download"], env }, report);
+      return `Kubernetes ${await mirrorVersion(plan.state)} from conda-forge`;
+    });
+    return plan;
+  } catch (error) {
+    // Machines that exist may have this version already.
+    const mayChange = !options.prebuilt && await readState() === undefined;
+    if (!(error instanceof ProgramError) || !mayChange) throw error;
+    progress.printLines(["", `  ${cleanLine(error.lines.at(-1) ?? "")}`, ""]);
+  }
+  const state = stateFor("mirror");
+  const fromSource = { state, build: await remainingBuild(state) };
+  await confirmBuild(progress, fromSource, options.yes);
+  return fromSource;
 }
 
 /** Builds the local mirror if necessary, and starts it. @throws ProgramError */
@@ -104,6 +150,6 @@ export async function startMirror(
   await progress.stage("mirror", async (report) => {
     if (build === "mirror") await runProgram({ words, env }, report);
     await runProgram({ words: [machines, "serve"], env }, report);
-    return build === "nothing" ? "running" : "built from source, running";
+    return `running, with Kubernetes ${await mirrorVersion({ machines, env })}`;
   });
 }

@@ -1,4 +1,5 @@
 import type { BuildNeed } from "./choose_way.ts";
+import type { DemoState } from "./demo_state.ts";
 import { ProgramError, runForOutput } from "./run_program.ts";
 
 /** The servers from which nodes download packages, images, etcd and flannel's manifest by default. */
@@ -42,4 +43,11 @@ export async function readBuildNeed(
     if (!(error instanceof ProgramError)) throw error;
     return { cannot: (error.lines.at(-1) ?? "").replace(/^lab: /, "") };
   }
+}
+
+/** Asks the lab which version of Kubernetes its mirror serves. */
+export async function mirrorVersion(
+  { machines, env }: Pick<DemoState, "machines" | "env">,
+): Promise<string> {
+  return JSON.parse(await runForOutput([machines, "versions"], env)).kubernetesVersion;
 }

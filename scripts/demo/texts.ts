@@ -19,11 +19,11 @@ export function introduction(
 
 /**
  * Explains why the demo does not use the public package servers.
- * @param unreachable those that do not answer; none if the user gave `--from-source`
+ * @param unreachable those that do not answer; none if the user asked for a mirror
  */
 export function mirrorReason(unreachable: readonly string[]): string[] {
   const reason = unreachable.length === 0
-    ? ["  You chose --from-source, so the nodes install from a mirror on this machine."]
+    ? ["  As you chose, the nodes install from a mirror on this machine."]
     : [
       "  Nodes normally download Kubernetes from public servers. These do not answer:",
       `    ${unreachable.join(", ")}`,
@@ -33,13 +33,21 @@ export function mirrorReason(unreachable: readonly string[]): string[] {
 }
 
 /** Says what the demo must build for its mirror, and how long that takes. */
-export function buildNotice(build: BuildNeed): string[] {
+export function buildNotice(build: BuildNeed, isPrebuilt: boolean): string[] {
   if (build === "mirror") {
     return ["  The demo must first pack the mirror's programs. That takes a minute or two.", ""];
   }
-  return build !== "programs" ? [] : [
+  if (build !== "programs") return [];
+  if (isPrebuilt) {
+    return [
+      "  To fill the mirror, the demo downloads Kubernetes from conda-forge, and",
+      "  compiles etcd, containerd, CoreDNS and flannel. That takes about 10 minutes",
+      "  on 2 CPU cores. The next demo uses the same mirror, and does not build again.",
+    ];
+  }
+  return [
     "  To fill the mirror, the demo compiles Kubernetes, etcd and containerd from",
-    "  their source code. That takes about 15 minutes on 2 CPU cores, and 3 GiB of",
+    "  their source code. That takes about 25 minutes on 2 CPU cores, and 3 GiB of",
     "  memory. The next demo uses the same mirror, and does not build again.",
   ];
 }

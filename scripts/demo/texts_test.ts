@@ -23,8 +23,9 @@ Deno.test("all texts of the demo fit into 80 columns", () => {
     ),
     ...mirrorReason([]),
     ...mirrorReason(["pkgs.k8s.io", "download.docker.com", "registry.k8s.io", "github.com"]),
-    ...buildNotice("mirror"),
-    ...buildNotice("programs"),
+    ...buildNotice("mirror", false),
+    ...buildNotice("programs", false),
+    ...buildNotice("programs", true),
     adviceNotice,
     ...notPossible(["there is no disk"], "Add a disk."),
     ...resumeHint(npx, `${npx}:down`),
@@ -45,13 +46,14 @@ Deno.test("introduction() counts the nodes, and leaves out workers if there are 
 
 Deno.test("mirrorReason() names the servers that do not answer, or the option", () => {
   assert.match(mirrorReason(["pkgs.k8s.io"]).join("\n"), /do not answer:\n +pkgs\.k8s\.io\n/);
-  assert.match(mirrorReason([]).join("\n"), /You chose --from-source/);
+  assert.match(mirrorReason([]).join("\n"), /As you chose/);
 });
 
 Deno.test("buildNotice() announces a compilation only if programs are missing", () => {
-  assert.match(buildNotice("programs").join("\n"), /compiles Kubernetes/);
-  assert.doesNotMatch(buildNotice("mirror").join("\n"), /compiles/);
-  assert.deepEqual(buildNotice("nothing"), []);
+  assert.match(buildNotice("programs", false).join("\n"), /compiles Kubernetes/);
+  assert.match(buildNotice("programs", true).join("\n"), /downloads Kubernetes/);
+  assert.doesNotMatch(buildNotice("mirror", false).join("\n"), /compiles/);
+  assert.deepEqual(buildNotice("nothing", false), []);
 });
 
 Deno.test("stageLine() keeps its columns, whatever a program prints", () => {

@@ -17,6 +17,9 @@ const directory = `${root}demo`;
 const name = "demotest";
 const env = { CI: "", HAKUBE_DEMO_NAME: name, HAKUBE_DEMO_NET: "10.90.0" };
 
+/** `.ci/run` tests the versions that users get by default, and `.ci/nightly` passes `--prebuilt`. */
+const [source = "--from-source"] = Deno.args;
+
 /** Matches changes made by the demo, on a host that is also used by others. */
 const demoChanges = new RegExp(
   `${name}|10\\.90\\.0|hkbr|vb-|^(mounts|interfaces|settings|packetFilter):|` +
@@ -80,7 +83,10 @@ Deno.test("the first command prints no downloads, even without a cache", async (
 Deno.test("deno task demo creates a cluster, and demo:down removes it completely", async (t) => {
   assert.ok(!existsSync(directory), "a demo exists: run deno task demo:down");
   // Build first, because the comparison must not include the build's files.
-  const built = await runProgram([labProgram, "build"]);
+  const built =
+    await (source === "--prebuilt"
+      ? runProgram([labProgram, "build", "--demo"], { env: { HAKUBE_LAB_PREBUILT: "yes" } })
+      : runProgram([labProgram, "build"]));
   assert.equal(built.code, 0, built.stderr);
   await using _swap = await turnOnSwap();
   const swap = await swapAreas();
@@ -88,7 +94,7 @@ Deno.test("deno task demo creates a cluster, and demo:down removes it completely
   let nodes: string[] = [];
   try {
     await t.step("the demo has five Ready nodes, and suggests commands to try", async () => {
-      const stderr = await runDemo("--from-source");
+      const stderr = await runDemo(source);
       assert.match(stderr, /5 of 5 nodes ok/);
       assert.match(stderr, /cd demo\n/);
       nodes = await readyNodes();

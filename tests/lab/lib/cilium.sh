@@ -4,7 +4,7 @@
 
 cilium_packages='clang-19'
 
-has_cilium() { [ -x "$bin/cilium-operator" ]; }
+has_cilium() { ! is_prebuilt && [ -x "$bin/cilium-operator" ]; }
 
 # cilium_programs FUNCTION
 cilium_programs() {

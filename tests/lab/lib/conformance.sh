@@ -5,7 +5,7 @@
 # Packages of the distribution that the tests use in their images, in addition to those that machines have
 test_packages='bind9-dnsutils iperf nginx'
 
-has_conformance_tests() { [ -x "$bin/e2e.test" ]; }
+has_conformance_tests() { ! is_prebuilt && [ -x "$bin/e2e.test" ]; }
 
 conformance_images() {
   test_tools "$work/test-tools"

@@ -27,3 +27,11 @@ system_with() {
   done
   rm -rf "${2:?}"/{boot,etc/systemd,usr/lib/{modules,systemd,udev},usr/share/{doc,i18n,info,locale,man},var/lib/{apt,dpkg}}
 }
+
+# fetch_runc: takes the distribution's runc, because that of conda-forge needs a newer libseccomp than the machines have
+fetch_runc() {
+  local debs=$cache/prebuilt/debs
+  fetch_distribution_packages "$debs" runc
+  dpkg-deb --extract "$debs"/runc_*.deb "$debs/unpacked"
+  install "$(find "$debs/unpacked" -type f -path '*bin/runc')" "$tools_bin/runc"
+}

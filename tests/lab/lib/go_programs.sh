@@ -4,11 +4,13 @@
 export GOFLAGS='-mod=mod -buildvcs=false' GOTOOLCHAIN=local GOWORK=off
 export CGO_ENABLED=0 # except for the programs below that set it to 1
 
+cni_packages=(main/{bridge,loopback,ptp,host-device} ipam/{host-local,static} meta/{portmap,bandwidth,firewall,tuning})
+
 # each_program FUNCTION [K8S-VERSION...]: calls FUNCTION NAME MODULE@VERSION PACKAGE LDFLAGS
 # [GO-BUILD-ARG...] for every program. The NAME of a program from another release than the default is VERSION/NAME.
 each_program() {
   local do=$1 version program module
-  kubernetes_release "$do" '' "$kubernetes"
+  is_prebuilt || downloadable_programs "$do"
   etcd_programs "$do" '' "$etcd"
   "$do" coredns "github.com/coredns/coredns@v$coredns" . ''
   for version in "${@:2}"; do
@@ -20,21 +22,31 @@ each_program() {
   for program in containerd containerd-shim-runc-v2 ctr; do
     "$do" $program $module@v$containerd ./cmd/$program "-X $module/version.Version=v$containerd -X $module/version.Revision=unknown"
   done
-  CGO_ENABLED=1 "$do" runc github.com/opencontainers/runc@v$runc . "-X main.version=$runc" -tags 'seccomp urfave_cli_no_docs'
-  module=github.com/containernetworking/plugins
-  for program in main/{bridge,loopback,ptp,host-device} ipam/{host-local,static} meta/{portmap,bandwidth,firewall,tuning,flannel}; do
-    "$do" "cni-${program#*/}" $module@v$cni_plugins "./plugins/$program" "-X $module/pkg/utils/buildversion.BuildVersion=v$cni_plugins"
-  done
+  cni_plugin "$do" meta/flannel
   module=github.com/flannel-io/flannel
   CGO_ENABLED=1 "$do" flanneld $module@v$flannel . "-X $module/pkg/version.Version=v$flannel -extldflags -static"
   "$do" flannel-install-conf $module@v$flannel ./cmd/install_conf ''
-  "$do" crane github.com/google/go-containerregistry@v$crane ./cmd/crane ''
   case $aim in
     programs) "$do" versitygw github.com/versity/versitygw@v$versitygw ./cmd/versitygw '' ;; # an S3 server, which only tests need
     conformance) conformance_programs "$do" ;;
     cilium) cilium_programs "$do" ;;
     scale) "$do" kubemark k8s.io/kubernetes@v$kubernetes ./cmd/kubemark "$(version_flags "$kubernetes")" ;;
   esac
+}
+
+# downloadable_programs FUNCTION: the programs that a prebuilt site does not compile
+downloadable_programs() {
+  local package
+  kubernetes_release "$1" '' "$kubernetes"
+  CGO_ENABLED=1 "$1" runc github.com/opencontainers/runc@v$runc . "-X main.version=$runc" -tags 'seccomp urfave_cli_no_docs'
+  for package in "${cni_packages[@]}"; do cni_plugin "$1" "$package"; done
+  "$1" crane github.com/google/go-containerregistry@v$crane ./cmd/crane ''
+}
+
+# cni_plugin FUNCTION KIND/NAME
+cni_plugin() {
+  local module=github.com/containernetworking/plugins
+  "$1" "cni-${2#*/}" $module@v$cni_plugins "./plugins/$2" "-X $module/pkg/utils/buildversion.BuildVersion=v$cni_plugins"
 }
 
 # conformance_programs FUNCTION: Kubernetes' own tests, and the programs in their images
@@ -81,23 +93,40 @@ build_program() {
   local target=$bin/$1 log=$sources/${1//\//-}.log source start=$SECONDS build=(build)
   ! is_built "$1" "$2" || return 0
   mkdir -p "${target%/*}" "$bin/.modules" "$sources"
+  say "$(printf '  [%2d/%d] %s' $((built + 1)) "$missing" "$1")"
   source=$(module_source "$2")
   if [ "${1##*.}" = test ]; then build=(test -c -vet=off); fi
-  (cd "$source" && go "${build[@]}" -trimpath -ldflags "-s -w $4" "${@:5}" -o "$target.new" "$3") >"$log" 2>&1 || {
+  (cd "$source" && go "${build[@]}" -v -trimpath -ldflags "-s -w $4" "${@:5}" -o "$target.new" "$3") 2>&1 |
+    tee "$log" | show_progress || {
     tail -20 "$log" >&2
     die "building $1 failed: $log"
   }
   mv "$target.new" "$target"
   echo "$2" >"$bin/.modules/${1//\//-}"
   built=$((built + 1))
-  say "$(printf '  [%2d/%d] %-26s %4d s' "$built" "$missing" "$1" $((SECONDS - start)))"
+  say "          built in $((SECONDS - start)) s"
+}
+
+# show_progress: reads the output of `go build -v`, and says every 15 seconds how far it is
+show_progress() {
+  local line modules=0 packages=0 shown=$SECONDS
+  while read -r line; do
+    case $line in
+      'go: downloading '*) modules=$((modules + 1)) ;;
+      *) packages=$((packages + 1)) ;;
+    esac
+    if [ $((SECONDS - shown)) -ge 15 ]; then
+      say "          $modules modules downloaded, $packages packages compiled"
+      shown=$SECONDS
+    fi
+  done
 }
 
 # build_programs [K8S-VERSION...]: builds the missing programs
 build_programs() {
   local missing=0 built=0 start=$SECONDS version
   for version; do
-    if is_from_conda "$version"; then fetch_from_conda "$version"; fi
+    if is_from_conda "$version"; then fetch_kubernetes "$version"; fi
   done
   each_program count_missing "$@"
   [ $missing -gt 0 ] || return 0

@@ -47,7 +47,7 @@ listed_image() {
   crane index append --manifest "$push_to/$1" --tag "$push_to/$1"
 }
 
-crane() { "$bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "crane $*: $(<"$work/crane.log")"; }
+crane() { "$tools_bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "crane $*: $(<"$work/crane.log")"; }
 
 # common_images: builds the images that all releases share
 common_images() {

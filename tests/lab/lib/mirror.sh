@@ -59,7 +59,7 @@ mirror_recipe() {
 # added ones
 each_release() {
   local version
-  "$1" "$kubernetes" "$bin" "$coredns" "$pause"
+  "$1" "$kubernetes" "$kubernetes_bin" "$coredns_tag" "$pause"
   # shellcheck disable=SC2086 # two words: CoreDNS and pause
   for version in "${added_releases[@]}"; do "$1" "$version" "$bin/$version" ${other_releases[$version]}; done
 }

@@ -32,6 +32,7 @@ missing_packages() {
     command -v "$program" >/dev/null || echo "$package"
   done < <("programs_to_$1")
   case $1 in compile | build) missing_headers ;; esac
+  if [ "$1" = build ] && ! python3 -c 'import pip' 2>/dev/null; then echo python3-pip; fi
 }
 
 # missing_headers: runc and flannel need C libraries

@@ -11,15 +11,15 @@ kubernetes_packages() {
   install -D --mode=644 "$lab/files/10-kubeadm.conf" "$tree/kubeadm/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf"
   mkdir -p "$tree"/kubelet/{etc/default,etc/kubernetes/manifests,var/lib/kubelet} "$tree/kubernetes-cni/opt/cni/bin"
   echo KUBELET_EXTRA_ARGS= >"$tree/kubelet/etc/default/kubelet"
-  for program in "$bin"/cni-*; do install --mode=755 "$program" "$tree/kubernetes-cni/opt/cni/bin/${program##*/cni-}"; done
-  rm "$tree/kubernetes-cni/opt/cni/bin/flannel" # it is in flannel's image
+  for program in "$tools_bin"/cni-*; do install --mode=755 "$program" "$tree/kubernetes-cni/opt/cni/bin/${program##*/cni-}"; done
+  rm -f "$tree/kubernetes-cni/opt/cni/bin/flannel" # it is in flannel's image
 
   touch "$tree"/kubelet/{etc/kubernetes/manifests,var/lib/kubelet}/.kubelet-keep
   install -D --mode=644 /dev/null "$tree/kubernetes-cni/etc/cni/net.d/.kubernetes-cni-keep"
 
   # The dependencies are those in cmd/krel/templates/latest of github.com/kubernetes/release.
   pack "$to/$arch" kubectl "$1-$revision" '' 'Command-line tool for Kubernetes'
-  pack "$to/$arch" kubernetes-cni "$cni_plugins-$revision" '' 'CNI plugins'
+  pack "$to/$arch" kubernetes-cni "$served_cni_plugins-$revision" '' 'CNI plugins'
   pack "$to/$arch" kubelet "$1-$revision" 'Depends: iptables (>= 1.4.21), kubernetes-cni (>= 1.2.0), mount, util-linux' \
     'Node agent for Kubernetes' 'systemctl daemon-reload || true; systemctl -q preset kubelet || true' 'systemctl -q disable --now kubelet || true'
   pack "$to/$arch" kubeadm "$1-$revision" "$(if needs_cri_tools "$1"; then echo 'Depends: cri-tools (>= 1.30.0)'; fi)" \
@@ -57,7 +57,8 @@ extended_packages() {
 # containerd_packages: builds docker/linux/DISTRIBUTION/
 containerd_packages() {
   local tree=$work/containerd.io program to=$site/docker/linux/$distribution
-  for program in containerd containerd-shim-runc-v2 ctr runc; do install -D --mode=755 "$bin/$program" "$tree/usr/bin/$program"; done
+  for program in containerd containerd-shim-runc-v2 ctr; do install -D --mode=755 "$bin/$program" "$tree/usr/bin/$program"; done
+  install --mode=755 "$tools_bin/runc" "$tree/usr/bin/runc"
   install -D --mode=644 "$lab/files/containerd.toml" "$tree/etc/containerd/config.toml"
   install -D --mode=644 "$lab/files/containerd.service" "$tree/usr/lib/systemd/system/containerd.service"
   local pool=$to/dists/$release/pool/stable/$arch system version

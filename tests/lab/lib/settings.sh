@@ -21,6 +21,8 @@ declare -A other_releases=(
 # Go. Its programs call themselves by the number of the release, because hakube installs no others.
 candidate=1.38.0-rc.0 candidate_go=1.27.3
 conda_releases='1.31.4 1.32.3 1.33.4 1.34.3'
+# The client for conda-forge, and what a prebuilt site takes from there besides Kubernetes.
+rattler=0.30.0 conda_cni_plugins=1.3.0 conda_crane=0.21.6
 kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'
 # The default for Kubernetes 1.31 to 1.33, and what kubeadm 1.37 installs by itself.
 older_etcd=3.5.33 newer_etcd=3.7.0
@@ -62,3 +64,20 @@ export GNUPGHOME=$cache/gnupg
 mirror_url=http://$gateway:8000
 registry_url=http://$gateway:5000
 arch=$(dpkg --print-architecture)
+
+# A prebuilt site compiles only what neither conda-forge nor the distribution has in a version that hakube supports.
+# It serves other versions than the tests need, so it has a mirror of its own.
+is_prebuilt() { [ "${HAKUBE_LAB_PREBUILT:-}" = yes ]; }
+
+# These directories have Kubernetes, and the tools around it: runc, crane and the CNI plugins.
+kubernetes_bin=$bin tools_bin=$bin
+# These versions name what the mirror serves.
+coredns_tag=$coredns served_cni_plugins=$cni_plugins
+if is_prebuilt; then
+  kubernetes=${conda_releases##* }
+  read -r coredns_tag pause <<<"${other_releases[$kubernetes]}"
+  served_cni_plugins=$conda_cni_plugins
+  kubernetes_bin=$cache/prebuilt/$kubernetes-$conda_cni_plugins-$conda_crane
+  tools_bin=$kubernetes_bin
+  mirror=$cache/prebuilt/mirror
+fi

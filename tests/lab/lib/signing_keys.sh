@@ -24,8 +24,9 @@ make_signing_keys() {
   quiet_gpg --quick-set-expire "$(fingerprint_of "$kubernetes_signer")" 2y
 }
 
-# is_abandoned KUBERNETES: whether the repository of this release is no longer published
-is_abandoned() { [ "$(cut --delimiter=. --fields=2 <<<"$1")" -lt $oldest_published_minor ]; }
+# is_abandoned KUBERNETES: whether the repository of this release is no longer published. A prebuilt site has no
+# newer repository that nodes could take the extended key from.
+is_abandoned() { ! is_prebuilt && [ "$(cut --delimiter=. --fields=2 <<<"$1")" -lt $oldest_published_minor ]; }
 
 quiet_gpg() { gpg --batch --yes --quiet --no-auto-check-trustdb --passphrase '' "$@" 2> >(grep --invert-match 'faked system time' >&2); }
 has_key() { quiet_gpg --list-keys "=$1" >/dev/null 2>&1; }

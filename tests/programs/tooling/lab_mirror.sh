@@ -4,8 +4,8 @@
 # shellcheck disable=SC2034,SC2317,SC2329 # the lab's scripts use these variables and functions
 set -euo pipefail
 lab=$1 cache=$2
-mirror=$cache/mirror base=$cache/base bin=$cache/bin
-kubernetes=1.0.0 coredns=1.0.0 pause=1.0 etcd=3.0.0 distribution=debian
+mirror=$cache/mirror base=$cache/base bin=$cache/bin kubernetes_bin=$cache/bin
+kubernetes=1.0.0 coredns_tag=1.0.0 pause=1.0 etcd=3.0.0 distribution=debian
 echo debian >"$base.recipe"
 # shellcheck source=/dev/null
 . "$lab/lib/needs.sh"
