@@ -32,6 +32,8 @@ export interface CommandContext extends CliContext {
   readonly commandLine: string;
   /** Known once the command line is parsed. */
   readonly directories: () => ClusterDirectories;
+  /** Prints something below the summary or the error. Of several calls with one subject, the last counts. */
+  readonly atEnd: (subject: string, print: () => void) => void;
   /** For results that are neither an error nor a success. */
   readonly setExitCode: (code: number) => void;
 }
@@ -53,6 +55,8 @@ export interface SealedSecrets {
 export interface ClusterDirectories {
   readonly definition: string;
   readonly snapshots: string;
+  /** The path of the definition itself, if the command has read it from a file. */
+  readonly definitionFile?: string | undefined;
 }
 
 /** Ctrl-C, a request to exit, and a closed terminal. */

@@ -51,6 +51,7 @@ export const configurableOptions: readonly string[] = [
   "--concurrency",
   "--reconnect-timeout",
   "--ssh-transport",
+  "--ssh-login-key",
   "--ssh-password-file",
   "--sudo-password-file",
 ];
@@ -128,6 +129,7 @@ export type ClusterFlags = GlobalOptions & {
 /** The options of commands that log in to nodes. */
 export type LoginFlags = {
   readonly acceptNewHostKeys?: true | undefined;
+  readonly sshLoginKey?: string | undefined;
   readonly sshPasswordFile?: string | undefined;
   readonly sudoPasswordFile?: string | undefined;
   readonly sshTransport: SshTransport;
@@ -144,6 +146,7 @@ export function withLoginOptions<
   command
     .optionsGroup("SSH options:")
     .option("--accept-new-host-keys", "trust unknown host keys without asking")
+    .option("--ssh-login-key <file>", "private SSH key for all nodes, instead of sshLoginKey")
     .option("--ssh-password-file <file>", "file with the SSH password, if a key is not enough")
     .option("--sudo-password-file <file>", "file with the password for sudo, if it is different")
     .addOption(transport)

@@ -92,6 +92,7 @@ async function runCommand(
   let definition: string | undefined;
   let directories = workingDirectories;
   let mayAsk = true;
+  const lastWords = new Map<string, () => void>();
   const secrets = new CommandSecrets(cliContext, terminal);
   const prompter = withSwitch(cliContext.ports.prompter, () => mayAsk);
   const context: CommandContext = {
@@ -102,6 +103,7 @@ async function runCommand(
     identityFile: () => secrets.identityFile,
     commandLine: commandLine(args),
     directories: () => directories,
+    atEnd: (subject, print) => lastWords.set(subject, print),
     setExitCode: (value) => code = value,
   };
   const program = buildProgram(context, json ? () => {} : undefined)
@@ -124,6 +126,7 @@ async function runCommand(
   } catch (error) {
     return reportFailure(error, terminal, { json, definition });
   } finally {
+    for (const print of lastWords.values()) print();
     await secrets.close(directories.definition);
   }
 }

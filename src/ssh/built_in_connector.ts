@@ -1,5 +1,5 @@
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import type { LoginQuestions, Ports, Ssh, SshConnection } from "../ports.ts";
+import type { LoginKey, LoginQuestions, Ports, Ssh, SshConnection } from "../ports.ts";
 import {
   ConnectionThrottle,
   Connector,
@@ -14,6 +14,12 @@ import { type LoginRoute, routeHops } from "./login_route.ts";
 import type { NodeConnector } from "./node_connector.ts";
 import { LoginResolver } from "./resolve_login.ts";
 import { SshConfig } from "./ssh_config.ts";
+import {
+  type AssertUsable,
+  isAboutKeys,
+  type KeyLogin,
+  type KeyQuestions,
+} from "./key_questions.ts";
 
 export interface BuiltInConnectorOptions {
   readonly ports: Pick<Ports, "files" | "ssh" | "prompter" | "clock" | "random">;
@@ -30,6 +36,8 @@ export interface BuiltInConnectorOptions {
   readonly passwords?: LoginPasswords | undefined;
   /** Keys that earlier logins have loaded, so that no passphrase is asked twice. */
   readonly loginKeys?: LoginKeys;
+  /** Asks for keys that are missing or refused; undefined if the caller chooses the key itself. */
+  readonly keyQuestions?: KeyQuestions;
   /** How many connections are opened at a time. */
   readonly concurrency: number;
   /** Time limit for each login, unless the user's configuration has a ConnectTimeout. */
@@ -85,31 +93,18 @@ export class BuiltInConnector implements NodeConnector {
     });
     const routes = new Map(nodes.map((node) => [node.nodeName, resolver.route(node)]));
     const hosts = allHosts(routes);
-    const byRoute = new Map(nodes.map((node) => [routes.get(node.nodeName), node]));
-    const loginKeys = options.loginKeys ?? new LoginKeys({
-      ...ports,
-      home,
-      warn: options.warn,
-      keyOptional: options.passwords?.canLogIn ?? false,
-    });
-    const reached = new Set<LoginRoute>();
-    const keysFor = async (route: LoginRoute) => {
-      const node = byRoute.get(route);
-      const clusterKey = node === undefined ? undefined : await options.clusterKey(node);
-      const keys = await loginKeys.forRoute(route, clusterKey);
-      return reached.has(route) ? keys.filter(({ isLocked }) => !isLocked) : keys;
-    };
-    for (const host of hosts) await keysFor(host);
+    const logins = new HostLogins(nodes.map((node) => [routes.get(node.nodeName), node]), options);
+    for (const host of hosts) await logins.loadKeys(host);
     const paths = hosts.flatMap(({ knownHostsFiles }) => knownHostsFiles);
     const hostKeys = await HostKeys.load(ports, options.assetsDirectory, paths);
     const connectorOptions: ConnectorOptions = {
       ssh: ports.ssh,
       throttle: new ConnectionThrottle(ports),
-      keysFor,
+      keysFor: (route) => logins.keysFor(route),
       knownKeyTypes: (route) => hostKeys.knownTypes(route),
       verify: (route, key) => hostKeys.assertTrusted(route, key),
     };
-    const logIn = logInWith(options.passwords, reached);
+    const logIn = logins.logIn;
     await approveHostKeys(hostsToApprove(routes, hostKeys, options), hostKeys, connectorOptions, {
       concurrency,
       acceptNew: options.acceptNewHostKeys,
@@ -146,22 +141,75 @@ export class BuiltInConnector implements NodeConnector {
   }
 }
 
-/**
- * Logs in with keys, and with passwords if there are any.
- * @param reached the hosts where a login has worked. Later logins ask nothing: a node that is booting may refuse
- *   everything for a while, and the user may not be watching any more
- */
-function logInWith(
-  passwords: LoginPasswords | undefined,
-  reached: Set<LoginRoute>,
-): LoginStrategy {
-  return async (route, connect) => {
-    const attempt = (questions?: LoginQuestions) =>
-      connect(questions === undefined ? {} : { questions });
-    const connection = await (passwords?.logIn(route, attempt, !reached.has(route)) ?? attempt());
-    reached.add(route);
+/** Decides which keys and passwords each host gets, and when the user is asked for them. */
+class HostLogins {
+  readonly #nodes: ReadonlyMap<LoginRoute | undefined, NodeDefinition>;
+  readonly #loginKeys: LoginKeys;
+  /**
+   * The hosts where a login has worked. Later logins ask nothing: a node that is booting may refuse everything for a
+   * while, and the user may not be watching any more.
+   */
+  readonly #reached = new Set<LoginRoute>();
+
+  constructor(
+    nodes: readonly (readonly [LoginRoute | undefined, NodeDefinition])[],
+    private readonly options: BuiltInConnectorOptions,
+  ) {
+    const { ports, home, warn, passwords } = options;
+    this.#nodes = new Map(nodes);
+    this.#loginKeys = options.loginKeys ??
+      new LoginKeys({ ...ports, home, warn, keyOptional: passwords?.canLogIn ?? false });
+  }
+
+  /** Finds a missing key before any host is contacted. @throws ConnectionError if the user names no other */
+  async loadKeys(route: LoginRoute): Promise<void> {
+    try {
+      await this.keysFor(route);
+    } catch (error) {
+      const isReplaced = isAboutKeys(error) &&
+        await this.options.keyQuestions?.replace(
+          keyLogin(route),
+          error.message,
+          this.#reader(route),
+        );
+      if (!isReplaced) throw error;
+    }
+  }
+
+  /** @param chosen the path of a key that takes the place of the user's usual ones */
+  async keysFor(route: LoginRoute, chosen?: string): Promise<LoginKey[]> {
+    const node = this.#nodes.get(route);
+    const clusterKey = node === undefined ? undefined : await this.options.clusterKey(node);
+    const keys = await this.#loginKeys.forRoute(withKey(route, chosen), clusterKey);
+    return this.#reached.has(route) ? keys.filter(({ isLocked }) => !isLocked) : keys;
+  }
+
+  /** Logs in with keys, and with passwords if there are any. */
+  readonly logIn: LoginStrategy = async (route, connect) => {
+    const { passwords, keyQuestions } = this.options;
+    const tryKey = (chosen?: string): Promise<SshConnection> => {
+      const attempt = async (questions?: LoginQuestions): Promise<SshConnection> =>
+        await connect({ keys: await this.keysFor(route, chosen), ...questions && { questions } });
+      return passwords?.logIn(route, attempt, !this.#reached.has(route)) ?? attempt();
+    };
+    const connection =
+      await (keyQuestions?.logIn(keyLogin(route), tryKey, this.#reader(route)) ?? tryKey());
+    this.#reached.add(route);
     return connection;
   };
+
+  #reader(route: LoginRoute): AssertUsable {
+    return (path) => this.#loginKeys.readAgain(path, route.keys);
+  }
+}
+
+function keyLogin({ nodeName, user, keys: { loginKey } }: LoginRoute): KeyLogin {
+  return { nodeName, user, loginKey };
+}
+
+function withKey(route: LoginRoute, loginKey: string | undefined): LoginRoute {
+  if (loginKey === undefined) return route;
+  return { ...route, keys: { ...route.keys, loginKey, onlyLoginKey: true } };
 }
 
 /** The name of the local user, as ssh determines it; empty if unknown. */

@@ -105,7 +105,7 @@ export class Connector implements AsyncDisposable {
   ): Promise<SshConnection> {
     const { ssh, throttle, keysFor, knownKeyTypes, verify } = this.#options;
     const options: SshConnectOptions = {
-      keys: await keysFor(route),
+      keys: attempt.keys ?? await keysFor(route),
       preferredHostKeyTypes: knownKeyTypes(route),
       verifyHostKey: (key) => verify(route, key),
       timeoutSeconds: route.timeoutSeconds,

@@ -55,6 +55,12 @@ export class LoginKeys {
     return [await this.#readKey(loginKey, route.keys)];
   }
 
+  /** Reads a key that the user has just named, and may have just repaired. @throws ConnectionError `login-key` */
+  readAgain(path: string, settings: LoginKeySettings): Promise<LoginKey> {
+    this.#read.delete(keyId(path, settings));
+    return this.#readKey(path, settings);
+  }
+
   /** @param optional whether it is fine to find no key */
   async #userKeys(route: LoginRoute, optional: boolean): Promise<LoginKey[]> {
     const settings = route.keys;
@@ -114,8 +120,7 @@ export class LoginKeys {
   }
 
   #readKey(path: string, settings: LoginKeySettings): Promise<LoginKey> {
-    // Agents differ in which encrypted keys they have.
-    const id = JSON.stringify([path, settings.agentSocket]);
+    const id = keyId(path, settings);
     let key = this.#read.get(id);
     if (key === undefined) {
       key = this.#readFile(path, settings);
@@ -146,6 +151,11 @@ export class LoginKeys {
     }
     return keys;
   }
+}
+
+/** Agents differ in which encrypted keys they have, so a file is read once for each agent. */
+function keyId(path: string, { agentSocket }: LoginKeySettings): string {
+  return JSON.stringify([path, agentSocket]);
 }
 
 function withoutDuplicates(keys: readonly LoginKey[]): LoginKey[] {
@@ -180,7 +190,7 @@ export function noLoginKeyError(
   const hints = new Set(unusable.flatMap(({ error }) => error.hints));
   return new ConnectionError("login-key", message, [
     ...hints,
-    "set sshLoginKey in the cluster definition",
+    "set sshLoginKey in the cluster definition, or add --ssh-login-key FILE",
     "or add the key to your SSH agent: ssh-add PATH",
   ]);
 }

@@ -7,6 +7,14 @@ import { expandHome } from "./expand_value.ts";
 import { saveHostKeys } from "./known_hosts.ts";
 import type { LoginPasswords } from "./login_passwords.ts";
 import type { NodeConnector } from "./node_connector.ts";
+import {
+  type AssertUsable,
+  isAboutKeys,
+  isFile,
+  type KeyAttempt,
+  type KeyLogin,
+  type KeyQuestions,
+} from "./key_questions.ts";
 
 export interface OpenSshConnectorOptions {
   readonly ports: Pick<Ports, "files" | "installedSsh" | "prompter" | "clock">;
@@ -17,8 +25,9 @@ export interface OpenSshConnectorOptions {
   readonly clusterKey: (node: NodeDefinition) => Promise<string | undefined>;
   /** `--accept-new-host-keys`: trust unknown hosts. */
   readonly acceptNewHostKeys: boolean;
-  /** Files to use instead of those in `sshLoginKey`. */
-  readonly movedKeys?: ReadonlyMap<string, string>;
+  /** Returns the path of the user's key for a node, which is usually its `sshLoginKey`. */
+  readonly loginKey: (node: NodeDefinition) => string | undefined;
+  readonly keyQuestions: KeyQuestions;
   /** For sudo. */
   readonly passwords: LoginPasswords;
   /** Time limit for a login that asks no questions. */
@@ -34,8 +43,26 @@ export class OpenSshConnector implements NodeConnector {
   #last: Promise<unknown> = Promise.resolve();
   #saving: Promise<void> = Promise.resolve();
 
-  constructor(options: OpenSshConnectorOptions) {
+  private constructor(options: OpenSshConnectorOptions) {
     this.#options = options;
+  }
+
+  /** Asks for the named keys that are missing. If the user gives none, `ssh` may still find one by itself. */
+  static async prepare(
+    nodes: readonly NodeDefinition[],
+    options: OpenSshConnectorOptions,
+  ): Promise<OpenSshConnector> {
+    const connector = new OpenSshConnector(options);
+    const assertExists = connector.#assertExists;
+    for (const node of options.ports.prompter.interactive ? nodes : []) {
+      const login = connector.#keyLogin(node);
+      if (login.loginKey === undefined || await options.clusterKey(node) !== undefined) continue;
+      await assertExists(login.loginKey).catch(async (error: unknown) => {
+        if (!isAboutKeys(error)) throw error;
+        await options.keyQuestions.replace(login, error.message, assertExists);
+      });
+    }
+    return connector;
   }
 
   async connect(node: NodeDefinition): Promise<SshConnection> {
@@ -47,19 +74,41 @@ export class OpenSshConnector implements NodeConnector {
 
   /** Lets ssh ask questions only if it cannot log in without them. */
   async #logIn(node: NodeDefinition): Promise<SshConnection> {
-    const { ports: { installedSsh, prompter }, acceptNewHostKeys } = this.#options;
-    const options = await this.#loginOptions(node);
+    const { ports: { installedSsh, prompter }, acceptNewHostKeys, keyQuestions } = this.#options;
+    const login = this.#keyLogin(node);
+    const attempt =
+      (more: Partial<InstalledSshOptions>): KeyAttempt<SshConnection> => async (chosen) => {
+        const options = await this.#loginOptions(node, chosen ?? login.loginKey);
+        return await logIn(installedSsh, node, { ...options, ...more });
+      };
     try {
-      return await logIn(installedSsh, node, options);
+      return await keyQuestions.logIn(login, attempt({}));
     } catch (error) {
       const mayAsk = prompter.interactive && !this.#reached.has(node.nodeName);
       if (!mayAsk || !isQuestion(error)) throw error;
     }
     const unknownHosts = acceptNewHostKeys ? "accept" : "ask";
     return await this.#inTurn(() =>
-      logIn(installedSsh, node, { ...options, unknownHosts, interactive: true })
+      keyQuestions.logIn(login, attempt({ unknownHosts, interactive: true }), this.#assertExists)
     );
   }
+
+  #keyLogin(node: NodeDefinition): KeyLogin {
+    const path = this.#options.loginKey(node);
+    const loginKey = path === undefined ? undefined : expandHome(path, this.#options.home);
+    return { nodeName: node.nodeName, user: node.ssh.user, loginKey };
+  }
+
+  /** Only `ssh` can say more about a key, because it reads kinds that hakube does not know. */
+  readonly #assertExists: AssertUsable = async (path) => {
+    const { files } = this.#options.ports;
+    if (await isFile(files, path)) return;
+    const exists = await files.realPath(path).catch(() => undefined) !== undefined;
+    throw new ConnectionError(
+      "login-key",
+      `the SSH key ${path} ${exists ? "is not a file" : "does not exist"}`,
+    );
+  };
 
   connectWithKey(): Promise<SshConnection> {
     return Promise.reject(new Error("ssh would also try the user's other keys"));
@@ -69,14 +118,16 @@ export class OpenSshConnector implements NodeConnector {
     return this.#saving;
   }
 
-  async #loginOptions(node: NodeDefinition): Promise<InstalledSshOptions> {
-    const { ports: { files }, home, assetsDirectory, acceptNewHostKeys, timeoutSeconds = 30 } =
+  async #loginOptions(
+    node: NodeDefinition,
+    keyFile: string | undefined,
+  ): Promise<InstalledSshOptions> {
+    const { ports: { files }, assetsDirectory, acceptNewHostKeys, timeoutSeconds = 30 } =
       this.#options;
     const { hostKey } = node.ssh;
-    const loginKey = this.#options.movedKeys?.get(node.ssh.loginKey ?? "") ?? node.ssh.loginKey;
     const known = await files.read(join(assetsDirectory, assetPaths.knownHosts));
     return {
-      keyFile: loginKey === undefined ? undefined : expandHome(loginKey, home),
+      keyFile,
       keyText: await this.#options.clusterKey(node),
       hostKey,
       knownHosts: new TextDecoder().decode(known),

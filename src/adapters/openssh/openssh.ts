@@ -49,16 +49,22 @@ export class OpenSsh implements InstalledSsh {
     await withKeyFile(directory, options.keyText, async (hakubeKey) => {
       const all = [...definedOptions(target, [...hakubeKey, ...keyFiles]), ...destination(target)];
       await logIn(directory, settings, all, where, options);
+    }).catch(async (error: unknown) => {
+      // The user has trusted this host, and must not be asked again at the attempt with another key.
+      await saveAccepted(directory, options);
+      throw error;
     });
     resources.use(await keepOpen(directory, where));
-    const accepted = await readLines(`${directory}/${privateFiles.accepted}`);
     const user = settings.get("user") ?? "";
     const { nodeName } = target;
     const connection = new OpenSshConnection(
       { nodeName, address, user, directory },
       resources.move(),
     );
-    if (accepted.length > 0) await saveAccepted(accepted, connection, options);
+    await saveAccepted(directory, options).catch(async (error: unknown) => {
+      await connection[Symbol.asyncDispose]();
+      throw error;
+    });
     return connection;
   }
 }
@@ -154,17 +160,9 @@ async function readLines(path: string): Promise<string[]> {
   }
 }
 
-async function saveAccepted(
-  lines: readonly string[],
-  connection: SshConnection,
-  { onAccepted }: InstalledSshOptions,
-): Promise<void> {
-  try {
-    await onAccepted(lines);
-  } catch (error) {
-    await connection[Symbol.asyncDispose]();
-    throw error;
-  }
+async function saveAccepted(directory: string, { onAccepted }: InstalledSshOptions): Promise<void> {
+  const lines = await readLines(`${directory}/${privateFiles.accepted}`);
+  if (lines.length > 0) await onAccepted(lines);
 }
 
 /** What `ssh` prints, the failure that it means, and hints. The first match counts. */
@@ -190,7 +188,7 @@ const failures: readonly (readonly [RegExp, ConnectionFailure, ...string[]])[] =
     /Permission denied|Too many authentication failures|No supported authentication/,
     "login-refused",
     `${inTerminal}, so that ssh can ask for a password or passphrase`,
-    "or check sshLoginUser and sshLoginKey in the cluster definition",
+    "or check sshLoginUser and sshLoginKey in the cluster definition, or add --ssh-login-key FILE",
   ],
   [
     /Connection (closed|reset) by|kex_exchange_identification|banner exchange/,

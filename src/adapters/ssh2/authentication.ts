@@ -167,7 +167,7 @@ export class Authentication {
     if (tried === "") {
       return [
         "the server wants an SSH key, and hakube found none",
-        "set sshLoginKey in the cluster definition",
+        "set sshLoginKey in the cluster definition, or add --ssh-login-key FILE",
         "or add the key to your SSH agent: ssh-add PATH",
       ];
     }
@@ -175,7 +175,7 @@ export class Authentication {
     const jump = via === undefined ? "" : `-o ProxyJump=${via} `;
     return [
       `the server refused all SSH keys: ${tried}`,
-      "check sshLoginUser and sshLoginKey in the cluster definition",
+      "check sshLoginUser and sshLoginKey in the cluster definition, or add --ssh-login-key FILE",
       `or add your public key to the node: ssh-copy-id ${jump}-p ${port} ${
         quoteForShell(`${user}@${host}`)
       }`,

@@ -86,7 +86,7 @@ async function readKeyText(path: string): Promise<string> {
       ? "cannot be read: permission denied"
       : "cannot be read";
     throw new ConnectionError("login-key", `the SSH key ${path} ${cause}`, [
-      "check sshLoginKey in the cluster definition",
+      "check sshLoginKey in the cluster definition, or name another key: --ssh-login-key FILE",
     ], { cause: error });
   }
 }

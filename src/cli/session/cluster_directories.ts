@@ -33,7 +33,11 @@ export async function setDefaultDirectories(
   const place = (name: DirectoryName): string =>
     names.includes(name) ? name : defaultDirectory(path, name);
   for (const [key, name] of unset) command.setOptionValueWithSource(key, place(name), "default");
-  return { definition: definitionDirectory(path), snapshots: place("snapshots") };
+  return {
+    definition: definitionDirectory(path),
+    snapshots: place("snapshots"),
+    definitionFile: path === "-" ? undefined : path,
+  };
 }
 
 function createsAssets(command: CommandUnknownOpts): boolean {

@@ -3,7 +3,7 @@ import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
-import { type Files, formatAddress, type Ports, type Prompter } from "../../ports.ts";
+import { formatAddress, type Ports, type Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import { BuiltInConnector } from "../../ssh/built_in_connector.ts";
 import type { PresentedKey } from "../../ssh/host_key_approval.ts";
@@ -15,7 +15,8 @@ import { askInTurn } from "../../ssh/prompt_queue.ts";
 import type { CliContext, CommandContext } from "../cli_context.ts";
 import type { LoginFlags } from "../options.ts";
 import { readPasswordFile } from "./secret_file.ts";
-import { isAbsolute, relative, resolve } from "node:path";
+import { KeyQuestions } from "../../ssh/key_questions.ts";
+import { findLoginKeys, printChosenKeys } from "./other_login_keys.ts";
 
 export type LoginOptions = LoginFlags & {
   readonly assetsDir: string;
@@ -55,6 +56,7 @@ export async function shareLogins(
   const home = homeDirectory(context);
   const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
   const loginKeys = new LoginKeys({ ...ports, home, warn, keyOptional: passwords.canLogIn });
+  const keyQuestions = new KeyQuestions(ports, home);
   return async ({ plan, assets }, nodes) => {
     const common = {
       ports,
@@ -63,16 +65,22 @@ export async function shareLogins(
       clusterKey: (node: NodeDefinition) => clusterKey(plan, assets, node),
       acceptNewHostKeys: options.acceptNewHostKeys ?? false,
       passwords,
+      keyQuestions,
       timeoutSeconds: options.timeoutSeconds,
     };
-    const moved = await findMovedLoginKeys(nodes, context.directories().definition, ports.files);
-    for (const [path, here] of moved) {
-      warn(`using the SSH key ${here}, because ${path} does not exist`);
-    }
+    const loginKey = await findLoginKeys(nodes, options, context);
+    context.atEnd(
+      "chosen keys",
+      () => printChosenKeys(plan.definition, keyQuestions, home, context),
+    );
     if (options.sshTransport === "openssh") {
-      return new OpenSshConnector({ ...common, movedKeys: moved });
+      return await OpenSshConnector.prepare(nodes, { ...common, loginKey });
     }
-    return await BuiltInConnector.prepare(nodes.map((node) => withMovedKey(node, moved)), {
+    const withKeys = nodes.map((node) => ({
+      ...node,
+      ssh: { ...node.ssh, loginKey: loginKey(node) },
+    }));
+    return await BuiltInConnector.prepare(withKeys, {
       ...common,
       loginKeys,
       environment: context.environment,
@@ -140,33 +148,4 @@ export function homeDirectory(context: CliContext): string {
   const home = context.environment("HOME");
   if (home) return home;
   throw new UsageError("HOME is not set, so hakube cannot find your home directory", ["set HOME"]);
-}
-
-/**
- * The first hakube read a relative `sshLoginKey` in the working directory. Finds the keys that exist only there.
- * @param directory of the definition
- * @returns their paths, by the path next to the definition
- */
-async function findMovedLoginKeys(
-  nodes: readonly NodeDefinition[],
-  directory: string,
-  files: Pick<Files, "stat">,
-): Promise<Map<string, string>> {
-  const moved = new Map<string, string>();
-  for (const path of new Set(nodes.flatMap(({ ssh }) => ssh.loginKey ?? []))) {
-    if (!isAbsolute(path)) continue;
-    const here = relative(directory, path);
-    if (resolve(here) === path || await files.stat(path) !== undefined) continue;
-    if (await files.stat(here) !== undefined) moved.set(path, here);
-  }
-  return moved;
-}
-
-/** The node with its key from {@link findMovedLoginKeys}. */
-function withMovedKey(
-  node: NodeDefinition,
-  moved: ReadonlyMap<string, string>,
-): NodeDefinition {
-  const loginKey = moved.get(node.ssh.loginKey ?? "");
-  return loginKey === undefined ? node : { ...node, ssh: { ...node.ssh, loginKey } };
 }

@@ -1,0 +1,85 @@
+import { isAbsolute, relative, resolve } from "node:path";
+import {
+  allNodes,
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../../definition/cluster_definition.ts";
+import { UsageError } from "../../errors.ts";
+import type { Files } from "../../ports.ts";
+import { safe, safeLines } from "../../safe_text.ts";
+import type { KeyQuestions } from "../../ssh/key_questions.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { LoginFlags } from "../options.ts";
+
+/** One command can log in with another key than `sshLoginKey`. The definition and its assets stay as they are. */
+
+/**
+ * Decides which of the user's keys is named for each node.
+ * @throws UsageError if the option has a key in place of its path
+ */
+export async function findLoginKeys(
+  nodes: readonly NodeDefinition[],
+  { sshLoginKey }: LoginFlags,
+  { directories, ports, terminal }: CommandContext,
+): Promise<(node: NodeDefinition) => string | undefined> {
+  // CI systems keep keys in variables, often in Base64. The error for a missing file would print them.
+  if (/PRIVATE KEY|\n|^LS0tLS1CRUdJTi/.test(sshLoginKey ?? "")) {
+    throw new UsageError(
+      "--ssh-login-key and HAKUBE_SSH_LOGIN_KEY take a path, not the key itself",
+      [
+        "write the key into a file with mode 0600, and name that file",
+      ],
+    );
+  }
+  if (sshLoginKey) return () => sshLoginKey;
+  const moved = await findMovedLoginKeys(nodes, directories().definition, ports.files);
+  for (const [path, here] of moved) {
+    terminal.err(safe`warning: using the SSH key ${here}, because ${path} does not exist\n`);
+  }
+  return ({ ssh }) => moved.get(ssh.loginKey ?? "") ?? ssh.loginKey;
+}
+
+/**
+ * The first hakube read a relative `sshLoginKey` in the working directory. Finds the keys that exist only there.
+ * @param directory of the definition
+ * @returns their paths, by the path next to the definition
+ */
+async function findMovedLoginKeys(
+  nodes: readonly NodeDefinition[],
+  directory: string,
+  files: Pick<Files, "stat">,
+): Promise<Map<string, string>> {
+  const moved = new Map<string, string>();
+  for (const path of new Set(nodes.flatMap(({ ssh }) => ssh.loginKey ?? []))) {
+    if (!isAbsolute(path)) continue;
+    const here = relative(directory, path);
+    if (resolve(here) === path || await files.stat(path) !== undefined) continue;
+    if (await files.stat(here) !== undefined) moved.set(path, here);
+  }
+  return moved;
+}
+
+/** Prints the lines for the definition that spare the user the question for a key next time. */
+export function printChosenKeys(
+  definition: ClusterDefinition,
+  questions: KeyQuestions,
+  home: string,
+  { directories, terminal }: CommandContext,
+): void {
+  const nodes = allNodes(definition);
+  const { definitionFile = "the definition" } = directories();
+  const key = /\.jsonc?$/i.test(definitionFile) ? '"sshLoginKey"' : "sshLoginKey";
+  for (
+    const [path, users] of Map.groupBy(nodes, ({ nodeName }) => questions.acceptedKey(nodeName))
+  ) {
+    if (path === undefined) continue;
+    const scope = users.length === nodes.length ? "" : ` for ${namesOf(users).join(", ")}`;
+    const shown = path.startsWith(`${home}/`) ? `~${path.slice(home.length)}` : path;
+    terminal.err(safeLines([
+      "",
+      `To keep this SSH key${scope}, set it in ${definitionFile}, and render again:`,
+      `  ${key}: ${JSON.stringify(shown)}`,
+    ]));
+  }
+}
