@@ -97,6 +97,15 @@ export type ConnectionFailure =
 /** The start of a hint, for what hakube only asks a person. */
 export const inTerminal = "run the command in a terminal";
 
+/** What to do with secrets on a file system where `chmod` succeeds without any effect. */
+export const noModesHint =
+  "a Windows drive in WSL, FAT and some shared folders keep no modes: move the files to another file system, such as your Linux home directory";
+
+/** Such a file system shows every file as executable by others, which a key hardly ever is elsewhere. */
+export function hintsForMode(mode: number): string[] {
+  return (mode & 0o011) === 0 ? [] : [noModesHint];
+}
+
 /** A node cannot be reached, or refuses the login. */
 export class ConnectionError extends HakubeError {
   readonly kind = "connection";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { FileInfo, FileReader, Files } from "../ports.ts";
-import { absentAs, assertNoLink, withReadableErrors } from "./file_errors.ts";
+import { absentAs, assertNoLink, assertPrivate, withReadableErrors } from "./file_errors.ts";
 import { tryLockFile } from "./file_locks.ts";
 import {
   append,
@@ -49,6 +49,7 @@ export const denoFiles: Files = {
     withReadableErrors("change the mode of", path, async () => {
       await assertNoLink(path);
       await Deno.chmod(path, mode);
+      if ((mode & 0o077) === 0) await assertPrivate(path);
     }),
   remove: (path) =>
     withReadableErrors("remove", path, () => absentAs(undefined, Deno.remove(path))),

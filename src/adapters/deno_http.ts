@@ -8,6 +8,21 @@ const chunkSize = 256 * 1024;
 /** Kept, so that requests share their connections. */
 const clients = new Map<string, Deno.HttpClient>();
 
+/**
+ * Makes downloads trust the CAs of this computer, or those in SSL_CERT_FILE, besides Deno's own list. Deno reads this
+ * setting at the first request.
+ */
+function trustSystemCAs(): void {
+  if (Deno.env.get("DENO_TLS_CA_STORE")) return;
+  Deno.env.set("DENO_TLS_CA_STORE", "system,mozilla");
+  try {
+    Deno.createHttpClient({}).close();
+  } catch {
+    // A store that cannot be read must not stop the downloads that do not need it.
+    Deno.env.set("DENO_TLS_CA_STORE", "mozilla");
+  }
+}
+
 function clientFor({ authorities, proxy }: HttpOptions): Deno.HttpClient | undefined {
   if (authorities.length === 0 && proxy === undefined) return undefined;
   const settings = { caCerts: [...authorities], ...(proxy && { proxy: { url: proxy } }) };
@@ -20,6 +35,7 @@ function clientFor({ authorities, proxy }: HttpOptions): Deno.HttpClient | undef
 async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
   const transfer = new AbortController();
   const wait = <Result>(work: Promise<Result>): Promise<Result> => waitFor(work, transfer, options);
+  trustSystemCAs();
   const client = clientFor(options);
   const { status, headers, body } = await wait(fetch(url, {
     ...(client && { client }),

@@ -1,9 +1,15 @@
-import { AssetsError } from "../errors.ts";
+import { AssetsError, noModesHint } from "../errors.ts";
 
 /** Another person's repository can contain a link to any of the user's files, at a path that hakube will write. */
 export async function assertNoLink(path: string): Promise<void> {
   if (!(await absentAs(undefined, Deno.lstat(path)))?.isSymlink) return;
   throw Object.assign(new Error(`${path} is a symbolic link`), { code: "IsLink" });
+}
+
+/** Reads a mode back, because on some file systems `chmod` succeeds without any effect. */
+export async function assertPrivate(path: string): Promise<void> {
+  if ((((await Deno.stat(path)).mode ?? 0) & 0o077) === 0) return;
+  throw Object.assign(new Error(`${path} has kept its mode`), { code: "NoModes" });
 }
 
 /** Returns `absent` if there is nothing at the path. */
@@ -73,6 +79,10 @@ const reasons: Readonly<Record<string, { cause: string; hint: string }>> = {
   IsLink: {
     cause: "it is a symbolic link",
     hint: "remove it; someone may have added the link to the repository",
+  },
+  NoModes: {
+    cause: "its file system ignores the change, so other users could read the keys",
+    hint: `${noModesHint}, or add --assets-dir DIRECTORY`,
   },
   ELOOP: { cause: "its symbolic links form a loop", hint: "choose another path" },
   ENAMETOOLONG: { cause: "the name is too long", hint: "choose a shorter path" },

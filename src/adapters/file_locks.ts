@@ -6,18 +6,20 @@ interface TryLock {
   tryLock?(exclusive: boolean): Promise<boolean>;
 }
 
-/** How long an older Deno waits before it assumes that another process holds the lock. */
-const lockTimeoutMilliseconds = 250;
+/** How many later requests must overtake a request for a lock, before an older Deno takes the lock for held. */
+const overtakes = { forWork: 20, forCleanUp: 2 };
+const pauseMilliseconds = 100;
 
 /**
  * Takes an exclusive flock(2). The kernel releases it when the process dies for any reason. The file is never removed:
  * otherwise two processes could lock two different files of the same name.
+ * @param create false for a caller that only looks for abandoned files, and can leave one for the next time
  * @returns undefined if another process holds the lock
  */
 export async function tryLockFile(path: string, create = true): Promise<Lock | undefined> {
   await assertNoLink(path);
   const file = await Deno.open(path, { read: true, write: true, create, mode: 0o600 });
-  const taken = await lockOrGiveUp(file);
+  const taken = await lockOrGiveUp(file, path, create ? overtakes.forWork : overtakes.forCleanUp);
   if (!taken) return undefined;
   return {
     [Symbol.asyncDispose](): Promise<void> {
@@ -27,29 +29,41 @@ export async function tryLockFile(path: string, create = true): Promise<Lock | u
   };
 }
 
-async function lockOrGiveUp(file: Deno.FsFile): Promise<boolean> {
+async function lockOrGiveUp(file: Deno.FsFile, path: string, limit: number): Promise<boolean> {
   const { tryLock } = file as unknown as TryLock;
   if (tryLock !== undefined) {
     const taken = await tryLock.call(file, true);
     if (!taken) file.close();
     return taken;
   }
-  return await lockWithTimeout(file);
+  return await lockUnlessOvertaken(file, path, limit);
 }
 
-async function lockWithTimeout(file: Deno.FsFile): Promise<boolean> {
-  let gaveUp = false;
-  const locked = file.lock(true).then(() => {
-    if (gaveUp) file.close();
-    return true;
-  });
+/**
+ * An older Deno can only wait for a lock, and time alone does not tell a held lock from a busy computer. So this sends
+ * further requests the same way, which no holder can delay. If many of them return first, the lock is held.
+ */
+async function lockUnlessOvertaken(
+  file: Deno.FsFile,
+  path: string,
+  limit: number,
+): Promise<boolean> {
+  using other = await Deno.open(path, { read: true });
+  const locked = file.lock(true);
+  for (let overtaken = 0; overtaken < limit; overtaken++) {
+    if (await endsSoon(locked)) return true;
+    await other.unlock();
+  }
+  // The request cannot be withdrawn, so give the lock back as soon as it arrives.
+  locked.catch(() => {}).then(() => file.close());
+  return false;
+}
+
+async function endsSoon(work: Promise<void>): Promise<boolean> {
   const { promise: timeout, resolve } = Promise.withResolvers<boolean>();
-  const timer = setTimeout(() => {
-    gaveUp = true;
-    resolve(false);
-  }, lockTimeoutMilliseconds);
+  const timer = setTimeout(() => resolve(false), pauseMilliseconds);
   try {
-    return await Promise.race([locked, timeout]);
+    return await Promise.race([work.then(() => true), timeout]);
   } finally {
     clearTimeout(timer);
   }

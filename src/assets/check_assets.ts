@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
-import { AssetsError } from "../errors.ts";
+import { AssetsError, hintsForMode } from "../errors.ts";
 import { type ClusterPlan, scriptPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
@@ -100,11 +100,12 @@ class AssetReader {
       join(this.directory, path)
     );
     if (open.length > 0) {
-      const [first] = open;
+      const [first = ""] = open;
       throw new AssetsError(`other users on this machine can read ${listPaths(open)}`, [
         open.length === 1
-          ? `run: chmod 600 ${quoteForShell(first ?? "")}`
+          ? `run: chmod 600 ${quoteForShell(first)}`
           : "to restrict the permissions of all files, run: hakube render DEFINITION",
+        ...hintsForMode((await this.files.stat(first))?.mode ?? 0),
         "if they may have copied the keys, and no cluster uses these assets, create new secrets: " +
         "hakube render --overwrite-secrets DEFINITION",
       ]);

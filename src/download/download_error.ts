@@ -56,7 +56,7 @@ export function loginAdvice({ file, isRefused, isWithheld }: UsedLogin): string 
 function hint({ status, reason, limit, login }: DownloadFailure): string {
   if (status === undefined) {
     return /certificate/i.test(reason)
-      ? "if the server or your proxy has its own CA, add it to trustedCAs in the definition"
+      ? `if the server or your proxy has its own CA, add it to trustedCAs in the definition; ${computerCAHint}`
       : "check the network of this computer, and its proxy in HTTPS_PROXY and HTTP_PROXY";
   }
   if (login !== undefined && (login.isRefused || status === 401)) return loginAdvice(login);
@@ -89,3 +89,7 @@ export function checksumError(url: string, found: string, expected: string): Pre
     "if the server is being updated, try again later; otherwise, find out what has changed the file",
   ]);
 }
+
+/** The definition is shared, and nodes trust its CAs. The CA of one person's proxy does not belong there. */
+export const computerCAHint =
+  "if only this computer needs the CA, set SSL_CERT_FILE to a readable PEM file with it";

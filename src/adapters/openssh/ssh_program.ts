@@ -68,8 +68,9 @@ export async function runSsh(
 
 function spawn(args: readonly string[], options: Deno.CommandOptions): Deno.ChildProcess {
   const piped = { stdout: "piped", stderr: "piped" } as const;
+  const env = { ...withoutLoaderSettings(), ...options.env };
   try {
-    return new Deno.Command("ssh", { ...piped, ...options, args: [...args] }).spawn();
+    return new Deno.Command("ssh", { ...piped, ...options, env, args: [...args] }).spawn();
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
     throw new UsageError("--ssh-transport openssh needs the program ssh, which is not installed", [
@@ -77,6 +78,15 @@ function spawn(args: readonly string[], options: Deno.CommandOptions): Deno.Chil
       "or remove --ssh-transport to use hakube's own SSH client",
     ], { cause: error });
   }
+}
+
+/**
+ * Empties variables such as LD_LIBRARY_PATH. They could load other code into `ssh`, so Deno refuses them to a program
+ * that may only run `ssh`.
+ */
+function withoutLoaderSettings(): Record<string, string> {
+  const names = Object.keys(Deno.env.toObject()).filter((name) => /^\s*(DY)?LD_/i.test(name));
+  return Object.fromEntries(names.map((name) => [name, ""]));
 }
 
 /** Marks the line, because the banner of a server could look like a message of hakube. */

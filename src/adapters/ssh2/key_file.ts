@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { ConnectionError, inTerminal } from "../../errors.ts";
+import { ConnectionError, hintsForMode, inTerminal } from "../../errors.ts";
 import type { LoginKey } from "../../ports.ts";
 import { encryptedLoginKey, keyAgent, loginKeyFromPrivateKey } from "./login_key.ts";
 import { examineKey, type KeyProblem, parsePrivateKey, type PrivateKey } from "./private_key.ts";
@@ -74,7 +74,7 @@ async function readKeyText(path: string): Promise<string> {
       throw new ConnectionError(
         "login-key",
         `the SSH key ${path} can be read by other users (mode ${shown})`,
-        [`run: chmod 600 ${quoteForShell(path)}`],
+        [`run: chmod 600 ${quoteForShell(path)}`, ...hintsForMode(mode)],
       );
     }
     return text;

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { decodeText } from "./decode_text.ts";
-import { UsageError } from "../../errors.ts";
+import { hintsForMode, UsageError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { expandHome } from "../../ssh/expand_value.ts";
 import { definitionDirectory } from "../options.ts";
@@ -31,6 +31,7 @@ export async function readSecretFile(
     throw invalid(
       `can be read or changed by other users (mode ${mode})`,
       `chmod 600 ${quoteForShell(path)}`,
+      ...hintsForMode(info.mode),
     );
   }
   const bytes = info.size > maxSize ? undefined : await files.read(path);

@@ -7,7 +7,7 @@ import {
   type Mirror,
 } from "../../../definition/cluster_definition.ts";
 import { downloadCurrent } from "../../../download/addon_file.ts";
-import { DownloadError } from "../../../download/download_error.ts";
+import { computerCAHint, DownloadError } from "../../../download/download_error.ts";
 import { Servers } from "../../../download/servers.ts";
 import { PreconditionError } from "../../../errors.ts";
 import { type AddonDownload, addonDownload } from "../../../plan/addons/addon_downloads.ts";
@@ -69,7 +69,10 @@ export async function askServer<Result>(
 /** The usual hints are about mirrors. */
 function hintsFor({ request: { status, reason, login }, hints }: DownloadError): readonly string[] {
   if (status === undefined && /certificate/i.test(reason)) {
-    return ["if the server has its own CA, name it with --ca in addons add, or with the key ca"];
+    return [
+      "if the server has its own CA, name it with --ca in addons add, or with the key ca",
+      computerCAHint,
+    ];
   }
   if (login === undefined && (status === 401 || status === 403)) {
     return [
