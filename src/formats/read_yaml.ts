@@ -40,6 +40,9 @@ export function readYaml(original: string, options: YamlOptions = {}): YamlConte
   }
 }
 
+/** If a document has one of these twice, two Kubernetes objects have run into each other. */
+const keysOfEveryObject = ["apiVersion", "kind", "metadata"];
+
 /** In characters. */
 const maxRepeatedText = 2 ** 20;
 
@@ -57,7 +60,11 @@ function readOnce(
       kind: excess.of === "levels" ? "invalid" : "too-large",
     };
   }
-  const [values, documents, lines] = [new YamlValues(), [] as unknown[], [] as number[]];
+  const values = new YamlValues((key, depth) =>
+    options.allowsRepeatedKeys === true && !(depth === 1 && keysOfEveryObject.includes(key))
+  );
+  const documents: unknown[] = [];
+  const lines: number[] = [];
   try {
     for (const document of parsed) {
       assertNoError(document, text);
@@ -79,7 +86,7 @@ export function documentValue(
   document: Document.Parsed | undefined,
 ): { readonly value?: unknown; readonly problem?: string } {
   try {
-    return { value: document && new YamlValues(true).ofDocument(document) };
+    return { value: document && new YamlValues(() => true).ofDocument(document) };
   } catch (error) {
     if (error instanceof YamlProblem) return { problem: error.message };
     throw error;
@@ -119,7 +126,7 @@ class YamlValues {
   readonly #anchors = new Map<string, { value?: unknown }>();
   readonly #added = { values: 0, characters: 0 };
 
-  constructor(readonly allowsDuplicates = false) {}
+  constructor(readonly mayRepeat: (key: string, depth: number) => boolean) {}
 
   ofDocument({ contents }: Document.Parsed): unknown {
     this.#anchors.clear();
@@ -155,7 +162,7 @@ class YamlValues {
         }
       } else if (typeof name === "object" && name !== null) {
         throw new YamlProblem(offset, 'put text that starts with "[" or "{" in quotes');
-      } else if (own.has(String(name)) && !this.allowsDuplicates) {
+      } else if (own.has(String(name)) && !this.mayRepeat(String(name), depth)) {
         throw new YamlProblem(offset, "the object has this key twice", "duplicate-key");
       } else own.set(String(name), item);
     }

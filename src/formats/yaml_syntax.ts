@@ -5,6 +5,8 @@ import { maxDepth, maxDocuments, maxTokens } from "./limits.ts";
 export interface YamlOptions {
   /** Kubernetes and Helm read YAML 1.1 with Go's library, in which `no` is false. Default: YAML 1.2. */
   readonly rules?: "yaml-1.2" | "kubernetes";
+  /** Of equal keys, the last one wins, as in kubectl and Helm. The sign of a lost `---` is still a problem. */
+  readonly allowsRepeatedKeys?: boolean;
   /** In the whole text. One document never has more than {@link maxTokens}. */
   readonly tokens?: number;
   readonly documents?: number;

@@ -100,7 +100,7 @@ export class BuiltInConnector implements NodeConnector {
     const connectorOptions: ConnectorOptions = {
       ssh: ports.ssh,
       throttle: new ConnectionThrottle(ports),
-      keysFor: (route) => logins.keysFor(route),
+      keysFor: (route) => logins.keysFor(route, options.keyQuestions?.newestKey(keyLogin(route))),
       knownKeyTypes: (route) => hostKeys.knownTypes(route),
       verify: (route, key) => hostKeys.assertTrusted(route, key),
     };

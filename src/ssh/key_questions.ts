@@ -45,6 +45,11 @@ export class KeyQuestions {
     return this.#accepted.get(nodeName)?.path;
   }
 
+  /** The last answer for a login; undefined if there is none. */
+  newestKey(login: KeyLogin): string | undefined {
+    return this.#candidatesOf(login)[0]?.path;
+  }
+
   /**
    * Asks for a key in place of one that cannot be used, before any host is contacted.
    * @returns whether the login has another key

@@ -344,3 +344,19 @@ Deno.test("render asks before a kustomization takes a hidden file", async () => 
     /app\/.env.*\n.*--allow-outside-files/,
   );
 });
+
+Deno.test("a repeated key in a manifest is a warning, unless a separator is lost", async () => {
+  const repeated = [
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  labels:\n    app: web\n    app: web\n",
+    object("ConfigMap", "data: { kind: a, kind: b }\n"),
+    object("ConfigMap", "data: {}\ndata: {}\n"),
+  ];
+  for (const text of repeated) {
+    const { code, said } = await hakube(withManifest, { "app.yaml": text }, "render");
+    assert.equal(code, 0, said);
+    assert.match(said, /warning: .* has this key twice\n.*kubectl takes the last value/);
+    const joined = await hakube(withManifest, { "app.yaml": text + object("Service") });
+    assert.equal(joined.code, 3);
+    assert.match(joined.said, /put a line with "---"/);
+  }
+});

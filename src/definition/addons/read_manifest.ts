@@ -14,6 +14,8 @@ export interface ManifestContent {
   readonly hint?: string | undefined;
   /** hakube cannot read it, but kubectl may. */
   readonly mayWork?: boolean;
+  /** Says where a key is repeated. kubectl takes the last value, and so do the objects here. */
+  readonly repeatedKey?: string;
 }
 
 /** Enough for a file of 8 MiB with CRDs. */
@@ -24,7 +26,19 @@ export function readManifest(
   text: string,
   { mayBeEmpty = false }: { readonly mayBeEmpty?: boolean } = {},
 ): ManifestContent {
-  const { documents, lines, problem, kind } = readDocuments(text);
+  const strict = readDocuments(text, false);
+  if (strict.kind !== "duplicate-key") return findObjects(text, strict, mayBeEmpty);
+  return {
+    ...findObjects(text, readDocuments(text, true), mayBeEmpty),
+    repeatedKey: strict.problem,
+  };
+}
+
+function findObjects(
+  text: string,
+  { documents, lines, problem, kind }: YamlContent,
+  mayBeEmpty: boolean,
+): ManifestContent {
   if (documents === undefined) {
     const hint = kind === "duplicate-key" || /\}\r?\n\{/.test(text)
       ? 'if another object starts there, put a line with "---" above it'
@@ -111,12 +125,12 @@ export function itemsOf(document: unknown): unknown[] {
 }
 
 /** kubectl also reads JSON objects that simply follow each other. */
-function readDocuments(text: string): YamlContent {
-  const options = { rules: "kubernetes", tokens: maxManifestTokens } as const;
+function readDocuments(text: string, allowsRepeatedKeys: boolean): YamlContent {
+  const options = { rules: "kubernetes", tokens: maxManifestTokens, allowsRepeatedKeys } as const;
   const asYaml = readYaml(text, options);
   if (asYaml.problem === undefined || !startsLikeJson.test(text)) return asYaml;
   const { ends } = measureJson(text);
   const pieces = [0, ...ends].map((start, index) => text.slice(start, ends[index]));
   const asJson = readYaml(pieces.join("\n---\n"), options);
-  return asJson.problem === undefined ? asJson : asYaml;
+  return asJson.problem === undefined || asJson.kind === "duplicate-key" ? asJson : asYaml;
 }

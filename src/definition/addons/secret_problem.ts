@@ -20,7 +20,10 @@ export function findSecretProblem(
   if (/^(age-encryption\.org\/|-----BEGIN (AGE|PGP) |\$ANSIBLE_VAULT;)/.test(text)) {
     return { problem: "is still encrypted", hints: ["decrypt it", keepOutHint] };
   }
-  const { documents, problem, kind: cause } = readYaml(text, { rules: "kubernetes" });
+  const { documents, problem, kind: cause } = readYaml(text, {
+    rules: "kubernetes",
+    allowsRepeatedKeys: true,
+  });
   if (cause === "strict") return undefined;
   if (documents === undefined) return { problem, hints: [] };
   const content = kind === "chart" ? "values for the chart" : "Kubernetes objects";

@@ -89,7 +89,8 @@ function checkManifest(
 function checkKustomization(path: JsonPath, { files }: ManifestFiles): Finding[] {
   return [...files].flatMap(([name, bytes]) => {
     const text = new TextDecoder().decode(bytes);
-    const documents = /secret/i.test(text) && readYaml(text, { rules: "kubernetes" }).documents ||
+    const documents = /secret/i.test(text) &&
+        readYaml(text, { rules: "kubernetes", allowsRepeatedKeys: true }).documents ||
       [];
     const hasSecret = documents.flatMap(itemsOf).some((one) =>
       isFilledSecret(one) || valueAt(one, ["secretGenerator", 0])
@@ -142,7 +143,12 @@ function checkValues(
 }
 
 function checkText(path: JsonPath, file: string, text: string, mayBeEmpty = false): CheckedObjects {
-  const { objects, problem, hint, mayWork } = readManifest(text, { mayBeEmpty });
+  const { objects, problem, hint, mayWork, repeatedKey } = readManifest(text, { mayBeEmpty });
+  if (problem === undefined && repeatedKey !== undefined) {
+    const message = `manifest ${quote(file)} ${repeatedKey}`;
+    const remedy = "kubectl takes the last value; remove the other one";
+    return { objects, problems: [warningAt(path, "addon-file", message, remedy)] };
+  }
   if (problem === undefined) return { objects, problems: [] };
   const message = `manifest ${quote(file)} ${problem}`;
   const finding = mayWork
