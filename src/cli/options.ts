@@ -23,18 +23,20 @@ export function defaultDirectory(definition: string, name: string): string {
   return join(definitionDirectory(definition), name);
 }
 
-/** Adds a command with a definition as its first argument. `cluster_directories.ts` sets the default of its assets. */
+/** `cluster_directories.ts` moves the default of this option next to the definition. */
+export function assetsDirectoryOption(): Option<"--assets-dir <directory>", undefined, string> {
+  return new Option("--assets-dir <directory>", "directory with the cluster's keys and scripts")
+    .default<string>("assets", "assets, next to the definition");
+}
+
+/** Adds a command with a definition as its first argument. */
 export function clusterCommand(
   parent: Program | ParentCommand,
   name: string,
   { group = "Options:", definition = "cluster definition, or - for standard input" } = {},
 ): Command<[string], Omit<ClusterFlags, keyof GlobalOptions>, GlobalOptions> {
-  const assets = new Option(
-    "--assets-dir <directory>",
-    "directory with the cluster's keys and scripts",
-  );
   return (parent as Program).command(name).argument("<definition>", definition).optionsGroup(group)
-    .addOption(assets.default("assets", "assets, next to the definition"))
+    .addOption(assetsDirectoryOption())
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }
 

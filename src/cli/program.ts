@@ -52,7 +52,11 @@ import { example, helpConfiguration } from "./output/help_configuration.ts";
 import { assertJsonNames, selectedJsonNames } from "./output/json_names.ts";
 import { convertDocuments, type Terminal, withJsonNames } from "./output/terminal.ts";
 import { helpTopics } from "./reference/help_topics.ts";
-import { setDefaultDirectories, workingDirectories } from "./session/cluster_directories.ts";
+import {
+  definitionOfAssets,
+  setDefaultDirectories,
+  workingDirectories,
+} from "./session/cluster_directories.ts";
 import { parseWords } from "./commands/about/complete.ts";
 import { CommandSecrets } from "./session/command_secrets.ts";
 
@@ -111,7 +115,7 @@ async function runCommand(
       const { input, interactive } = program.opts();
       mayAsk = input || interactive === true;
       applyOutput(program, command, json);
-      const path = definitionArgument(command);
+      const path = definitionArgument(command) ?? await definitionOfAssets(command, context);
       if (path === undefined) return;
       directories = await setDefaultDirectories(command, path, context);
       const assetsDir = command.getOptionValue("assetsDir") as string | undefined;

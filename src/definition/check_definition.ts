@@ -40,6 +40,7 @@ import { whenApplied } from "./checks/when_applied.ts";
 import { checkAddonSources } from "./checks/check_addon_sources.ts";
 import { checkOldBooleans } from "./checks/check_old_booleans.ts";
 import { checkAddonDownloads } from "./checks/check_addon_downloads.ts";
+import { checkRecipients } from "./checks/check_recipients.ts";
 
 /** A valid definition and its warnings. */
 export interface CheckedDefinition {
@@ -180,6 +181,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkLoadBalancer(draft),
     ...checkSite(draft, facts),
     ...checkSnapshots(draft, facts),
+    ...checkRecipients(draft, facts),
     ...checkSecretFiles(draft, facts),
     ...checkMirrors(draft, facts),
     ...checkPackageManager(draft),

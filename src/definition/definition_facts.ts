@@ -16,6 +16,8 @@ export interface DefinitionFacts {
    * warnings: a running cluster that has them still needs backups, restores and new certificates.
    */
   readonly changesSettings: boolean;
+  /** Whether the command would make masters start to encrypt their snapshots for an example key. */
+  readonly addsExampleRecipient?: boolean;
   /** Whether to read the manifests and charts of add-ons as kubectl and Helm would. A large one takes seconds. */
   readonly examinesAddons: boolean;
   /** Checks the result of merging the settings below `kubeadm` into hakube's own. */

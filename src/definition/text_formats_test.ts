@@ -266,7 +266,7 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
     rejects: ["", "a,b", "a b"],
   },
   "age-recipient": {
-    accepts: ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"],
+    accepts: ["age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g"],
     rejects: ["", "age1", "AGE-SECRET-KEY-1", "ssh-ed25519 AAAA"],
   },
   "name-prefix": { accepts: ["auto-", "i-", "a"], rejects: ["", "-auto", "Auto-", "a.b", "a b"] },

@@ -112,7 +112,7 @@ class Site {
     const isJson = name.endsWith(".json");
     const definition = {
       ...(isJson ? parse : parseYaml)(this.#files.text(name)),
-      ...parseYaml(keys.replaceAll(/age1\w{58}/g, recipient)),
+      ...parseYaml(keys.replaceAll("age1...", recipient)),
     };
     this.write(name, isJson ? JSON.stringify(definition) : stringify(definition));
     await this.type(`hakube validate ${name}`);
@@ -125,7 +125,7 @@ class Site {
   async type(line: string): Promise<boolean> {
     const finished: boolean[] = [];
     let stdout = "";
-    for (const command of shellCommands(line)) {
+    for (const command of shellCommands(line.replaceAll("$(age-keygen -y ~/age.key)", recipient))) {
       const isReady = finished.at(-1) !== false || !command.readsPipe;
       const result = isReady
         ? await this.#run(command, command.readsPipe ? stdout : "")

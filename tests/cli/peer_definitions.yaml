@@ -227,7 +227,7 @@
       files: { /etc/systemd/system/var-lib-longhorn.mount: ./longhorn.mount },
     },
     etcd: { metrics: true, heartbeatInterval: 250ms, electionTimeout: 2500ms },
-    recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p],
+    recipients: [age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g],
   }
 - id: talos-4
   from: https://github.com/Diaoul/home-ops
@@ -256,7 +256,7 @@
       },
     },
     etcd: { metrics: true },
-    recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p],
+    recipients: [age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g],
     addons: [
       {
         name: dns,
@@ -280,5 +280,5 @@
     masters: [10.0.0.1, 10.0.0.2, 10.0.0.3],
     workers: [10.0.0.4, 10.0.0.5],
     host: { packages: [qemu-guest-agent], sysctl: { vm.max_map_count: 262144 } },
-    recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p],
+    recipients: [age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g],
   }

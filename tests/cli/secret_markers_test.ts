@@ -28,7 +28,7 @@ const keys = {
     kubernetesPackages: { url: "https://mirror.example/k8s", credentialsFile: "./mirror.login" },
   },
   snapshots: {
-    recipient: "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+    recipient: "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g",
     s3: { url: "https://s3.example/backups", credentialsFile: "./s3.login" },
   },
   hooks: { cloudProvider: "external", cloudProviderConfig: "./cloud.conf" },

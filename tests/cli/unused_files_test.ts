@@ -79,7 +79,7 @@ const commands = [
   "cancel",
   "certs list",
   "certs renew --dry-run",
-  "assets export /site/copy.age --force --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+  "assets export /site/copy.age --force --recipient age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g",
   "etcd snapshot --force",
   "etcd restore /site/lab.db --dry-run",
   "etcd verify /site/lab.db",

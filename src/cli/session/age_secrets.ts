@@ -2,6 +2,11 @@ import type { AgeEncryption, AgeKey } from "../../assets/archive/age_file.ts";
 import { UsageError } from "../../errors.ts";
 import type { Ports, Prompter } from "../../ports.ts";
 import { readPasswordFile, readSecretFile } from "./secret_file.ts";
+import {
+  exampleRecipientProblem,
+  isExampleRecipient,
+  ownRecipientHint,
+} from "../../definition/example_recipients.ts";
 
 /** Size limit for a file of age identities, in bytes. */
 const maxIdentityBytes = 64 * 1024;
@@ -37,11 +42,19 @@ export async function readEncryption(
       "use only one of them",
     ]);
   }
+  assertNoExample(recipient);
   if (recipient.length > 0) return { kind: "recipients", recipients: recipient };
   const passphrase = passphraseFile === undefined
     ? await askTwice(prompter)
     : await readPasswordFile(files, passphraseFile, "--passphrase-file");
   return { kind: "passphrase", passphrase };
+}
+
+/** Checks keys that hakube would start to encrypt for. @throws UsageError for a key that was pasted from a manual */
+export function assertNoExample(recipients: readonly string[]): void {
+  const example = recipients.find(isExampleRecipient);
+  if (example === undefined) return;
+  throw new UsageError(`the recipient ${example} ${exampleRecipientProblem}`, [ownRecipientHint]);
 }
 
 async function askTwice(prompter: Prompter): Promise<string> {

@@ -3,7 +3,7 @@ import { safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { withDefinition } from "../output/error_report.ts";
 import { warn } from "../output/terminal.ts";
-import { readIdentities } from "./age_secrets.ts";
+import { assertNoExample, readIdentities } from "./age_secrets.ts";
 
 export interface RecipientFlags {
   readonly approveRecipient?: readonly string[] | undefined;
@@ -23,7 +23,7 @@ const afterRemoval = [
  * Prints the part of a plan that says who gets or loses the keys. No option hides it.
  * @param recipients of the definition
  * @param definition from `clusterArguments`
- * @throws UsageError if one of them has a typing error
+ * @throws UsageError if one of them has a typing error, or is an example
  */
 export async function showRecipients(
   recipients: readonly string[],
@@ -34,6 +34,7 @@ export async function showRecipients(
   const added = recipients.filter((one) => !secrets.recipients.includes(one));
   const removed = secrets.recipients.filter((one) => !recipients.includes(one));
   if (!secrets.isStrict || added.length + removed.length === 0) return;
+  assertNoExample(added);
   const { isRecipient } = await import("../../assets/archive/age_file.ts");
   const invalid = added.find((one) => !isRecipient(one));
   if (invalid !== undefined) {

@@ -3,6 +3,8 @@ import { safe } from "../../safe_text.ts";
 import type { ClusterDirectories, CommandContext } from "../cli_context.ts";
 import { defaultDirectory, definitionDirectory } from "../options.ts";
 import type { DirectoryName, EarlierDirectories } from "./earlier_directories.ts";
+import { UsageError } from "../../errors.ts";
+import { defaultDefinitionNames, hasDefinitionName } from "../../definition/file_format.ts";
 
 /** The options that name a directory of the cluster. */
 const directoryOptions = [["assetsDir", "assets"], ["logDir", "logs"]] as const;
@@ -38,6 +40,28 @@ export async function setDefaultDirectories(
     snapshots: place("snapshots"),
     definitionFile: path === "-" ? undefined : path,
   };
+}
+
+/**
+ * Finds the definition of `assets export` and `import`, which only need to know where it is.
+ * @throws UsageError if a typing error in its path could select the assets of another cluster
+ */
+export async function definitionOfAssets(
+  command: CommandUnknownOpts,
+  { ports: { files } }: CommandContext,
+): Promise<string | undefined> {
+  if (command.parent?.name() !== "assets") return undefined;
+  const named = command.getOptionValue("file") as string | undefined;
+  for (const path of named ? [named] : defaultDefinitionNames) {
+    const kind = (await files.stat(path))?.kind;
+    if (kind !== undefined && kind !== "directory") return path;
+  }
+  if (!named || command.getOptionValueSource("assetsDir") !== "default") return undefined;
+  // An import may come before the definition, and its directory still says where the assets belong.
+  if (named === "-" || command.name() === "import" && hasDefinitionName(named)) return named;
+  throw new UsageError(`"${named}" is not a cluster definition`, [
+    "name the file itself in --file or HAKUBE_FILE, or name the assets: --assets-dir DIRECTORY",
+  ]);
 }
 
 function createsAssets(command: CommandUnknownOpts): boolean {

@@ -36,6 +36,8 @@ import {
   readMoreOfAddons,
   readNamedFiles,
 } from "./named_files.ts";
+import { isExampleRecipient } from "../../definition/example_recipients.ts";
+import { hasSnapshotRecipient } from "../../assets/snapshot_recipient.ts";
 
 export interface LoadOptions {
   readonly assetsDir: string;
@@ -208,6 +210,7 @@ export async function checkDefinitionText(
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     changesSettings: options.changesSettings ?? false,
+    addsExampleRecipient: await addsExampleRecipient(parsed.value, options, files),
     examinesAddons,
     checkMergedSettings,
     bundledHooks,
@@ -279,4 +282,15 @@ export async function loadPlan(
   // These commands can show what the next render would write.
   if (versions === "next") await assertNoSecretIsCopied(plan, path, assetsDir, context);
   return plan;
+}
+
+async function addsExampleRecipient(
+  definition: unknown,
+  { changesSettings, assets }: DefinitionOptions,
+  files: ReadableFiles,
+): Promise<boolean> {
+  const recipient = valueAt(definition, ["snapshots", "recipient"]);
+  if (typeof recipient !== "string" || !isExampleRecipient(recipient)) return false;
+  if (!changesSettings || assets === undefined) return false;
+  return !await hasSnapshotRecipient(files, assets.directory, recipient);
 }

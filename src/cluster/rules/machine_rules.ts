@@ -3,6 +3,7 @@ import { etcd, masters } from "../facts/facts.ts";
 import { type MasterStates, mastersWhere } from "../facts/master_state.ts";
 import type { MirrorStatus, SnapshotStatus } from "../cluster_status.ts";
 import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { isExampleRecipient } from "../../definition/example_recipients.ts";
 
 const switchOn = "switch on the machines that are off, and run the same command again";
 
@@ -56,6 +57,23 @@ export const machineRules: readonly Rule[] = [
         message: `the restored data is not updated yet (${repairs.join(", ")}); ` +
           "to finish the restore: hakube apply DEFINITION",
       }),
+  }),
+  rule({
+    id: "example-recipient",
+    reads: {},
+    blocks: [],
+    find: (_, { plan: { definition: { snapshots, recipients } } }) => [
+      ...findingIf(isExampleRecipient(snapshots?.recipient), {
+        message:
+          "the backups in S3 are useless, because snapshots.recipient is an example key that you cannot decrypt; " +
+          "put in your own public key, and run: hakube apply DEFINITION",
+      }),
+      ...findingIf(recipients.some(isExampleRecipient), {
+        message:
+          "recipients has an example key, which is useless for a backup and may belong to a stranger; " +
+          "put in your own public key, and run: hakube render DEFINITION",
+      }),
+    ],
   }),
   rule({
     id: "snapshot-failed",

@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
 
-const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+const recipient = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const s3 = { url: "https://s3.example.com/backups", credentialsFile: "./s3.login" };
 
 Deno.test("checkSnapshots() accepts intervals of at least one hour", () => {

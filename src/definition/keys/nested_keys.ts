@@ -27,7 +27,8 @@ export const loadBalancerSchema = object({
 
 /** The smallest value of `snapshots`. */
 export const snapshotsExample = {
-  recipient: "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+  // It has the form of a key, but a wrong checksum, so nothing is encrypted for it if someone pastes it.
+  recipient: `age1${"x".repeat(58)}`,
   s3: { url: "https://s3.example/backups", credentialsFile: "./s3.login" },
 };
 

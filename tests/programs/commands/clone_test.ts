@@ -67,7 +67,7 @@ async function assertMissingKeyIsNamed(run: Run): Promise<void> {
       "  hint: .*: hakube assets recover cluster\\.json\n(?!  hint)",
     "m",
   );
-  const recipient = "--recipient=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+  const recipient = "--recipient=age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
   const commands = [["render"], ["install"], ["kubeconfig"], ["assets", "export", "x", recipient]];
   for (const command of commands) {
     const { code, stderr } = await run(...command);

@@ -192,7 +192,7 @@ export class SecretSite implements AsyncDisposable {
       mirrors: { kubernetesPackages: mirror, images: { "registry.k8s.io": registry } },
       hooks: { cloudProvider: "external", cloudProviderConfig: "./cloud.conf" },
       snapshots: {
-        recipient: "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+        recipient: "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g",
         s3: { url: "https://127.0.0.1:1/backups", credentialsFile: "./s3.login" },
       },
       masters: [{ nodeName: "m0", privateIP: "10.88.0.1", sshHost: "127.0.0.1" }],

@@ -230,7 +230,7 @@ export const assetsErrors: readonly Provocation[] = [
   }),
   byCommand("export without assets", [
     ...["assets", "export", "/site/x.age", "--assets-dir", "/none"],
-    ...["--recipient", "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"],
+    ...["--recipient", "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g"],
   ]),
   byCommand(
     "import of a file that is not an export",

@@ -12,7 +12,7 @@ import {
 } from "../../support/fakes/provocation.ts";
 
 const { identity, recipient } = await agePair();
-const other = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+const other = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const sealed = "/site/assets/secrets.age";
 const seen = "/site/assets/.secrets-seen.json";
 const render = ["render", definitionPath, "--quiet"];
@@ -84,7 +84,7 @@ export const teamErrors: readonly Provocation[] = [
   byCommand("render in a clone without an identity", render, cloned),
   byCommand("kubeconfig in a clone without an identity", ["kubeconfig", definitionPath], cloned),
   byCommand("a new recipient without a terminal", render, withRecipient(other)),
-  byCommand("a recipient with a typing error", render, withRecipient(other.replace("ql3", "lq3"))),
+  byCommand("a recipient with a typing error", render, withRecipient(other.replace("zxh", "xzh"))),
   byCommand("deleted secrets that Git has", render, deleted),
   byCommand("damaged secrets", withIdentity, damaged),
   byCommand("a damaged copy of the last version", render, site((files) => files.edit(seen, "{"))),

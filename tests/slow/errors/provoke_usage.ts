@@ -54,7 +54,7 @@ const cloud = (file: string) =>
       cloudProviderConfig: file,
     },
   });
-const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+const recipient = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const secretKey = `AGE-SECRET-KEY-1${"Q".repeat(58)}`;
 
 /** A user who never types the same text twice. */

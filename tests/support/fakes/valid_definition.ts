@@ -133,7 +133,7 @@ function settingKeys(): Record<string, unknown> {
     snapshots: {
       every: "12h",
       keep: 10,
-      recipient: "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+      recipient: "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g",
       s3: {
         url: "https://s3.example.com/backups",
         region: "eu-central-1",

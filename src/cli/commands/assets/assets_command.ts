@@ -5,7 +5,7 @@ import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe } from "../../../safe_text.ts";
 import { formatCount } from "../../../text.ts";
 import type { CommandContext, GlobalOptions, ParentCommand, Program } from "../../cli_context.ts";
-import { operationCommand } from "../../options.ts";
+import { assetsDirectoryOption, operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { fileExistsError, writeOutput } from "../../output/write_output.ts";
@@ -38,7 +38,8 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
         "Without --recipient or --passphrase-file, the command asks for a passphrase.",
     )
     .argument("<file>", "file to write, with mode 0600")
-    .option("--assets-dir <directory>", "assets directory", "assets")
+    .addOption(assetsDirectoryOption())
+    .option("-f, --file <definition>", "cluster definition, only to find its assets")
     .option(
       "--recipient <age1...>",
       "encrypt for this public key from age-keygen, instead of with a passphrase (repeatable)",
@@ -57,7 +58,8 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
       "Restore assets from a backup. Existing files with other content are never overwritten.",
     )
     .argument("<file>", "file from hakube assets export")
-    .option("--assets-dir <directory>", "assets directory", "assets")
+    .addOption(assetsDirectoryOption())
+    .option("-f, --file <definition>", "cluster definition, only to find its assets")
     .option("--identity-file <file>", "file with an age identity, mode 0600")
     .option("--passphrase-file <file>", "read the passphrase from this file, mode 0600")
     .addHelpText("after", example(importExample))

@@ -1,0 +1,38 @@
+import type { DefinitionDraft } from "../definition_draft.ts";
+import type { DefinitionFacts } from "../definition_facts.ts";
+import {
+  exampleRecipientProblem,
+  isExampleRecipient,
+  ownRecipientHint,
+} from "../example_recipients.ts";
+import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { type JsonPath, pathLabel } from "../json_path.ts";
+
+/**
+ * Finds example keys. A cluster that has one already only gets a warning, so that it can still be repaired. For
+ * `recipients`, the approval of a new key refuses it.
+ */
+export function checkRecipients(
+  { snapshots, recipients = [] }: DefinitionDraft,
+  facts: DefinitionFacts,
+): Finding[] {
+  const check = (path: JsonPath, key: string | undefined, report: typeof errorAt): Finding[] =>
+    isExampleRecipient(key)
+      ? [
+        report(
+          path,
+          "example-recipient",
+          `${pathLabel(path)} ${exampleRecipientProblem}`,
+          ownRecipientHint,
+        ),
+      ]
+      : [];
+  return [
+    ...check(
+      ["snapshots", "recipient"],
+      snapshots?.recipient,
+      facts.addsExampleRecipient ? errorAt : warningAt,
+    ),
+    ...recipients.flatMap((key, index) => check(["recipients", index], key, warningAt)),
+  ];
+}
