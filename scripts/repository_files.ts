@@ -1,37 +1,39 @@
 import { fileURLToPath } from "node:url";
+import ignore from "ignore";
 import type { SourceFile } from "./source_file.ts";
 
 /** The root directory of the repository, with a trailing slash. */
 export const repositoryRoot = fileURLToPath(new URL("../", import.meta.url));
 
 /**
- * Reads all files of the repository, including new ones, but not those that git ignores. Binary files have no text.
- * @throws Error if git fails
+ * Reads all files of the repository that no `.gitignore` excludes. It does not ask Git, so that it also works in an
+ * unpacked archive. Links are left out, and binary files have no text.
  */
-export async function repositoryFiles(): Promise<SourceFile[]> {
-  const files = await Promise.all((await listPaths()).map(readText));
-  return files.filter((file) => file !== undefined);
+export function repositoryFiles(): Promise<SourceFile[]> {
+  return Promise.all(listPaths("", []).sort().map(readText));
 }
 
-async function listPaths(): Promise<string[]> {
-  const git = new Deno.Command("git", {
-    args: ["ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-    cwd: repositoryRoot,
+/** Whether a `.gitignore` excludes a path. The path of a folder ends with a slash. */
+type IsIgnored = (path: string) => boolean;
+
+function listPaths(folder: string, inherited: readonly IsIgnored[]): string[] {
+  const entries = [...Deno.readDirSync(`${repositoryRoot}${folder}`)];
+  const rules = [...inherited];
+  if (entries.some(({ name }) => name === ".gitignore")) {
+    const own = ignore({ ignorecase: false }).add(
+      Deno.readTextFileSync(`${repositoryRoot}${folder}.gitignore`),
+    );
+    rules.push((path) => own.ignores(path.slice(folder.length)));
+  }
+  return entries.flatMap(({ name, isFile, isDirectory }) => {
+    const path = `${folder}${name}${isDirectory ? "/" : ""}`;
+    if (name === ".git" || rules.some((isIgnored) => isIgnored(path))) return [];
+    if (isDirectory) return listPaths(path, rules);
+    return isFile ? [path] : [];
   });
-  const { success, stdout, stderr } = await git.output();
-  const decoder = new TextDecoder();
-  if (!success) throw new Error(`git ls-files: ${decoder.decode(stderr)}`);
-  return [...new Set(decoder.decode(stdout).split("\0").filter((path) => path !== ""))].sort();
 }
 
-/** @returns undefined for links and deleted files that git still tracks */
-async function readText(path: string): Promise<SourceFile | undefined> {
-  const info = await Deno.lstat(`${repositoryRoot}${path}`).catch(ignoreNotFound);
-  if (!info?.isFile) return undefined;
+async function readText(path: string): Promise<SourceFile> {
   const text = await Deno.readTextFile(`${repositoryRoot}${path}`);
   return { path, text: text.includes("\0") ? "" : text };
-}
-
-function ignoreNotFound(error: unknown): undefined {
-  if (!(error instanceof Deno.errors.NotFound)) throw error;
 }

@@ -1,13 +1,29 @@
 import { printLine } from "../print_line.ts";
 import { repositoryRoot } from "../repository_files.ts";
-import { debianPackages } from "./select_tests.ts";
-import { type Need, type NeedName, needs } from "./test_needs.ts";
+import type { SourceFile } from "../source_file.ts";
+import { declaredNeeds, describeNeed } from "./test_needs.ts";
+
+/**
+ * Installs what these test files need, as far as this user can.
+ * @returns what is still missing, by the path of each file that cannot run
+ */
+export async function provideNeeds(files: readonly SourceFile[]): Promise<Map<string, string[]>> {
+  const absent = await findMissing(new Set(files.flatMap(({ text }) => declaredNeeds(text))));
+  await installMissing([...absent], Deno.env.get("HAKUBE_LAB") ?? `${repositoryRoot}tests/lab`);
+  const missing = await findMissing(absent);
+  const skipped = new Map<string, string[]>();
+  for (const { path, text } of files) {
+    const lacking = declaredNeeds(text).filter((name) => missing.has(name));
+    if (lacking.length > 0) skipped.set(path, lacking);
+  }
+  return skipped;
+}
 
 /** Finds out which of these are missing on this machine. */
-export async function findMissing(names: readonly NeedName[]): Promise<Set<NeedName>> {
-  const missing = new Set<NeedName>();
+async function findMissing(names: ReadonlySet<string>): Promise<Set<string>> {
+  const missing = new Set<string>();
   for (const name of names) {
-    if (!await succeeds(needs[name].probe, "null")) missing.add(name);
+    if (!await succeeds(describeNeed(name).probe, "null")) missing.add(name);
   }
   return missing;
 }
@@ -16,24 +32,20 @@ export async function findMissing(names: readonly NeedName[]): Promise<Set<NeedN
  * Installs or builds what is missing, as far as possible. Failures appear in the output of the failed program.
  * @param lab directory of the lab
  */
-export async function installMissing(missing: readonly NeedName[], lab: string): Promise<void> {
-  const packages = debianPackages(missing);
+async function installMissing(missing: readonly string[], lab: string): Promise<void> {
+  const packages = [...new Set(missing.flatMap((name) => describeNeed(name).debianPackage ?? []))];
   if (packages.length > 0 && await canInstall()) {
     printLine(`installing ${packages.join(" ")}; their services stay off`);
     await aptInstall(packages);
   }
-  if (missing.some((name) => isLabProgram(needs[name])) && await canBuild(lab)) {
+  if (missing.some((name) => describeNeed(name).labProgram) && await canBuild(lab)) {
     printLine(
-      "building Kubernetes and other programs; the first build takes about 15 minutes",
+      "building Kubernetes and other programs; the first build takes half an hour on two cores",
     );
     const tools = ["gcc", "libseccomp-dev", "pkg-config"];
     if (await canInstall()) await aptInstall(tools);
     await succeeds([`${lab}/lab`, "build", "--programs"], "inherit");
   }
-}
-
-function isLabProgram(need: Need): boolean {
-  return need.labProgram === true;
 }
 
 async function canInstall(): Promise<boolean> {

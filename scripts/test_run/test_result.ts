@@ -1,67 +1,79 @@
-/** The result of `deno test` for one file, or for a folder of unit tests. Steps count as tests. */
+import { describeNeed } from "./test_needs.ts";
+
+/** The result of `deno test` for one file. Steps count as tests. */
 export interface TestResult {
   readonly file: string;
   readonly passed: number;
-  /** At least 1 if the process failed, for example because the file does not load. */
   readonly failed: number;
   readonly ignored: number;
   readonly seconds: number;
 }
 
-/** Counts the tests of a process. @param report Deno's JUnit report; empty if no test ran */
-export function countTests(
-  success: boolean,
-  report: string,
-): Pick<TestResult, "passed" | "failed" | "ignored"> {
-  const suites = report.match(/<testsuite [^>]*>/g) ?? [];
-  const count = (name: string): number =>
-    sum(suites.map((suite) => Number(new RegExp(` ${name}="(\\d+)"`).exec(suite)?.[1] ?? 0)));
-  const failed = count("failures") + count("errors");
-  const ignored = count("disabled");
-  return {
-    passed: count("tests") - ignored - failed,
-    failed: Math.max(failed, success ? 0 : 1),
-    ignored,
-  };
+/** Everything that decides whether a run has passed. */
+export interface TestRun {
+  /** Whether Deno has exited with 0. It can fail without a failed test, for example if a file does not load. */
+  readonly success: boolean;
+  readonly results: readonly TestResult[];
+  /** What is missing, by the path of each file that could not run. */
+  readonly skipped: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The output of a failed file, without passed tests, and without a total that CI would count twice. */
-export function failureLines(output: string): string[] {
-  // deno-lint-ignore no-control-regex
-  const lines = output.replace(/\x1b\[[\d;]*m/g, "").trimEnd().split("\n");
-  return lines.filter((line) => !/ \.\.\. ok \(|^(ok|FAILED) \| \d+ passed/.test(line));
-}
-
-/** Says how far the run is. */
-export function progressLine(
-  results: readonly TestResult[],
-  files: number,
-  seconds: number,
-): string {
-  const time = `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, "0")}`;
-  const failed = results.filter(({ failed }) => failed > 0).length;
-  return `${time}  ${results.length} of ${files} done, ${failed} with failures`;
+/** Reads Deno's JUnit report, which is empty if no test ran. */
+export function readReport(report: string): TestResult[] {
+  return report.split("<testsuite ").slice(1).map((suite) => {
+    const count = (name: string): number =>
+      Number(new RegExp(` ${name}="(\\d+)"`).exec(suite)?.[1] ?? 0);
+    const failed = count("failures") + count("errors");
+    const ignored = count("disabled");
+    const times = [...suite.matchAll(/<testcase [^>]* time="([\d.]+)"/g)];
+    return {
+      file: /^name="(?:\.\/)?([^"]*)"/.exec(suite)?.[1] ?? "",
+      passed: count("tests") - ignored - failed,
+      failed,
+      ignored,
+      seconds: sum(times.map(([, time]) => Number(time))),
+    };
+  });
 }
 
 /**
  * Sums up a run. The last line is `N passed, N failed`.
- * @param skippedFiles the number of files that could not run
  * @param complete count each skipped file and each ignored test as failed
  */
 export function summarize(
-  results: readonly TestResult[],
-  skippedFiles: number,
+  { success, results, skipped }: TestRun,
   complete: boolean,
 ): { readonly ok: boolean; readonly lines: readonly string[] } {
   const total = (key: "passed" | "failed" | "ignored"): number =>
     sum(results.map((result) => result[key]));
   const files = (key: "failed" | "ignored"): string[] =>
     results.filter((result) => result[key] > 0).map((one) => `${key}: ${one[key]} in ${one.file}`);
-  const failed = total("failed") + (complete ? total("ignored") + skippedFiles : 0);
+  const failed = Math.max(total("failed"), success ? 0 : 1) +
+    (complete ? total("ignored") + skipped.size : 0);
   return {
     ok: failed === 0,
-    lines: [...files("ignored"), ...files("failed"), `${total("passed")} passed, ${failed} failed`],
+    lines: [
+      ...skippedLines(skipped),
+      ...files("ignored"),
+      ...files("failed"),
+      `${total("passed")} passed, ${failed} failed`,
+    ],
   };
+}
+
+/** Lists the skipped files, and how to install what they need. */
+function skippedLines(skipped: TestRun["skipped"]): string[] {
+  const missing = new Set([...skipped.values()].flat());
+  return [
+    ...[...skipped].map(([file, needs]) => `skipped: ${file} (needs ${needs.join(", ")})`),
+    ...[...missing].map((name) => `  ${name}: ${describeNeed(name).remedy}`),
+  ];
+}
+
+/** One line for each file, with the slowest first. */
+export function formatTimes(results: readonly TestResult[]): string {
+  return results.toSorted((one, other) => other.seconds - one.seconds)
+    .map(({ file, seconds }) => `${seconds.toFixed(1)}\t${file}\n`).join("");
 }
 
 function sum(numbers: readonly number[]): number {

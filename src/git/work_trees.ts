@@ -1,7 +1,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import { HakubeError } from "../errors.ts";
 import type { Files } from "../ports.ts";
-import { type IgnoreRule, parseIgnoreRules } from "./ignore_rules.ts";
+import { type IgnoreRules, parseIgnoreRules } from "./ignore_rules.ts";
 import { trackedPaths } from "./tracked_paths.ts";
 
 /** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
@@ -16,7 +16,7 @@ interface GitDirectory {
   /** All paths of the work tree, in lower case, because some file systems ignore the case. */
   readonly tracked: ReadonlySet<string>;
   /** The last one that matches decides. `depth` is that of the directory with its file. */
-  readonly rules: readonly (IgnoreRule & { readonly depth: number })[];
+  readonly rules: readonly { readonly ignores: IgnoreRules; readonly depth: number }[];
   readonly isIgnored: boolean;
 }
 
@@ -114,7 +114,7 @@ export class WorkTrees {
   }
 
   async #rules(file: string, depth: number): Promise<GitDirectory["rules"]> {
-    return parseIgnoreRules(await this.#text(file)).map((rule) => ({ ...rule, depth }));
+    return [{ ignores: parseIgnoreRules(await this.#text(file)), depth }];
   }
 
   async #text(path: string): Promise<string> {
@@ -125,8 +125,8 @@ export class WorkTrees {
 /** No rule can bring back a file whose directory is ignored. */
 function isIgnored(parent: GitDirectory, names: readonly string[], isDirectory: boolean): boolean {
   if (parent.isIgnored || names.at(-1) === ".git") return true;
-  return parent.rules.findLast(({ matches, depth }) => matches(names.slice(depth), isDirectory))
-    ?.ignores ?? false;
+  return parent.rules.map(({ ignores, depth }) => ignores(names.slice(depth), isDirectory))
+    .findLast((verdict) => verdict !== undefined) ?? false;
 }
 
 /** Git also goes on without the files that it may not read. */

@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { declaredNeeds, describeNeed } from "./test_needs.ts";
+
+Deno.test("a test can declare a program that no list knows", () => {
+  const needs = declaredNeeds("// needs: jq, dig (bind9-dnsutils)\n// needs: sshd\nimport x;").map(
+    describeNeed,
+  );
+  assert.deepEqual(needs.map(({ probe }) => probe.at(-1)), ["jq", "dig", "sshd"]);
+  assert.deepEqual(needs.map(({ debianPackage }) => debianPackage), [
+    "jq",
+    "bind9-dnsutils",
+    "openssh-server",
+  ]);
+});
