@@ -219,3 +219,12 @@ Deno.test("layerFindings() rejects barrel files and default exports", () => {
   }
   assert.match(findingsIn("src/plan/b.ts", "\nexport default 1;").join(), /^2 \[default-export\]/);
 });
+
+Deno.test("layerFindings() keeps test folders out of shared helpers, and the lab out of deno test", () => {
+  assert.deepEqual(findingsIn("tests/support/a.ts", 'import "./fakes/b.ts";'), []);
+  assert.match(
+    `${findingsIn("tests/support/a.ts", 'import "../lab/b.ts";')}`,
+    /must not import tests\/lab/,
+  );
+  assert.match(`${findingsIn("tests/lab/a_test.ts", "")}`, /_e2e/);
+});

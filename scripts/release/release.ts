@@ -9,7 +9,8 @@ import { versionProblems } from "./version_problems.ts";
 /**
  * Prepares a release. The release workflow calls these commands:
  *
- *     release check [TAG]          check that the tag, the program, deno.json, package.json and the changelog agree
+ *     release check [TAG]          check that the tag, the program, deno.json, package.json and the changelog agree,
+ *                                  and that this version has passed all tests in the lab
  *     release notes [URL]          print the release notes; relative links will start with URL
  *     release gather [--partial]   add the bill of materials, the install script and SHA256SUMS to the binaries
  */
@@ -29,6 +30,14 @@ async function check(tag: string | undefined): Promise<void> {
   problems.forEach(printLine);
   if (problems.length > 0) Deno.exitCode = 1;
   else printLine(`version: ${hakubeVersion}`);
+  // Without a tag, this is a commit between two releases, which needs no results.
+  if (!await hasPassedInLab() && tag !== undefined) Deno.exitCode = 1;
+}
+
+async function hasPassedInLab(): Promise<boolean> {
+  const args = ["task", "--quiet", "lab", "check"];
+  return (await new Deno.Command(Deno.execPath(), { args, cwd: repositoryRoot }).spawn().status)
+    .success;
 }
 
 /** Prints the notes of this version, or the unreleased changes. */

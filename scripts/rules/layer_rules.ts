@@ -10,6 +10,7 @@ import {
   parserNames,
   parsersHome,
 } from "./forbidden_names.ts";
+import { testFolderFindings } from "./test_folder_rules.ts";
 
 /**
  * The program from the bottom up. A room is a folder, or a few files. It may import itself and every room on a lower
@@ -84,7 +85,12 @@ export function layerFindings(files: readonly SourceFile[]): Finding[] {
       findings.push({ path: file.path, line: 1, rule: "layers", message });
     } else modules.push({ path: file.path, room, syntax: parseModule(file) });
   }
-  return [...findings, ...modules.flatMap(moduleFindings), ...circleFindings(modules)];
+  return [
+    ...findings,
+    ...modules.flatMap(moduleFindings),
+    ...circleFindings(modules),
+    ...testFolderFindings(files),
+  ];
 }
 
 function isProgram({ path }: SourceFile): boolean {

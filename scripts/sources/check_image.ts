@@ -3,7 +3,7 @@ import { denoHttp } from "../../src/adapters/deno_http.ts";
 import { Repository } from "../../src/download/repository.ts";
 import { Servers } from "../../src/download/servers.ts";
 import { HakubeError } from "../../src/errors.ts";
-import { SourceError } from "./server.ts";
+import { SourceError } from "./source_error.ts";
 import type { ImageCheck } from "./source_checks.ts";
 
 /**

@@ -1,5 +1,6 @@
+import type { Servers, Source } from "../../src/download/servers.ts";
 import { readKeys, type SigningKey } from "./gpg.ts";
-import { type Server, SourceError } from "./server.ts";
+import { SourceError } from "./source_error.ts";
 import type { KeyCheck } from "./source_checks.ts";
 
 /** Time to react before installations fail: 30 days. */
@@ -11,11 +12,11 @@ const warningTime = 30 * 24 * 3600 * 1000;
  * @throws SourceError
  */
 export async function checkKey(
-  { url, fingerprint, newerUrls }: KeyCheck,
-  server: Server,
+  { url, mirror, fingerprint, newerUrls }: KeyCheck,
+  servers: Servers,
   now: number,
 ): Promise<string | undefined> {
-  const { expires } = await readKey(server, url, fingerprint);
+  const { expires } = await readKey(servers, { url, mirror }, fingerprint);
   if (expires > now + warningTime) return undefined;
   const describe = (time: number): string =>
     `${time > now ? "expires" : "expired"} on ${new Date(time).toISOString().slice(0, 10)}`;
@@ -24,7 +25,7 @@ export async function checkKey(
   let lateCopy = "";
   for (const newer of newerUrls.toReversed()) {
     // A copy that cannot be read does not help, so the problem stays.
-    const copy = await readKey(server, newer, fingerprint).catch(() => undefined);
+    const copy = await readKey(servers, { url: newer, mirror }, fingerprint).catch(() => undefined);
     if (copy === undefined || copy.expires <= latest) continue;
     if (copy.expires > now + warningTime) return `${message}; ${newer} has a valid copy`;
     latest = copy.expires;
@@ -33,8 +34,12 @@ export async function checkKey(
   throw new SourceError(message + lateCopy);
 }
 
-async function readKey(server: Server, url: string, fingerprint: string): Promise<SigningKey> {
-  const keys = await readKeys(await server.read(url));
+async function readKey(
+  servers: Servers,
+  { url, mirror }: Source,
+  fingerprint: string,
+): Promise<SigningKey> {
+  const keys = await readKeys((await servers.read({ url, mirror })).content);
   const found = keys.map((key) => key.fingerprint).join(" and ");
   const [key] = keys;
   // Nodes refuse a file with additional keys too.

@@ -1,31 +1,55 @@
-import { type ListedPackage, readAptIndex, readRpmIndex } from "./package_index.ts";
-import { reason, type Server } from "./server.ts";
+import { denoClock } from "../../src/adapters/deno_clock.ts";
+import { denoFiles } from "../../src/adapters/deno_files.ts";
+import type { Servers } from "../../src/download/servers.ts";
+import { DownloadDirectory } from "../../src/pack/download_directory.ts";
+import { repositoryParts } from "../../src/pack/packages/cluster_packages.ts";
+import type { Part } from "../../src/pack/parts.ts";
+import { signedText } from "./gpg.ts";
 import type { PackagesCheck } from "./source_checks.ts";
+import { SourceError } from "./source_error.ts";
 
-const byVersion = new Intl.Collator("en", { numeric: true }).compare;
-
-/** Checks that a repository lists the versions, and has their files. @returns the problems @throws SourceError */
-export async function checkPackages(check: PackagesCheck, server: Server): Promise<string[]> {
-  const { kind, url, suite, architecture, packages } = check;
-  const index = await (kind === "apt" ? readAptIndex : readRpmIndex)(check, server);
-  const place = suite === undefined ? url : `${url} ${suite}`;
-  const problems: string[] = [];
-  for (const { name, version } of packages) {
-    const listed = index
-      .filter((one) => one.name === name && one.architecture === architecture)
-      .toSorted((one, other) => byVersion(one.version, other.version));
-    // Nodes install the highest revision.
-    const found = listed.findLast((one) => one.version.startsWith(version.replace(/\*$/, "")));
-    if (found === undefined) {
-      problems.push(`${place}: no ${name} ${version} for ${architecture}; ${newest(listed)}`);
-    } else {
-      await server.probe(`${url}/${found.path}`).catch((error) => problems.push(reason(error)));
-    }
+/**
+ * Checks that a repository lists the versions, has signed its lists, and has the files. It reads the repository with
+ * the code of `hakube pack`.
+ * @throws SourceError, HakubeError
+ */
+export async function checkPackages(check: PackagesCheck, servers: Servers): Promise<void> {
+  const parts = await findParts(check, servers);
+  if (check.hasSignedList) await assertSigned(check, parts, servers);
+  for (const part of parts.filter((one) => "url" in one)) {
+    // Servers behind redirects often refuse HEAD, so this starts a download.
+    using _ = await servers.retry(() => servers.open(part, {}));
   }
-  return problems;
 }
 
-function newest(listed: readonly ListedPackage[]): string {
-  const versions = [...new Set(listed.map(({ version }) => version.split("-")[0]))].slice(-5);
-  return versions.length === 0 ? "it has no version" : `its newest: ${versions.join(", ")}`;
+async function findParts(check: PackagesCheck, servers: Servers): Promise<Part[]> {
+  const deps = { files: denoFiles, servers, stop: new AbortController().signal };
+  await using downloads = await DownloadDirectory.open(await Deno.makeTempDir(), deps);
+  try {
+    const silent = { say: (): void => {}, warn: (): void => {} };
+    return await repositoryParts(check, check.kind, {
+      ...deps,
+      ...silent,
+      clock: denoClock,
+      downloads,
+    });
+  } finally {
+    await downloads.clear();
+  }
+}
+
+/** The parts in memory are the list of lists, and then its signature if that is a file of its own. */
+async function assertSigned(
+  { keyUrl, mirror }: PackagesCheck,
+  parts: readonly Part[],
+  servers: Servers,
+): Promise<void> {
+  const [list, signature] = parts.filter((part) => "content" in part);
+  const key = await servers.read({ url: keyUrl, mirror });
+  if (
+    list === undefined ||
+    await signedText(key.content, list.content, signature?.content) === undefined
+  ) {
+    throw new SourceError(`${list?.path}: it is not signed by the key ${keyUrl}`);
+  }
 }

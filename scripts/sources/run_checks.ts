@@ -1,8 +1,12 @@
 import { mapLimit } from "../../src/concurrency.ts";
+import { sha256 } from "../../src/assets/digest.ts";
+import { checksumError } from "../../src/download/download_error.ts";
+import type { Servers, Source } from "../../src/download/servers.ts";
+import { HakubeError } from "../../src/errors.ts";
 import { checkImage, serversFor } from "./check_image.ts";
 import { checkKey } from "./check_key.ts";
 import { checkPackages } from "./check_packages.ts";
-import { readVerified, reason, Server, SourceError } from "./server.ts";
+import { reason, SourceError } from "./source_error.ts";
 import type { SourceCheck } from "./source_checks.ts";
 import { downloadPinned } from "../../src/download/addon_file.ts";
 
@@ -22,6 +26,9 @@ export async function runChecks(
     try {
       return await runCheck(check, logins.get(mirror?.credentialsFile ?? ""));
     } catch (error) {
+      if (error instanceof HakubeError) {
+        return [problem([error.message, ...error.hints].join("; "))];
+      }
       const prefix = error instanceof SourceError ? "" : `${url}: not checked: `;
       return [problem(prefix + reason(error))];
     }
@@ -31,24 +38,33 @@ export async function runChecks(
 }
 
 async function runCheck(check: SourceCheck, login: string | undefined): Promise<SourceFinding[]> {
-  using server = new Server({ ca: check.mirror?.ca, login });
+  const servers = serversFor(check, login);
   switch (check.kind) {
     case "file":
       if (check.sha256 === undefined) return [problem(`${check.url}: its SHA-256 is not known`)];
       if (check.lookup) {
-        await downloadPinned({ ...check, sha256: check.sha256 }, serversFor(check, login));
-      } else await readVerified(server, check.url, check.sha256);
+        await downloadPinned({ ...check, sha256: check.sha256 }, servers);
+      } else await assertChecksum(check, check.sha256, servers);
       return [];
     case "image":
       await checkImage(check, login);
       return [];
     case "key": {
-      const message = await checkKey(check, server, Date.now());
+      const message = await checkKey(check, servers, Date.now());
       return message === undefined ? [] : [{ severity: "note", message }];
     }
     default:
-      return (await checkPackages(check, server)).map(problem);
+      await checkPackages(check, servers);
+      return [];
   }
+}
+
+/** The archives of etcd and Helm have some tens of megabytes. */
+const maxFileBytes = 2 ** 30;
+
+async function assertChecksum(source: Source, expected: string, servers: Servers): Promise<void> {
+  const found = sha256((await servers.read(source, {}, maxFileBytes)).content);
+  if (found !== expected) throw checksumError(source.url, found, expected);
 }
 
 function problem(message: string): SourceFinding {

@@ -5,14 +5,16 @@ import { compareVersions } from "../../src/definition/version.ts";
 import { packageSources } from "../../src/plan/package_sources.ts";
 import type { ClusterPlan } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
-import type { VersionedPackage } from "../../src/plan/sources/packages.ts";
 import {
   type ContainerImage,
   type Download,
   imageLocation,
   plannedSources,
 } from "../../src/plan/sources/planned_sources.ts";
-import { systemRepositories } from "../../src/plan/sources/system_repositories.ts";
+import {
+  systemRepositories,
+  type SystemRepository,
+} from "../../src/plan/sources/system_repositories.ts";
 import type { System } from "../../src/plan/sources/systems.ts";
 
 /** The machines for which the sources must be complete. */
@@ -49,15 +51,8 @@ export interface KeyCheck extends Located {
   readonly newerUrls: readonly string[];
 }
 
-export interface PackagesCheck extends Located {
+export interface PackagesCheck extends SystemRepository {
   readonly kind: "apt" | "dnf";
-  /** undefined for a flat apt repository, and for dnf. */
-  readonly suite: string | undefined;
-  /** As the repository names it. */
-  readonly architecture: string;
-  readonly packages: readonly VersionedPackage[];
-  /** The key that must have signed the index; undefined if nodes do not check that. */
-  readonly keyUrl: string | undefined;
 }
 
 export type SourceCheck = FileCheck | ImageCheck | KeyCheck | PackagesCheck;
@@ -106,12 +101,11 @@ function repositoryChecks(
   wanted: Architecture,
 ): SourceCheck[] {
   return systemRepositories(definition, system, wanted).flatMap((repository): SourceCheck[] => {
-    const { url, mirror, suite, architecture, packages, keyUrl, hasSignedList } = repository;
+    const { mirror, keyUrl } = repository;
     const newerUrls = repository.name === "Kubernetes" ? newerKeyUrls(definition, system) : [];
-    const list = { url, mirror, suite, architecture, packages };
     return [
       { kind: "key", url: keyUrl, mirror, fingerprint: repository.keyFingerprint, newerUrls },
-      { kind: system.packageManager, ...list, keyUrl: hasSignedList ? keyUrl : undefined },
+      { kind: system.packageManager, ...repository },
     ];
   });
 }

@@ -34,11 +34,14 @@ Deno.test("sourceChecks() cover each release, system and architecture", () => {
       `"kubeadm","version":"${newestPatch}-*"`,
       `"containerd.io","version":"${containerd}-*"`,
     ]),
-    '/linux/ubuntu","suite":"noble","architecture":"arm64"',
     "/linux/rhel/9/aarch64/stable",
     "-linux-arm64.tar.gz",
   ];
   assert.deepEqual(pins.filter((pin) => !text.includes(pin)), []);
+  const suites = checks.flatMap((one) =>
+    one.kind === "apt" ? `${one.url} ${one.suite} ${one.architecture}` : []
+  );
+  assert.ok(suites.some((one) => one.endsWith("/linux/ubuntu noble arm64")));
 });
 
 Deno.test("systems has every release of Debian and Ubuntu that preflight accepts", () => {

@@ -11,7 +11,7 @@ import { catalogPins } from "../catalog/read_catalog.ts";
 import { printLine } from "../print_line.ts";
 import { defaultDefinitions } from "./default_definitions.ts";
 import { runChecks } from "./run_checks.ts";
-import { reason } from "./server.ts";
+import { reason } from "./source_error.ts";
 import { type SourceCheck, sourceChecks } from "./source_checks.ts";
 import { uncheckedPins } from "./unchecked_pins.ts";
 import { systems } from "../../src/plan/sources/systems.ts";

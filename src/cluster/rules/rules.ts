@@ -15,7 +15,7 @@ import { versionRules } from "./version_rules.ts";
 /**
  * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. An
  * operation names the work in its plan, and refuses only for the findings that block this work. The scripts check again on
- * the node. Each rule needs a row in `tests/support/fakes/damaged_states.ts`.
+ * the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
  */
 
 export const rules: readonly Rule[] = [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
-import { zstdCompressSync } from "../../../scripts/sources/zstd.ts";
+import { zstdCompressSync } from "../../../tests/support/zstd.ts";
 import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import type { PackContext } from "../pack_context.ts";
 import { readEntries } from "./list_entries.ts";

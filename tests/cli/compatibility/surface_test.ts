@@ -13,8 +13,8 @@ import {
 } from "./surface.ts";
 import { currentSurface } from "./surface_current.ts";
 import { commandEntries, definitionEntries, documentEntries } from "./surface_entries.ts";
+import { surfacesDirectory as directory } from "./surface_tasks.ts";
 
-const directory = `${import.meta.dirname}/../../support/releases/surfaces`;
 const releases = (await denoFiles.list(directory)).flatMap((file) =>
   /^(.*)\.txt$/.exec(file)?.[1] ?? []
 );
@@ -50,7 +50,7 @@ for (const name of releases) {
 }
 
 Deno.test("each release has a snapshot with all parts", async () => {
-  ok(["950bc4c", "efc52e53", "32fa728d"].every((name) => releases.includes(name)));
+  ok(["950bc4c", "efc52e53", "32fa728d", "1ec70985"].every((name) => releases.includes(name)));
   const parts = [
     "command",
     "argument",

@@ -1,22 +1,17 @@
-// needs: git
 import assert from "node:assert/strict";
 import { repositoryRoot } from "../../../scripts/repository_files.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { outputOf } from "../../support/run_program.ts";
+import { currentTasks, surfacesDirectory, type Tasks } from "./surface_tasks.ts";
 
 /** `deno task` lists each task with its description, so all tasks of a release are documented. */
 
-type Tasks = Readonly<Record<string, { readonly command: string }>>;
-
-const { tasks }: { tasks: Tasks } = JSON.parse(
-  await Deno.readTextFile(`${repositoryRoot}deno.json`),
-);
+const tasks = currentTasks();
 
 /** The files and directories that a task runs, also through other tasks. */
 function pathsOf(name: string, all: Tasks): string[] {
-  const command = all[name]?.command ?? "";
+  const command = all[name] ?? "";
   return [
-    ...command.match(/(?<=^| )(?:main\.ts|(?:src|scripts|tests)(?:\/[\w/.]+)?)(?= |$)/g) ?? [],
+    ...command.match(/(?<=^| )(?:main\.ts|(?:src|scripts|tests)(?:\/[\w/.]+)?)(?= |$|\/\*)/g) ?? [],
     ...[...command.matchAll(/deno task (?:--quiet )?(\S+)/g)].flatMap(([, other = ""]) =>
       pathsOf(other, all)
     ),
@@ -27,12 +22,13 @@ async function exists(path: string): Promise<boolean> {
   return await denoFiles.stat(`${repositoryRoot}${path}`) !== undefined;
 }
 
-for (
-  const release of await denoFiles.list(`${import.meta.dirname}/../../support/releases/fixtures`)
-) {
+const files = await denoFiles.list(surfacesDirectory);
+
+for (const release of files.flatMap((file) => /^(.*)\.txt$/.exec(file)?.[1] ?? [])) {
   Deno.test(`each task of ${release} exists, and runs what it ran then`, async () => {
-    const text = await outputOf(["git", "-C", repositoryRoot, "show", `${release}:deno.json`]);
-    const released: Tasks = JSON.parse(text).tasks;
+    const released: Tasks = JSON.parse(
+      await Deno.readTextFile(`${surfacesDirectory}/${release}.tasks.json`),
+    );
     assert.deepEqual(Object.keys(released).filter((name) => !(name in tasks)), []);
     for (const name of Object.keys(released)) {
       const current = pathsOf(name, tasks);

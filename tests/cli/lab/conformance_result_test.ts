@@ -1,9 +1,5 @@
 import assert from "node:assert/strict";
-import { findSection, resultsPage } from "../../lab/runner/page_sections.ts";
-import {
-  conformanceSection,
-  readReport,
-} from "../../lab/scenarios/conformance/conformance_result.ts";
+import { readReport } from "../../lab/scenarios/conformance/conformance_result.ts";
 
 function spec(name: string, State: string, NumAttempts = 1) {
   return { ContainerHierarchyTexts: ["[sig-x] Pods"], LeafNodeText: name, State, NumAttempts };
@@ -34,14 +30,4 @@ Deno.test("readReport() counts each test that did not pass as failed", () => {
 
 Deno.test("readReport() refuses a report without tests", () => {
   assert.throws(() => readReport('[{"SpecReports":null}]'), /no conformance test has run/);
-});
-
-Deno.test("conformanceSection() counts passed, repeated and failed tests", async () => {
-  const result = { passed: ["a", "b"], repeated: ["b"], failed: ["c"] };
-  assert.equal(
-    conformanceSection(result, "1.38.0", 61),
-    "Kubernetes 1.38.0 passes 2 of 3 tests in 2 min, 1 of them only after a retry.",
-  );
-  const page = await Deno.readTextFile(resultsPage);
-  assert.match(findSection(page, "conformance"), /^Kubernetes [\d.]+ passes \d+ of \d+ tests/);
 });

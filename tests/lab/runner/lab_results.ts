@@ -1,22 +1,68 @@
-/** A test that runs in the lab, for example a fault or an operation. */
-export interface LabTest {
-  /** A short and stable name for the command line. */
-  readonly id: string;
-  /** Describes what the test does. */
-  readonly what: string;
-  /** Arguments of `lab build` for what the test needs in addition, such as an older release. */
-  readonly build?: readonly string[];
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { z } from "zod";
+import { parseJson } from "../../../src/formats/read_json.ts";
+
+/** All suites record their results in this format, as one line of JSON each. */
+
+const metricSchema = z.union([
+  z.number(),
+  z.object({ failed: z.number(), of: z.number() }),
+  z.string(),
+]);
+
+/** A time in seconds, a number of failures with the total, or a text for anything else. */
+export type Metric = z.infer<typeof metricSchema>;
+
+/** Adds a metric, for example `API outage after stopping m0`, 3.1. */
+export type AddMetric = (name: string, metric: Metric) => void;
+
+const resultSchema = z.object({
+  suite: z.string(),
+  id: z.string(),
+  /** The version of hakube, which says what release the result belongs to. */
+  version: z.string(),
+  /** The checksum of hakube's code, with which `prove` continues. */
+  code: z.string(),
+  endedAt: z.iso.datetime(),
+  ok: z.boolean(),
+  seconds: z.number(),
+  metrics: z.record(z.string(), metricSchema),
+});
+
+export type LabResult = z.infer<typeof resultSchema>;
+
+/** A file has something else than results. */
+export class ResultsError extends Error {}
+
+/** @returns the oldest result first; none if the file does not exist @throws ResultsError */
+export function readResults(path: string): LabResult[] {
+  const lines = existsSync(path) ? Deno.readTextFileSync(path).split("\n") : [];
+  return lines.flatMap((line, index) => {
+    if (line.trim() === "") return [];
+    const { data } = resultSchema.safeParse(parseJson(new TextEncoder().encode(line)));
+    if (data === undefined) {
+      throw new ResultsError(`line ${index + 1} of ${path} is not a result of the lab`);
+    }
+    return [data];
+  });
 }
 
-export interface LabResult {
-  readonly id: string;
-  readonly ok: boolean;
-  readonly seconds: number;
+/** Replaces a file in one step, so that an interruption loses no earlier result. */
+export function writeResults(path: string, results: readonly LabResult[]): void {
+  const lines = results.toSorted((one, other) => one.endedAt.localeCompare(other.endedAt))
+    .map((result) => `${JSON.stringify(resultSchema.parse(result))}\n`);
+  Deno.mkdirSync(dirname(path), { recursive: true });
+  Deno.writeTextFileSync(`${path}.new`, [...new Set(lines)].join(""));
+  Deno.renameSync(`${path}.new`, path);
 }
 
-/** The results of one run. */
-export interface LabRun {
-  /** ISO 8601. */
-  readonly date: string;
-  readonly results: readonly LabResult[];
+/** Adds the results that a file does not have yet. @throws ResultsError */
+export function addResults(path: string, results: readonly LabResult[]): void {
+  writeResults(path, [...readResults(path), ...results]);
+}
+
+/** Whether the last run of a test has passed. */
+export function hasPassed(results: readonly LabResult[], suite: string, id: string): boolean {
+  return results.findLast((result) => result.suite === suite && result.id === id)?.ok ?? false;
 }

@@ -1,9 +1,6 @@
-import { fileURLToPath } from "node:url";
 import { outputOf } from "../../support/run_program.ts";
 
 /** Programs write the current result between two comments of a page, so a new result replaces the old one. */
-
-export const resultsPage = fileURLToPath(new URL("../../../docs/test-results.md", import.meta.url));
 
 /** Returns where the text of a section starts and ends. @throws Error if the page has no such section */
 function locate(page: string, name: string): readonly [start: number, stop: number] {
@@ -14,13 +11,8 @@ function locate(page: string, name: string): readonly [start: number, stop: numb
   return [start + begin.length, stop];
 }
 
-/** Returns the text of a section. @throws Error if the page has no such section */
-export function findSection(page: string, name: string): string {
-  return page.slice(...locate(page, name)).trim();
-}
-
 /** Replaces the text of a section. @throws Error if the page has no such section */
-export function replaceSection(page: string, name: string, text: string): string {
+function replaceSection(page: string, name: string, text: string): string {
   const [start, stop] = locate(page, name);
   return `${page.slice(0, start)}\n${text.trim()}\n\n${page.slice(stop)}`;
 }
@@ -35,9 +27,4 @@ export async function writeSection(path: string, name: string, text: string): Pr
 export function tableRows(text: string): string[][] {
   return text.split("\n").filter((line) => line.startsWith("|"))
     .map((line) => line.split("|").slice(1, -1).map((cell) => cell.trim()));
-}
-
-/** Returns the words of a text without what the formatter changes: line breaks, and the width of tables. */
-export function unformatted(text: string): string[] {
-  return text.trim().replaceAll(/-{3,}/g, "---").split(/\s+/);
 }

@@ -5,12 +5,8 @@ import { repositoryRoot } from "../../../scripts/repository_files.ts";
 const tests = `
   import { runChosen } from "./tests/lab/runner/run_chosen.ts";
   const args = ["60", "sh", "-c", "echo started; sleep 30; echo survived"];
-  await runChosen({
-    task: "test:faults",
-    noun: "fault",
-    all: [{ id: "slow", what: "waits" }],
-    attempt: () => new Deno.Command("timeout", { args }).spawn().status,
-  });
+  const attempt = () => new Deno.Command("timeout", { args }).spawn().status;
+  await runChosen([{ name: "faults", tests: [{ id: "slow", what: "waits", attempt }] }], 1, console.log);
 `;
 
 for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143]] as const) {

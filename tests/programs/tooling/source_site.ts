@@ -1,12 +1,13 @@
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
-import { zstdCompressSync } from "../../../scripts/sources/zstd.ts";
+import { zstdCompressSync } from "../../support/zstd.ts";
 import { repositoryRoot } from "../../../scripts/repository_files.ts";
-import { sha256Of } from "../../../scripts/sources/server.ts";
+import { sha256 as sha256Of } from "../../../src/assets/digest.ts";
 import { flannel } from "../../../src/plan/network/flannel.ts";
 import { findRelease } from "../../../src/plan/release_catalog.ts";
 import { outputOf, runProgram } from "../../support/run_program.ts";
 
+const packageSum = sha256Of("package");
 const day = 24 * 3600;
 
 /** Copies of one key with different ends, and a key that is not related. */
@@ -184,7 +185,7 @@ export class SourceSite implements AsyncDisposable {
       packages.map(([name, version]) => {
         const file = `pool/${name}_${version}_${architecture}.deb`;
         this.files.set(`${base}/${file}`, "package");
-        return `Package: ${name}\nVersion: ${version}-1.1\nArchitecture: ${architecture}\nFilename: ${file}\n`;
+        return `Package: ${name}\nVersion: ${version}-1.1\nArchitecture: ${architecture}\nFilename: ${file}\nSHA256: ${packageSum}\n`;
       })
     ).join("\n");
     this.files.set(`${base}/${index}`, index.endsWith(".gz") ? gzipSync(text) : text);
@@ -213,7 +214,8 @@ export class SourceSite implements AsyncDisposable {
         const file = `${architecture}/${name}-${version}.rpm`;
         this.files.set(`${base}/${file}`, "package");
         return `<package type="rpm"><name>${name}</name><arch>${architecture}</arch>
-          <version epoch="0" ver="${version}" rel="1.el9"/><location href="${file}"/></package>`;
+          <version epoch="0" ver="${version}" rel="1.el9"/>
+          <checksum type="sha256">${packageSum}</checksum><location href="${file}"/></package>`;
       })
     ).join("\n");
     const index = `repodata/primary.xml.${compression}`;

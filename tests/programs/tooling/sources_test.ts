@@ -1,7 +1,7 @@
 // needs: gpg, openssl
 import assert from "node:assert/strict";
 import { checkImage } from "../../../scripts/sources/check_image.ts";
-import { sha256Of } from "../../../scripts/sources/server.ts";
+import { sha256 as sha256Of } from "../../../src/assets/digest.ts";
 import { type KeyCopy, SourceSite } from "./source_site.ts";
 import { freePort } from "../../support/ssh/sshd.ts";
 
@@ -37,8 +37,8 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
   "lists the versions that exist if one is missing": async (site) => {
     assertProblems(
       await site.check([...both, "--architecture=arm64"], {}, { containerdVersion: "2.3.7" }),
-      /debian bookworm: no containerd.io 2.3.7-\* for arm64; its newest: 2.3.5, 2.3.6, 2.4.1$/,
-      /rhel\/9\/aarch64\/stable: no containerd.io 2.3.7-\* for aarch64/,
+      /debian \(bookworm\) has no package containerd.io 2.3.7 for arm64; .*its newest are 2.3.5, 2.3.6, 2.4.1$/,
+      /rhel\/9\/aarch64\/stable has no package containerd.io 2.3.7 for aarch64/,
     );
   },
   "finds wrong checksums and missing files": async (site) => {
@@ -49,9 +49,9 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
     site.files.delete(`/v2/kube-scheduler/blobs/sha256:${sha256Of('"layer"')}`);
     assertProblems(
       await site.check(small),
-      /kubelet_1.36.8_amd64.deb: HTTP 404 from 127/,
-      /Packages: the SHA-256 is/,
-      /amd64.tar.gz: the SHA-256 is \w{64}, not \w{64}/,
+      /kubelet_1.36.8_amd64.deb: it redirects to 127.*HTTP status 404/,
+      /Packages has the checksum/,
+      /amd64.tar.gz has the checksum \w{64}, not \w{64}/,
       /kube-proxy\/manifests\/v1.36.8: .*HTTP status 404/,
       /kube-scheduler\/blobs\/.*: HTTP status 404/,
     );
@@ -70,7 +70,7 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
   },
   "finds a missing system": async (site) => {
     const result = await site.check(["--system=debian-13"]);
-    assertProblems(result, /trixie\/InRelease: HTTP 404/);
+    assertProblems(result, /trixie\/Release: .*HTTP status 404/);
   },
   "finds keys that have expired or expire soon": async (site) => {
     setKey(site, `${deb}/Release.key`, "expired");
@@ -107,8 +107,8 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
     const url = `http://127.0.0.1:${freePort()}`;
     assertProblems(
       await site.check(small, { containerdPackages: { url } }),
-      /gpg: not checked: .*refused/,
-      /InRelease: not checked: .*refused/,
+      /gpg: .*refused/,
+      /InRelease: .*refused/,
       /kube-proxy\/manifests\/v1.36.8: it is not the manifest of an image/,
     );
   },
@@ -121,7 +121,7 @@ const cases: Readonly<Record<string, (site: SourceSite) => Promise<void>>> = {
       sha256: sha256Of("amd64"),
       ca: `${site.directory}/site.crt`,
     };
-    assertProblems(await site.check(small, { etcdReleases }), /HTTP 401$/);
+    assertProblems(await site.check(small, { etcdReleases }), /HTTP status 401/);
     assertProblems(await site.check(small, { etcdReleases: { ...etcdReleases, credentialsFile } }));
   },
   "finds a tag with another digest than the pinned one": async (site) => {

@@ -10,7 +10,6 @@ import {
   damagedStates,
   type Group,
   optionalKeys,
-  rulesWithoutRow,
 } from "../../support/fakes/damaged_states.ts";
 import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
@@ -83,17 +82,10 @@ Deno.test("the table of damaged states has every command that logs in", () => {
   assert.deepEqual(named.filter((name) => !(name in columns)), []);
 });
 
-Deno.test("the table of damaged states has every rule", async () => {
+Deno.test("the table of damaged states has every rule that blocks work", () => {
   const inRows = damagedStates.flatMap(({ rules }) => rules);
-  const elsewhere = Object.values(rulesWithoutRow).flat();
-  const missing = rules.filter(({ id, blocks }) =>
-    !inRows.includes(id) && (blocks.length > 0 || !elsewhere.includes(id))
-  );
+  const missing = rules.filter(({ id, blocks }) => blocks.length > 0 && !inRows.includes(id));
   assert.deepEqual(missing.map(({ id }) => id), []);
-  for (const [path, ids] of Object.entries(rulesWithoutRow)) {
-    const text = await Deno.readTextFile(new URL(`../../../${path}`, import.meta.url));
-    assert.deepEqual(ids.filter((id) => !text.includes(id)), [], path);
-  }
 });
 
 Deno.test("apply without changes reads each node once, and asks each question about the cluster once", async () => {

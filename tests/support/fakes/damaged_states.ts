@@ -461,29 +461,6 @@ export const damagedStates: readonly DamagedState[] = [
   },
 ];
 
-/**
- * Rules that need other assets or another definition than the table has, or masters with different answers. They block
- * nothing, and these files test them.
- */
-export const rulesWithoutRow: Readonly<Record<string, readonly string[]>> = {
-  "src/cluster/status_test.ts": [
-    "api-unseen",
-    "etcd-error",
-    "virtual-address-missing",
-    "virtual-address-split",
-  ],
-  "src/cluster/rules/snapshot_rules_test.ts": ["snapshot-failed", "no-snapshot", "snapshot-old"],
-  "src/cluster/rules/rules_test.ts": [
-    "mirror",
-    "no-pack",
-    "keys-differ",
-    "old-assets",
-    "unfinished-restore",
-    "new-versions",
-    "newer-pod-network",
-  ],
-};
-
 /** The requests whose answers have a field. */
 function requestsWith(field: Field, healthy: Health): string[] {
   if (field in healthy.etcd) return ["status", "etcd"];

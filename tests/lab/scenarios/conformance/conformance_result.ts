@@ -41,15 +41,3 @@ export function readReport(text: string, names?: readonly string[]): Conformance
     failed: expected.filter((name) => !passed.includes(name)),
   };
 }
-
-/** Returns the section about conformance of `docs/test-results.md`. */
-export function conformanceSection(
-  { passed, repeated, failed }: ConformanceResult,
-  kubernetesVersion: string,
-  seconds: number,
-): string {
-  const retries = repeated.length === 0 ? "" : `, ${repeated.length} of them only after a retry`;
-  return `Kubernetes ${kubernetesVersion} passes ${passed.length} of ${
-    passed.length + failed.length
-  } tests in ${Math.ceil(seconds / 60)} min${retries}.`;
-}

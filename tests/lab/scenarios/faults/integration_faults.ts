@@ -4,8 +4,6 @@ import type { Fault } from "./fault.ts";
 export interface IntegrationFault extends Pick<Fault, "id" | "what" | "seen"> {
   /** Path from the repository's root. */
   readonly file: string;
-  /** Name of the Deno test. */
-  readonly test: string;
 }
 
 const install = "tests/programs/quick/install_sshd_test.ts";
@@ -20,56 +18,48 @@ export const integrationFaults: readonly IntegrationFault[] = [
     what: "The connection breaks in the middle of an output line",
     seen: "hakube shows and logs every line once",
     file: install,
-    test: "install reconnects after a lost connection, and reports each line once",
   },
   {
     id: "deadline passes",
     what: "hakube cannot reconnect to a node within `--reconnect-timeout`",
     seen: "Exit code 8. The node continues",
     file: install,
-    test: "install gives up a node it cannot reconnect to in time, and reattaches later",
   },
   {
     id: "restart",
     what: "A node restarts during a step",
     seen: "Only the interrupted step starts again",
     file: install,
-    test: "install sends the bundle again after a node restarts, and completed steps are ok",
   },
   {
     id: "bundle cut off",
     what: "The connection breaks while hakube sends the bundle",
     seen: "The node deletes the part, and gets it again",
     file: launcher,
-    test: "a launcher that loses the connection during the upload leaves no files",
   },
   {
     id: "another script",
     what: "Another script is running on a node",
     seen: "Exit code 7. hakube changes no node",
     file: install,
-    test: "install starts nothing while another script runs on a node",
   },
   {
     id: "full disk, node",
     what: "A node's disk is too full for logs",
     seen: "hakube names the step and the cause. **Output is lost**",
     file: ends,
-    test: "a run whose output fills the disk still reports its result and the reason",
   },
   {
     id: "full disk, here",
     what: "Your own disk is too full for logs",
     seen: "hakube continues, and lists incomplete logs. `hakube logs` gets them from the node",
     file: output,
-    test: "install continues when the disk for its logs is full",
   },
   {
     id: "90 MB",
     what: "A script prints 90 MB of output",
     seen: "The log is complete, and memory use stays low",
     file: output,
-    test: "install logs 90 MB of output completely, with little memory",
   },
 ];
 

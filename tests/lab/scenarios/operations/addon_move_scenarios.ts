@@ -12,7 +12,8 @@ import { AddonFiles } from "./addon_files.ts";
 import { inheritedDefinition } from "./inherited_cluster.ts";
 import { ReleasedHakube } from "./released_hakube.ts";
 import { killAtStep, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests that objects and their data survive when they move between add-ons. */
 export const addonMoveScenarios: readonly Scenario[] = [{

@@ -7,7 +7,8 @@ import { until } from "../../../support/until.ts";
 import { outputOf, type ProgramResult } from "../../../support/run_program.ts";
 import { AddonFiles } from "./addon_files.ts";
 import { killAtStep, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests charts with real Helm. `tests/slow/nightly/addon_*_test.ts` have the cases that need no pods. */
 export const addonScenarios: readonly Scenario[] = [

@@ -8,7 +8,7 @@ import { newerEtcd } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { adopt, type Customization, defineLogin, makeKubeadmCluster } from "./kubeadm_cluster.ts";
 import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
 
 const names = ["m0", "w0"];
 const second = addressOf("m0").replace(/\d+$/, "110");

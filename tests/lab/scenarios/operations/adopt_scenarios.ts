@@ -9,7 +9,8 @@ import { adoptCustomized } from "./adopt_customized.ts";
 import { adopt, defineLogin, makeKubeadmCluster } from "./kubeadm_cluster.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import { assertHealthy, killAtStep, measureSeconds, now } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 

@@ -1,5 +1,5 @@
 import type { Administrator } from "../../cluster/administrator.ts";
-import type { Failures } from "./scenario.ts";
+import type { Failures } from "../../runner/lab_results.ts";
 
 /** Sends requests to the API through the load balancer until it is stopped. */
 export class ApiClient {

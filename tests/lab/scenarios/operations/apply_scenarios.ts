@@ -13,7 +13,8 @@ import {
   untilHealthyStatus,
   withSettings,
 } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** The lab does not have to compile these. */

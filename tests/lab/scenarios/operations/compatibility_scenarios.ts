@@ -20,7 +20,8 @@ import {
 import { updatePackedCluster } from "./inherited_pack.ts";
 import { ReceivedCode } from "./received_code.ts";
 import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 interface Release extends Origin {
   /** Some of the defaults that have changed since. */

@@ -14,7 +14,8 @@ import {
   untilHealthyStatus,
   withSettings,
 } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 
 /** Tests that hakube sees what is in effect, and that a harmful setting stops at one node. */

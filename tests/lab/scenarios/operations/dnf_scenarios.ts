@@ -13,7 +13,8 @@ import {
 import { until } from "../../../support/until.ts";
 import { newDefinition, oldDefinition, oldRelease } from "./old_release.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests nodes with dnf next to a node with apt. */
 export const dnfScenarios: readonly Scenario[] = [

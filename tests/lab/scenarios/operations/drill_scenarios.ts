@@ -5,7 +5,8 @@ import { addressOf, lab, masters, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { defaultCluster } from "./cluster_shapes.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** Tests high availability, and the reports of hakube when masters are down. */

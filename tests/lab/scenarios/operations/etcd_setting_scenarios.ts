@@ -10,7 +10,8 @@ import {
   onEach,
   untilHealthyStatus,
 } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 export const etcdSettingScenarios: readonly Scenario[] = [{

@@ -16,7 +16,8 @@ import { OutsideNetwork } from "../../cluster/outside_network.ts";
 import { until } from "../../../support/until.ts";
 import { ReleasedHakube } from "./released_hakube.ts";
 import { assertHealthy, measureSeconds, onEach, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests installations when every copy of a signing key has expired. */
 export const expiredKeyScenarios: readonly Scenario[] = [{

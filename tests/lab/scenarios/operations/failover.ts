@@ -7,7 +7,8 @@ import { type Administrator, expectSuccess } from "../../cluster/administrator.t
 import { lab, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { now } from "./running_cluster.ts";
-import { type AddMetric, longestGap } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import { longestGap } from "./scenario.ts";
 
 /** Kubelets and pods must reach the API again within this time. */
 const maxSeconds = 10;

@@ -5,7 +5,8 @@ import { carryPack, offlineMachines } from "../../cluster/offline_site.ts";
 import { OutsideNetwork } from "../../cluster/outside_network.ts";
 import { recipe } from "./recipes.ts";
 import { applyDefinition, measureSeconds, onEach, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests the key `host`, with the recipes of its page. */
 export const hostScenarios: readonly Scenario[] = [{

@@ -9,7 +9,7 @@ import { inheritedDefinition, untilDeploymentRuns } from "./inherited_cluster.ts
 import { withAddon } from "./pack_scenarios.ts";
 import { ReleasedHakube } from "./released_hakube.ts";
 import { measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
 
 const commit = "32fa728d";
 

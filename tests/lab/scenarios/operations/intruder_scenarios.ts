@@ -4,7 +4,8 @@ import { addMachines, labDefinition, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import type { ProgramResult } from "../../../support/run_program.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests what an intruder can do with root on a worker. */
 export const intruderScenarios: readonly Scenario[] = [

@@ -13,7 +13,8 @@ import {
 } from "../../cluster/lab.ts";
 import { assertDrillPasses } from "./failover.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests clusters whose nodes, pods and services have IPv6 addresses. */
 export const ipv6Scenarios: readonly Scenario[] = [

@@ -4,7 +4,8 @@ import { type HakubeEvent, HakubeProcess } from "../../cluster/hakube_process.ts
 import { addMachines, addressOf, lab, masters, onMachine } from "../../cluster/lab.ts";
 import { oneWorkerCluster } from "./cluster_shapes.ts";
 import { assertHealthy, measureSeconds, onEach, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 import { createSecrets, readSecret } from "./stored_secrets.ts";
 

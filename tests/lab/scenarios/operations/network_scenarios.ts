@@ -25,7 +25,8 @@ import {
   now,
   onEach,
 } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 
 /** Tests the upgrade of a pod network, and networks other than flannel. */

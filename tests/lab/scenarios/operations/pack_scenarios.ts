@@ -18,7 +18,8 @@ import { until } from "../../../support/until.ts";
 import { setCable } from "../faults/network_faults.ts";
 import { oldRelease } from "./old_release.ts";
 import { assertHealthy, measureSeconds, onEach, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests sites that have nothing but the file of `hakube pack`. */
 export const packScenarios: readonly Scenario[] = [{

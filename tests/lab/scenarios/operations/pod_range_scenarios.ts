@@ -4,7 +4,8 @@ import { lab, onMachine } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 const workers = ["w0", "w1"];
 

@@ -3,7 +3,8 @@ import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { machines, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { newDefinition, oldDefinition, oldRelease } from "./old_release.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Repeats problems that other people have reported. See `docs/troubleshooting.md`. */
 export const problemScenarios: readonly Scenario[] = [{

@@ -10,7 +10,8 @@ import {
   now,
   untilHealthyStatus,
 } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 

@@ -4,7 +4,8 @@ import { lab, masters, onMachine } from "../../cluster/lab.ts";
 import { defaultCluster } from "./cluster_shapes.ts";
 import { expireCertificates } from "./old_certificates.ts";
 import { killAtStep, measureSeconds, onEach } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 const recover = ["etcd", "recover", "m0", "--confirm", "lab"];
 

@@ -5,7 +5,8 @@ import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { hubLogin } from "../../../support/servers/hub.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests a registry with the rules of Docker Hub. */
 export const registryScenarios: readonly Scenario[] = [{

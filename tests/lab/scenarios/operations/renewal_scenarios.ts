@@ -4,7 +4,8 @@ import { inNetwork, machines, masters, onMachine } from "../../cluster/lab.ts";
 import { defaultCluster } from "./cluster_shapes.ts";
 import { renderOldCertificates } from "./old_certificates.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** Tests the renewal of certificates. */

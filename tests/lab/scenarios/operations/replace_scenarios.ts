@@ -12,7 +12,8 @@ import {
 import { ApiClient } from "./api_client.ts";
 import { defaultCluster, externalCluster } from "./cluster_shapes.ts";
 import { assertHealthy, measureSeconds, now } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 
 /** Tests the replacement of lost masters. */

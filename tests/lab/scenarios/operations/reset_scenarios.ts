@@ -4,7 +4,8 @@ import { lab, masters, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { defaultCluster } from "./cluster_shapes.ts";
 import { assertHealthy, measureSeconds, now } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 import { SteadyClient } from "./steady_client.ts";
 

@@ -5,7 +5,8 @@ import { until } from "../../../support/until.ts";
 import { outputOf } from "../../../support/run_program.ts";
 import { oneWorkerCluster } from "./cluster_shapes.ts";
 import { killAtStep, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario, ScenarioOnCluster } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario, ScenarioOnCluster } from "./scenario.ts";
 import { createSecrets, readSecret } from "./stored_secrets.ts";
 import {
   addClientMetrics,

@@ -1,5 +1,6 @@
 import type { Administrator } from "../../cluster/administrator.ts";
-import type { LabTest } from "../../runner/lab_results.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { LabTest } from "../../runner/suite.ts";
 
 /** An operation on a running cluster, tested on machines in the lab. */
 export type Scenario = ScenarioOnCluster | ScenarioWithMachines;
@@ -33,18 +34,6 @@ export interface ClusterShape {
   /** How it differs from the lab's definition. */
   readonly changes?: object;
 }
-
-/** A time in seconds, a number of failures, or a text for anything else. */
-export type Metric = number | Failures | string;
-
-/** The number of failures and the total. */
-export interface Failures {
-  readonly failed: number;
-  readonly of: number;
-}
-
-/** Adds a metric, for example `API outage after stopping m0`, 3.1. */
-export type AddMetric = (name: string, metric: Metric) => void;
 
 /** The largest difference between two neighbors in a sorted list of times. 0 if there are fewer than two. */
 export function longestGap(times: readonly number[]): number {

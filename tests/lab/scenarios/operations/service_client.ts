@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { labManifest } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
-import { type AddMetric, longestGap } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import { longestGap } from "./scenario.ts";
 
 /** What a client in the cluster measured when it used a service. */
 export interface ServiceRecord {

@@ -1,5 +1,6 @@
 import type { Administrator } from "../../cluster/administrator.ts";
-import type { AddMetric, ClusterShape, Scenario, ScenarioOnCluster } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { ClusterShape, Scenario, ScenarioOnCluster } from "./scenario.ts";
 
 /** What a chain of scenarios needs from the lab. */
 export interface ClusterSource {

@@ -8,7 +8,8 @@ import {
   startLoadBalancer,
 } from "../../cluster/lab.ts";
 import { assertHealthy, measureSeconds, now } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addServiceMetrics, ServiceClient } from "./service_client.ts";
 
 /** Tests adding and removing masters. */

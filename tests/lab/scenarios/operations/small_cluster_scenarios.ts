@@ -3,7 +3,8 @@ import { type Administrator, expectSuccess } from "../../cluster/administrator.t
 import { addressOf, lab, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { applyDefinition, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests the settings that small clusters need. */
 export const smallClusterScenarios: readonly Scenario[] = [{

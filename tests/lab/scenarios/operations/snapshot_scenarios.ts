@@ -6,7 +6,8 @@ import { outputOf } from "../../../support/run_program.ts";
 import { S3Server } from "../../../support/servers/s3_server.ts";
 import { defaultCluster } from "./cluster_shapes.ts";
 import { killAtStep, measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { destroyData, onEtcd, revision, SnapshotCluster, wipe } from "./snapshot_cluster.ts";
 
 const restore = ["etcd", "restore", "snapshot.db", "--confirm", "lab"];

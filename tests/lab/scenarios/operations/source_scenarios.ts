@@ -4,7 +4,8 @@ import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { addressOf, gateway, inNetwork, labDefinition, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { assertHealthy, measureSeconds, onEach } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests what the public repositories and ordinary servers do to an installation. */
 export const sourceScenarios: readonly Scenario[] = [{

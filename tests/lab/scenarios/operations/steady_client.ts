@@ -3,7 +3,8 @@ import { Buffer } from "node:buffer";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { loadBalancer, networkNamespace } from "../../cluster/lab.ts";
-import { type AddMetric, longestGap } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import { longestGap } from "./scenario.ts";
 import { SteadyWatch } from "./steady_watch.ts";
 
 const program = fileURLToPath(new URL("steady_client.sh", import.meta.url));

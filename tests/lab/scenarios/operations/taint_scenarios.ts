@@ -6,7 +6,8 @@ import { until } from "../../../support/until.ts";
 import { inheritedDefinition, untilDeploymentRuns } from "./inherited_cluster.ts";
 import { ReleasedHakube } from "./released_hakube.ts";
 import { measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests that taints which an earlier release set only once stay as they are. */
 export const taintScenarios: readonly Scenario[] = [{

@@ -7,7 +7,8 @@ import { addMachines, addressOf, inNetwork } from "../../cluster/lab.ts";
 import { agePair } from "../../../support/fakes/team.ts";
 import { outputOf } from "../../../support/run_program.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { readSecret } from "./stored_secrets.ts";
 
 /** Tests a cluster that two people share through Git. */

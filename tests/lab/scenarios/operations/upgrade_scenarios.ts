@@ -7,7 +7,8 @@ import { newerEtcd } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import { measureSeconds } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 import { addClientMetrics, assertNothingLost, SteadyClient } from "./steady_client.ts";
 
 /** Tests the upgrade of a cluster in use. */

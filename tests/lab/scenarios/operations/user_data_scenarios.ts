@@ -5,7 +5,8 @@ import { addMachines, addressOf, cache, lab, onMachine, run } from "../../cluste
 import { until } from "../../../support/until.ts";
 import { assertRefused, intrude } from "./intruder_scenarios.ts";
 import { now } from "./running_cluster.ts";
-import type { AddMetric, Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** Tests machines that join by themselves. */
 export const userDataScenarios: readonly Scenario[] = [

@@ -4,7 +4,8 @@ import { addMachines, inNetwork, labDefinition, masters, onMachine } from "../..
 import { until } from "../../../support/until.ts";
 import { keepalivedCluster, virtualIp } from "./cluster_shapes.ts";
 import { assertHealthy, now, onEach } from "./running_cluster.ts";
-import { type AddMetric, longestGap, type Scenario } from "./scenario.ts";
+import type { AddMetric } from "../../runner/lab_results.ts";
+import { longestGap, type Scenario } from "./scenario.ts";
 
 /** Tests the virtual IP while masters change. */
 export const virtualIpScenarios: readonly Scenario[] = [

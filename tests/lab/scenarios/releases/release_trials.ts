@@ -1,7 +1,7 @@
 import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
 import { minorVersion } from "../../../../src/definition/version.ts";
 import { labReleases, newerEtcd, olderReleases } from "../../../support/lab_versions.ts";
-import type { LabTest } from "../../runner/lab_results.ts";
+import type { LabTest } from "../../runner/suite.ts";
 
 /** Keys of a definition. Everything else has the default that users get. */
 export interface Versions {

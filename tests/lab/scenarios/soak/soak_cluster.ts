@@ -4,14 +4,14 @@ import { HakubeProcess } from "../../cluster/hakube_process.ts";
 import { cache, machines, masters, onMachine } from "../../cluster/lab.ts";
 import type { Chance } from "../../../support/property/chance.ts";
 import { print } from "../../runner/print.ts";
-import { newDefinition, oldDefinition } from "./old_release.ts";
+import { newDefinition, oldDefinition } from "../operations/old_release.ts";
 import {
   assertHealthy,
   type LabSettings,
   untilHealthyStatus,
   withSettings,
-} from "./running_cluster.ts";
-import { type ClientReport, SteadyClient } from "./steady_client.ts";
+} from "../operations/running_cluster.ts";
+import { type ClientReport, SteadyClient } from "../operations/steady_client.ts";
 
 /** The time limit of a command, in milliseconds. */
 const commandLimit = 30 * 60_000;

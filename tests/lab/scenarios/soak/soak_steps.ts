@@ -4,9 +4,9 @@ import { until } from "../../../support/until.ts";
 import { losePackets, setCable } from "../faults/network_faults.ts";
 import type { Chance } from "../../../support/property/chance.ts";
 import { print } from "../../runner/print.ts";
-import { expireCertificates } from "./old_certificates.ts";
-import { onEach } from "./running_cluster.ts";
-import { onEtcd } from "./snapshot_cluster.ts";
+import { expireCertificates } from "../operations/old_certificates.ts";
+import { onEach } from "../operations/running_cluster.ts";
+import { onEtcd } from "../operations/snapshot_cluster.ts";
 import { sleep, type SoakCluster } from "./soak_cluster.ts";
 
 /**

@@ -1,23 +1,26 @@
-import { tableRows } from "../../runner/page_sections.ts";
+import type { Suite } from "../../runner/suite.ts";
 import type { LabResult } from "../../runner/lab_results.ts";
 import type { Fault } from "./fault.ts";
 import { integrationFaults, untestedFaults } from "./integration_faults.ts";
 import { labFaults } from "./lab_faults.ts";
 
+/** Causes faults during an installation. */
+export const faultSuite: Suite = {
+  name: "faults",
+  tests: labFaults.map((fault) => ({ ...fault, attempt: (_, chance) => fault.inject(chance) })),
+  section: faultSection,
+};
+
 /** The table row of a fault, without its result. */
-export function faultRow({ what, seen }: Pick<Fault, "what" | "seen">): string {
+function faultRow({ what, seen }: Pick<Fault, "what" | "seen">): string {
   return `| ${what} | ${seen} |`;
 }
 
-/**
- * Returns the section about faults of `docs/test-results.md`.
- * @param before the old section; faults that did not run keep their result
- */
-export function faultSection(results: readonly LabResult[], before: string): string {
-  const outcome = ({ id, what }: Fault): string => {
-    const result = results.find((result) => result.id === id);
-    if (result !== undefined) return result.ok ? "passed" : "**failed**";
-    return tableRows(before).find(([first]) => first === what)?.at(-1) ?? "not run";
+function faultSection(results: readonly LabResult[]): string {
+  const outcome = ({ id }: Fault): string => {
+    const result = results.findLast((result) => result.id === id);
+    if (result === undefined) return "not run";
+    return result.ok ? "passed" : "**failed**";
   };
   return [
     "| fault | result | test |",

@@ -1,0 +1,34 @@
+import { repositoryRoot } from "../../../scripts/repository_files.ts";
+import { hakubeVersion } from "../../../src/version.ts";
+import { type LabResult, readResults, writeResults } from "./lab_results.ts";
+import { writeSection } from "./page_sections.ts";
+import { LabUsageError } from "./suite.ts";
+import { commandsOf, notPassed, suites } from "./suites.ts";
+
+/** Results belong to a release. Only the commit that prepares one changes these two files. */
+
+const page = `${repositoryRoot}docs/test-results.md`;
+export const publishedResults = `${repositoryRoot}docs/test-results.jsonl`;
+
+/** The results in a file that are for this version of hakube. */
+export function resultsOfRelease(path: string): LabResult[] {
+  return readResults(path).filter(({ version }) => version === hakubeVersion);
+}
+
+/** Writes the page, and the results that `release check` reads. @throws LabUsageError if there are none */
+export async function publishResults(results: readonly LabResult[]): Promise<void> {
+  if (results.length === 0) {
+    throw new LabUsageError(`there are no results for ${hakubeVersion}; run: deno task prove`);
+  }
+  const total = commandsOf(suites).length;
+  const passed = total - commandsOf(notPassed(results)).length;
+  await writeSection(
+    page,
+    "release",
+    `These results are for hakube ${hakubeVersion}. It passes ${passed} of the ${total} tests in the lab.`,
+  );
+  for (const { name, section } of suites) {
+    await writeSection(page, name, section(results.filter(({ suite }) => suite === name)));
+  }
+  writeResults(publishedResults, results);
+}

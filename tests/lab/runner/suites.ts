@@ -1,0 +1,29 @@
+import { conformanceSuite } from "../scenarios/conformance/conformance_suite.ts";
+import { faultSuite } from "../scenarios/faults/fault_suite.ts";
+import { operationSuite } from "../scenarios/operations/operation_suite.ts";
+import { releaseSuite } from "../scenarios/releases/release_suite.ts";
+import { soakSuite } from "../scenarios/soak/soak_suite.ts";
+import { hasPassed, type LabResult } from "./lab_results.ts";
+import type { Suite } from "./suite.ts";
+
+/** In the order in which they run. */
+export const suites: readonly Suite[] = [
+  operationSuite,
+  faultSuite,
+  releaseSuite,
+  soakSuite,
+  conformanceSuite,
+];
+
+/** The suites, with only the tests that have not passed. */
+export function notPassed(results: readonly LabResult[]): Suite[] {
+  return suites.map((suite) => ({
+    ...suite,
+    tests: suite.tests.filter(({ id }) => !hasPassed(results, suite.name, id)),
+  }));
+}
+
+/** Names each test by the task that runs it, for example `test:faults packet-loss`. */
+export function commandsOf(chosen: readonly Suite[]): string[] {
+  return chosen.flatMap(({ name, tests }) => tests.map(({ id }) => `test:${name} ${id}`));
+}
