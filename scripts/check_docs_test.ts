@@ -41,7 +41,7 @@ Deno.test("docCommentFindings() finds exported functions without a doc comment",
 Deno.test("folderCommentFindings() wants exactly one comment about each folder", () => {
   const text = "/** This folder has things. */\n";
   const files = [
-    { path: "src/none/a.ts", text: "" },
+    { path: "src/none/a.ts", text: `import "x";\n${text}` },
     { path: "src/none/a_test.ts", text },
     { path: "src/one/a.ts", text: "" },
     { path: "src/one/b.ts", text },

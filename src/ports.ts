@@ -1,10 +1,10 @@
-import type { SafeText } from "./safe_text.ts";
-
 /**
  * This folder has the program. The files at its top are the small helpers that all other folders use, and this one has
  * the interfaces to everything outside the process. `main.ts` passes the real implementations, and tests pass fakes from
  * `tests/support/fakes/`. No other module below `cli/` has an effect on the outside.
  */
+
+import type { SafeText } from "./safe_text.ts";
 
 export interface FileInfo {
   readonly kind: "file" | "directory" | "symlink" | "other";

@@ -24,9 +24,9 @@ export function folderCommentFindings(files: readonly SourceFile[]): Finding[] {
   const program = files.filter((file) => /^src\/.*\.ts$/.test(file.path) && !isTest(file));
   return [...Map.groupBy(program, ({ path }) => posix.dirname(path))].flatMap(
     ([folder, inFolder]) => {
-      const count = inFolder.filter(({ text }) => /^(\/\*\*| \*) This folder /m.test(text)).length;
+      const count = inFolder.filter(({ text }) => /^\/\*\*(\n \*)? This folder /.test(text)).length;
       const message =
-        `one file in ${folder} needs a comment that starts with "This folder", but ${count} have one`;
+        `one file in ${folder} must start with a comment "This folder ...", but ${count} do`;
       return count === 1
         ? []
         : [{ path: inFolder[0]?.path ?? folder, line: 1, rule: "folder-comment", message }];

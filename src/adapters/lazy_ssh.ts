@@ -1,8 +1,8 @@
-import type { InstalledSsh, Ssh } from "../ports.ts";
-
 /**
  * This folder implements the interfaces in `ports.ts` with Deno and with libraries. Only `main.ts` imports it.
  */
+
+import type { InstalledSsh, Ssh } from "../ports.ts";
 
 /**
  * The built-in SSH client, loaded on first use. Most commands talk to no node, and ssh2 is a large library.

@@ -1,3 +1,8 @@
+/**
+ * This folder writes and reads the assets directory: keys, certificates, scripts and the record of the cluster. A
+ * render keeps existing secrets, and writes only the files that differ.
+ */
+
 import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { componentVersions } from "../plan/component_versions.ts";
@@ -46,11 +51,6 @@ import { ensureSharedSecrets, ensureSshKey } from "./shared_secrets.ts";
 import { versionsOf } from "./versions.ts";
 import { type KeptScripts, sharedPaths, writeScripts } from "./write_scripts.ts";
 import { sealedPaths } from "./sealed/sealed_paths.ts";
-
-/**
- * This folder writes and reads the assets directory: keys, certificates, scripts and the record of the cluster. A
- * render keeps existing secrets, and writes only the files that differ.
- */
 
 export interface RenderOptions {
   /** Replaces all secrets. If a cluster uses them, `destroyCluster` must be its name. */

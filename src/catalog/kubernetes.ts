@@ -1,9 +1,9 @@
-import { publishedKubernetes } from "./published_packages.ts";
-
 /**
  * This folder has the versions, URLs, checksums and images of everything that nodes download. It is plain data, so that
  * one check can compare all of it with the public servers.
  */
+
+import { publishedKubernetes } from "./published_packages.ts";
 
 /** The registry of Kubernetes' own images. */
 export const kubernetesRegistry = "registry.k8s.io";

@@ -1,3 +1,8 @@
+/**
+ * This folder is the command line. It parses arguments, prints and asks, and leaves decisions about a cluster to the
+ * folders below it.
+ */
+
 import { CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typings";
 import { quote } from "../text.ts";
 import { exitCodes, UsageError } from "../errors.ts";
@@ -59,11 +64,6 @@ import {
 } from "./session/cluster_directories.ts";
 import { parseWords } from "./commands/about/complete.ts";
 import { CommandSecrets } from "./session/command_secrets.ts";
-
-/**
- * This folder is the command line. It parses arguments, prints and asks, and leaves decisions about a cluster to the
- * folders below it.
- */
 
 /**
  * Runs hakube's command line.

@@ -1,14 +1,14 @@
-import type { z } from "zod";
-import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import type { ConnectionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import type { StateAnswer, StateRequest } from "./facts/state_protocol.ts";
-
 /**
  * This folder reads a running cluster, and changes nothing. A caller names the facts that it needs (`facts/facts.ts`),
  * and `observe()` returns them as an {@link Observation}. The rules in `rules/` turn facts into findings, and `compare/`
  * finds the differences from the definition.
  */
+
+import type { z } from "zod";
+import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ConnectionError } from "../errors.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import type { StateAnswer, StateRequest } from "./facts/state_protocol.ts";
 
 /** A fact about the whole cluster. `absent`: the cluster says that there is none. `unreadable`: no master could tell. */
 export type Fact<Value> =

@@ -1,3 +1,8 @@
+/**
+ * This folder turns the text of a cluster definition into a `ClusterDefinition` with all defaults. If the text has
+ * errors, it returns all of them, each with its line and column.
+ */
+
 import type { Problem } from "../errors.ts";
 import { hasYamlName } from "./file_format.ts";
 import {
@@ -13,11 +18,6 @@ import { isJson, parseJsonc } from "./parse_jsonc.ts";
 import { parseYaml } from "./parse_yaml.ts";
 import { findNode, findOffset, readTree, type SyntaxTree, tooLarge } from "./syntax_tree.ts";
 import { tidyDefinition } from "./tidy_definition.ts";
-
-/**
- * This folder turns the text of a cluster definition into a `ClusterDefinition` with all defaults. If the text has
- * errors, it returns all of them, each with its line and column.
- */
 
 /** The value of a definition's text, and the problems found while parsing. */
 export interface ParsedDefinition extends DefinitionText {

@@ -13,35 +13,50 @@ const quoteOrLineEnd = /["\n\u2018-\u201f]/g;
  * @returns the text, and one error for each kind
  */
 export function straightenJson(text: string): { text: string; errors: SyntaxError[] } {
-  let next = indexFrom(typographic, text, 0);
-  if (next === Infinity) return { text, errors: [] };
   const errors = new Map<string, SyntaxError>();
-  const parts: string[] = [];
-  let copied = 0;
-  const replace = (offset: number, character: string) => {
-    parts.push(text.slice(copied, offset), character);
-    copied = offset + 1;
-  };
+  let straight = "";
+  for (const offset of findJsonTypography(text)) {
+    const character = text.charAt(offset);
+    straight += text.slice(straight.length, offset) + (isSpace(character) ? " " : '"');
+    const error = typographyError(character, offset);
+    if (!errors.has(error.message)) errors.set(error.message, error);
+  }
+  return { text: straight + text.slice(straight.length), errors: [...errors.values()] };
+}
+
+/** Finds the offsets of the characters to replace, in rising order. Outside of strings, they are in unknown tokens. */
+function* findJsonTypography(text: string): Generator<number> {
+  // Keeping the next match avoids a new search of the whole text for each token.
+  let next = indexFrom(typographic, text, 0);
   const scanner = createScanner(text, true);
-  for (let token: number = scanner.scan(); token !== endOfFile; token = scanner.scan()) {
+  while (next !== Infinity) {
+    const token: number = scanner.scan();
+    if (token === endOfFile) return;
     if (token !== unknownToken) continue;
     const start = scanner.getTokenOffset();
     const end = start + scanner.getTokenLength();
     if (next < start) next = indexFrom(typographic, text, start);
     while (next < end) {
-      const character = text.charAt(next);
-      const error = typographyError(character, next);
-      if (!errors.has(error.message)) errors.set(error.message, error);
-      const isSpace = /\s/.test(character);
-      replace(next, isSpace ? " " : '"');
-      const close = isSpace ? Infinity : indexFrom(quoteOrLineEnd, text, copied);
-      if (close < Infinity && text[close] !== "\n") replace(close, '"');
-      next = indexFrom(typographic, text, copied);
+      yield next;
+      const closing = findClosingQuote(text, next);
+      if (closing !== undefined) yield closing;
+      const rest = (closing ?? next) + 1;
+      // The text between the quotes is not scanned: "//" in a URL would start a comment.
+      if (rest > end) scanner.setPosition(rest);
+      next = indexFrom(typographic, text, rest);
     }
-    // The text between the quotes is not scanned: "//" in a URL would start a comment.
-    if (copied > end) scanner.setPosition(copied);
   }
-  return { text: parts.join("") + text.slice(copied), errors: [...errors.values()] };
+}
+
+/** If there is a quote at this offset, finds the next one in the same line. */
+function findClosingQuote(text: string, offset: number): number | undefined {
+  if (isSpace(text.charAt(offset))) return undefined;
+  const found = indexFrom(quoteOrLineEnd, text, offset + 1);
+  return found === Infinity || text[found] === "\n" ? undefined : found;
+}
+
+function isSpace(character: string): boolean {
+  return /\s/.test(character);
 }
 
 /** Returns the offset of the first match, or Infinity. @param pattern with the flag g */
@@ -52,14 +67,16 @@ function indexFrom(pattern: RegExp, text: string, offset: number): number {
 
 /** Finds the first no-break space or curly quote that changes the meaning of YAML. */
 export function findYamlTypography(text: string): SyntaxError | undefined {
-  const match = /^(?: *(?:- +)*|[^#'":\n]+: *)([\u00a0\u2007\u202f\u2018-\u201f])/m
+  const beforeKeyOrItem = / *(?:- +)*/.source;
+  const beforeValue = /[^#'":\n]+: */.source;
+  const match = new RegExp(`^(?:${beforeKeyOrItem}|${beforeValue})(${typographic.source})`, "m")
     .exec(text);
   if (match === null) return undefined;
   return typographyError(match[1] ?? "", match.index + match[0].length - 1);
 }
 
 function typographyError(character: string, offset: number): SyntaxError {
-  const [message, hint] = /\s/.test(character)
+  const [message, hint] = isSpace(character)
     ? ["this is a no-break space", "replace all of them with normal spaces"]
     : ["this is a curly quote", 'replace all of them with straight quotes (")'];
   return { rule: "syntax", offset, message, hint };

@@ -1,3 +1,8 @@
+/**
+ * This folder is the client for web servers and registries. It is the only code that decides which server gets a login or a token.
+ * Its port sends the requests from this computer for `pack`, and from a node for `preflight`.
+ */
+
 import { Buffer } from "node:buffer";
 import { z } from "zod";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
@@ -16,11 +21,6 @@ import {
   unusableError,
 } from "./download_error.ts";
 import { describeLimit, rateLimitOf } from "./rate_limit.ts";
-
-/**
- * This folder is the client for web servers and registries. It is the only code that decides which server gets a login or a token.
- * Its port sends the requests from this computer for `pack`, and from a node for `preflight`.
- */
 
 /** Something to ask a server for. */
 export interface Source {

@@ -1,10 +1,10 @@
+/** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
+
 import { basename, dirname, join, resolve } from "node:path";
 import { HakubeError } from "../errors.ts";
 import type { Files } from "../ports.ts";
 import { type IgnoreRules, parseIgnoreRules } from "./ignore_rules.ts";
 import { trackedPaths } from "./tracked_paths.ts";
-
-/** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
 
 /** `git add -A` takes a file that is `tracked` or `untracked`. `outside`: it is in no work tree. */
 export type GitState = "tracked" | "untracked" | "ignored" | "outside";

@@ -1,10 +1,10 @@
-import type { PackageManager } from "../definition/cluster_definition.ts";
-import { jsoncToYaml } from "../definition/jsonc_to_yaml.ts";
-import type { DraftNode } from "./node_names.ts";
-
 /**
  * This folder reads the files of other tools, and makes a draft of a definition from them for `hakube init`.
  */
+
+import type { PackageManager } from "../definition/cluster_definition.ts";
+import { jsoncToYaml } from "../definition/jsonc_to_yaml.ts";
+import type { DraftNode } from "./node_names.ts";
 
 /** An incomplete definition with the answers so far. */
 export interface Draft {

@@ -38,36 +38,46 @@ export function draftRange({ masters = [] }: Draft, key: RangeKey): string {
  * @returns undefined when there is none
  */
 export function findFreeRange(draft: Draft, key: RangeKey): string | undefined {
-  const nodes = [...draft.masters ?? [], ...draft.workers ?? []];
-  const { host } = parseEndpoint(textOf(draft.masterLoadBalancerAddress) ?? "");
-  const addresses = [
-    ...nodes.flatMap(({ privateIP, publicIP = "" }) => [...privateIP.split(","), publicIP]),
-    host,
-  ];
-  const other = key === "podNetworkCIDR" ? "serviceCIDR" : "podNetworkCIDR";
-  const otherRange = textOf(draft[other]) ?? draftRange(draft, other);
-  const ranges = draftRange(draft, key).split(",").map((range) =>
-    candidates[key].find((candidate) =>
-      candidate.includes(":") === range.includes(":") && !overlap(candidate, otherRange) &&
-      (key === "serviceCIDR" || nodeCapacity(candidate) >= nodes.length) &&
-      !addresses.some((address) => contains(candidate, address))
-    )
+  const free = candidates[key].filter((candidate) => isFree(candidate, draft, key));
+  // A cluster with dual-stack has two ranges, and needs a free one of each family.
+  const ranges = draftRange(draft, key).split(",").map((usual) =>
+    free.find((candidate) => isIPv6(candidate) === isIPv6(usual))
   );
   return ranges.includes(undefined) ? undefined : ranges.join(",");
+}
+
+function isFree(range: string, draft: Draft, key: RangeKey): boolean {
+  const otherKey = key === "podNetworkCIDR" ? "serviceCIDR" : "podNetworkCIDR";
+  if (overlap(range, textOf(draft[otherKey]) ?? draftRange(draft, otherKey))) return false;
+
+  const nodes = [...draft.masters ?? [], ...draft.workers ?? []];
+  if (key === "podNetworkCIDR" && nodeCapacity(range) < nodes.length) return false;
+
+  const ofNodes = nodes.flatMap((
+    { privateIP, publicIP = "" },
+  ) => [...privateIP.split(","), publicIP]);
+  const ofLoadBalancer = parseEndpoint(textOf(draft.masterLoadBalancerAddress) ?? "").host;
+  return ![...ofNodes, ofLoadBalancer].some((address) => contains(range, address));
+}
+
+function isIPv6(range: string): boolean {
+  return range.includes(":");
 }
 
 function textOf(value: unknown): string | undefined {
   return typeof value === "string" ? value : undefined;
 }
 
-/** Each node gets a /24, or with IPv6 a /64. */
+/** Counts the nodes that a range for pods has room for. Each gets a /24, or with IPv6 a /64. */
 function nodeCapacity(range: string): number {
-  return 2 ** ((range.includes(":") ? 64 : 24) - Number(range.split("/")[1]));
+  const nodePrefix = isIPv6(range) ? 64 : 24;
+  const rangePrefix = Number(range.split("/")[1]);
+  return 2 ** (nodePrefix - rangePrefix);
 }
 
 /** Adds the ranges that `init` will suggest, so that no answer is rejected because of a default that will be replaced. */
 export function withFreeRanges(draft: Draft): Draft {
-  if (!isList(draft.masters) || !isList(draft.workers)) return draft;
+  if (!isNodeList(draft.masters) || !isNodeList(draft.workers)) return draft;
   // The range for pods is chosen first, so a range for services must not move it.
   const podNetworkCIDR = draft["podNetworkCIDR"] ??
     findFreeRange({ ...draft, serviceCIDR: undefined }, "podNetworkCIDR");
@@ -76,8 +86,8 @@ export function withFreeRanges(draft: Draft): Draft {
   return { ...withPods, serviceCIDR: findFreeRange(withPods, "serviceCIDR") };
 }
 
-/** An imported draft can have any shape until it is checked. */
-function isList(nodes: unknown = []): boolean {
+/** Whether a value is a list of nodes with addresses. An imported draft can have any shape until it is checked. */
+function isNodeList(nodes: unknown = []): boolean {
   return Array.isArray(nodes) &&
     nodes.every((node: unknown) =>
       isObject(node) && typeof node["privateIP"] === "string" &&

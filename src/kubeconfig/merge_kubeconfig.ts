@@ -1,3 +1,7 @@
+/**
+ * This folder adds a cluster to the kubeconfig of a user, and leaves the rest of that file as it is.
+ */
+
 import { isDeepStrictEqual } from "node:util";
 import { isMap, isScalar, isSeq } from "yaml";
 import type { KubeconfigDocument } from "../assets/kubeconfig.ts";
@@ -14,10 +18,6 @@ import {
   parseKubeconfig,
 } from "./parse_kubeconfig.ts";
 import { YamlEdits } from "./yaml_edits.ts";
-
-/**
- * This folder adds a cluster to the kubeconfig of a user, and leaves the rest of that file as it is.
- */
 
 /** Other ways to trust a server or to log in. kubectl refuses most of them next to the keys that hakube writes. */
 const excludedKeys: Readonly<Record<ListName, readonly string[]>> = {

@@ -1,3 +1,8 @@
+/**
+ * This folder plans changes of a cluster, and carries them out. Each command has an {@link Operation}, which reads the
+ * cluster and returns a {@link Change}. Nothing here knows the terminal or the options of a command.
+ */
+
 import type { LiveCluster, LoadedCluster, WorkContext } from "../cluster/live_cluster.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
@@ -5,11 +10,6 @@ import type { PreflightReport } from "../preflight/preflight_report.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
 import { distinctScripts, type PlannedScript } from "./planned_scripts.ts";
 import { type Procedure, procedureOf, type Run } from "./stage_runs.ts";
-
-/**
- * This folder plans changes of a cluster, and carries them out. Each command has an {@link Operation}, which reads the
- * cluster and returns a {@link Change}. Nothing here knows the terminal or the options of a command.
- */
 
 /** What a user can ask hakube to do to a cluster. It only reads: the stages of its change do the work. */
 export interface Operation {

@@ -1,3 +1,7 @@
+/**
+ * This folder downloads everything that nodes need into one file, for a site without internet access.
+ */
+
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { sha256 } from "../assets/digest.ts";
@@ -17,10 +21,6 @@ import { indexFiles, type PackIndex } from "./pack_index.ts";
 import type { LoadedPart, Part } from "./parts.ts";
 import { siteFiles } from "./site_files.ts";
 import { tarChunks, type TarEntry } from "./tar_file.ts";
-
-/**
- * This folder downloads everything that nodes need into one file, for a site without internet access.
- */
 
 export interface PackOptions extends PackScope {
   readonly path: string;

@@ -1,3 +1,8 @@
+/**
+ * This folder decides which files, certificates and secrets each node gets. It uses no files, clock or random numbers,
+ * so the same definition always gives the same plan.
+ */
+
 import type { Release } from "../catalog/kubernetes.ts";
 import {
   allNodes,
@@ -13,11 +18,6 @@ import { getRelease } from "./release_catalog.ts";
 import { mirrorSecrets } from "./site/pack_mirror.ts";
 import { originalMirrors } from "./sources/original_mirrors.ts";
 import { plannedSources } from "./sources/planned_sources.ts";
-
-/**
- * This folder decides which files, certificates and secrets each node gets. It uses no files, clock or random numbers,
- * so the same definition always gives the same plan.
- */
 
 /**
  * Plans what each node gets.

@@ -1,3 +1,8 @@
+/**
+ * This folder checks machines and their network before an installation. Some files measure the nodes, and pure
+ * functions judge the measurements.
+ */
+
 import type { UnverifiedAssets } from "../assets/check_assets.ts";
 import { readPreflightScript } from "../assets/templates.ts";
 import { mapLimit } from "../concurrency.ts";
@@ -51,11 +56,6 @@ import {
 import { openPreflight, type PreflightSession } from "./preflight_protocol.ts";
 import { makeReport, type PreflightReport } from "./preflight_report.ts";
 import { checkCharts } from "./chart_sources.ts";
-
-/**
- * This folder checks machines and their network before an installation. Some files measure the nodes, and pure
- * functions judge the measurements.
- */
 
 export interface PreflightOptions extends NetworkOptions {
   /** The nodes to measure. */

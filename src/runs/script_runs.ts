@@ -1,3 +1,8 @@
+/**
+ * This folder runs scripts on nodes. It sends each script with its secrets, follows the output, and attaches again
+ * after a lost connection.
+ */
+
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import type { RunnableScripts } from "../assets/scripts/runnable_scripts.ts";
 import { semaphore } from "../concurrency.ts";
@@ -24,11 +29,6 @@ import { skippedOutcome, unreachableOutcome } from "./node_outcome.ts";
 import { type NodeRun, type RunContext, runOnNode } from "./resumable_run.ts";
 import type { NodeOutcome, OnFact } from "./run_events.ts";
 import { SecretGuard } from "./secret_guard.ts";
-
-/**
- * This folder runs scripts on nodes. It sends each script with its secrets, follows the output, and attaches again
- * after a lost connection.
- */
 
 export interface ScriptRunsOptions extends ConnectOptions {
   readonly plan: ClusterPlan;

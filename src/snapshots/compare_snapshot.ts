@@ -57,26 +57,9 @@ export function compareSnapshot(
   contents: SnapshotContents,
   current: CurrentCluster,
 ): SnapshotDifferences {
-  const secrets = [...contents.secrets.values()];
-  const { encryption } = apiServerSettings(current.plan.definition);
-  const usable = encryption === "hakube";
-  const keyNames = (readable: boolean): string[] => {
-    const names = secrets.filter(({ keyName }) => keyName !== "")
-      .filter(({ isReadable }) => (isReadable && usable) === readable)
-      .map(({ keyName }) => keyName);
-    // hakube does not have the keys that a user manages, as in an adopted cluster.
-    return encryption === "own" ? [] : [...new Set(names)].sort();
-  };
-  const keyIds = pemEntries(current.serviceAccountKeys).map(keyId);
-  const rewrites = usable && current.encrypts;
   return {
-    missingKeys: keyNames(false),
-    oldKeys: keyNames(true).filter((name) => !current.keyNames.includes(name)),
-    outdatedSecrets:
-      secrets.filter(({ keyName }) => rewrites && keyName !== current.keyNames[0]).length,
-    outdatedTokens:
-      secrets.filter(({ tokenKeyId }) => tokenKeyId !== undefined && !keyIds.includes(tokenKeyId))
-        .length,
+    ...compareEncryption(contents, current),
+    outdatedTokens: countOutdatedTokens(contents, current),
     otherCA: trustsOtherCA(contents, current),
     joinTokens: tokenBindings.some((name) =>
       contents.objects.has(`/registry/clusterrolebindings/${name}`)
@@ -85,16 +68,55 @@ export function compareSnapshot(
   };
 }
 
-function trustsOtherCA({ configMaps }: SnapshotContents, current: CurrentCluster): boolean {
-  const hasOther = (name: string, key: string, own: string | undefined): boolean =>
-    own !== undefined &&
-    pemEntries(configMaps.get(name)?.get(key) ?? "").some((one) => !pemEntries(own).includes(one));
-  return hasOther("kube-root-ca.crt", "ca.crt", current.ca) ||
-    hasOther(
-      "extension-apiserver-authentication",
-      "requestheader-client-ca-file",
-      current.frontProxyCA,
-    );
+/** Compares the keys that the Secrets are encrypted with. A Secret without a key name is not encrypted. */
+function compareEncryption(
+  contents: SnapshotContents,
+  { plan, keyNames, encrypts }: CurrentCluster,
+): Pick<SnapshotDifferences, "missingKeys" | "oldKeys" | "outdatedSecrets"> {
+  const { encryption } = apiServerSettings(plan.definition);
+  const secrets = [...contents.secrets.values()];
+  const nothing = { missingKeys: [], oldKeys: [], outdatedSecrets: 0 };
+  // hakube does not have the keys that a user manages, as in an adopted cluster.
+  if (encryption === "own") return nothing;
+  // API servers without encryption can use no key, not even one that the assets have.
+  if (encryption !== "hakube") return { ...nothing, missingKeys: keysOf(secrets) };
+
+  const readable = secrets.filter(({ isReadable }) => isReadable);
+  const unreadable = secrets.filter(({ isReadable }) => !isReadable);
+  const [currentKey] = keyNames;
+  return {
+    missingKeys: keysOf(unreadable),
+    oldKeys: keysOf(readable).filter((name) => !keyNames.includes(name)),
+    outdatedSecrets: encrypts ? secrets.filter(({ keyName }) => keyName !== currentKey).length : 0,
+  };
+}
+
+function keysOf(secrets: readonly { readonly keyName: string }[]): string[] {
+  const names = secrets.map(({ keyName }) => keyName).filter((name) => name !== "");
+  return [...new Set(names)].sort();
+}
+
+function countOutdatedTokens({ secrets }: SnapshotContents, current: CurrentCluster): number {
+  const accepted = pemEntries(current.serviceAccountKeys).map(keyId);
+  const signers = [...secrets.values()].flatMap(({ tokenKeyId }) => tokenKeyId ?? []);
+  return signers.filter((id) => !accepted.includes(id)).length;
+}
+
+/** Pods take both CAs from ConfigMaps, so a restore would bring back those of the snapshot. */
+function trustsOtherCA(
+  { configMaps }: SnapshotContents,
+  { ca, frontProxyCA }: CurrentCluster,
+): boolean {
+  const storedCA = configMaps.get("kube-root-ca.crt")?.get("ca.crt") ?? "";
+  const storedFrontProxyCA =
+    configMaps.get("extension-apiserver-authentication")?.get("requestheader-client-ca-file") ?? "";
+  if (hasOtherCertificate(storedCA, ca)) return true;
+  return frontProxyCA !== undefined && hasOtherCertificate(storedFrontProxyCA, frontProxyCA);
+}
+
+function hasOtherCertificate(stored: string, current: string): boolean {
+  const known = pemEntries(current);
+  return pemEntries(stored).some((certificate) => !known.includes(certificate));
 }
 
 /** How a token names the public key. */
@@ -127,6 +149,7 @@ function storedDocument(
   return isObject(document) ? document as Record<string, JsonValue> : {};
 }
 
+/** Names the settings that the snapshot stores with other values than the definition has. */
 function differentSettings(contents: SnapshotContents, plan: ClusterPlan): string[] {
   if (!contents.configMaps.has("kubeadm-config")) return [];
   const wanted = clusterSettings(plan);
@@ -135,17 +158,17 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
   const flags = new Set(controlPlaneSettings(wanted))
     .symmetricDifference(new Set(controlPlaneSettings(stored)));
   const documents = contents.configMaps.has("kube-proxy") ? ["kubelet", "kubeProxy"] : ["kubelet"];
-  const names = [
-    ...(controlPlaneEndpoint === wanted["masterLoadBalancerAddress"]
-      ? []
-      : ["masterLoadBalancerAddress"]),
-    ...(kubernetesVersion === `v${plan.definition.kubernetesVersion}` ? [] : ["kubernetesVersion"]),
+  const fields = documents.flatMap((name) => compareWritten(name, stored[name], wanted[name]));
+  const settings = [
+    ...linesIf(
+      [controlPlaneEndpoint !== wanted["masterLoadBalancerAddress"], "masterLoadBalancerAddress"],
+      [kubernetesVersion !== `v${plan.definition.kubernetesVersion}`, "kubernetesVersion"],
+    ),
     ...flags,
-    ...documents.flatMap((name) => compareWritten(name, stored[name], wanted[name])).map((
-      { name },
-    ) => name),
+    ...fields.map(({ name }) => name),
   ];
-  return [...new Set(names.map((name) => name.replace(/=.*/s, "")))];
+  // A changed flag is there twice, as NAME=OLD and as NAME=NEW.
+  return [...new Set(settings.map((setting) => setting.replace(/=.*/s, "")))];
 }
 
 /** Says what a restore does about each difference. */

@@ -1,3 +1,7 @@
+/**
+ * This folder takes, fetches and examines snapshots of etcd. It can read a snapshot without a running cluster.
+ */
+
 import { dirname, join } from "node:path";
 import type { Programs } from "../assets/scripts/library.ts";
 import { unlessAborted } from "../deadline.ts";
@@ -26,10 +30,6 @@ import type { SnapshotRecord } from "./snapshot_record.ts";
 import { SnapshotSession, type TakenSnapshot } from "./snapshot_session.ts";
 import { pickSnapshotSource } from "./snapshot_source.ts";
 import { transferProgress } from "./transfer_progress.ts";
-
-/**
- * This folder takes, fetches and examines snapshots of etcd. It can read a snapshot without a running cluster.
- */
 
 type Master = Pick<ConnectedNode, "connection" | "node" | "facts">;
 

@@ -1,3 +1,8 @@
+/**
+ * This folder logs in to nodes. It decides which user, key, jump host and host key to use, and the adapters speak the
+ * protocol.
+ */
+
 import { type Semaphore, semaphore } from "../concurrency.ts";
 import { ConnectionError } from "../errors.ts";
 import type {
@@ -13,11 +18,6 @@ import type {
   SshExit,
 } from "../ports.ts";
 import type { LoginRoute } from "./login_route.ts";
-
-/**
- * This folder logs in to nodes. It decides which user, key, jump host and host key to use, and the adapters speak the
- * protocol.
- */
 
 export interface ConnectorOptions {
   readonly ssh: Ssh;

@@ -1,24 +1,10 @@
-/**
- * Whether a text matches an OpenSSH pattern (ssh_config(5), PATTERNS): `*` matches any characters, `?` matches one. It
- * backtracks only to the last `*`, so the time is at most the pattern's length times the text's.
- */
+import { matchesWildcards, wildcardToken } from "../formats/wildcards.ts";
+
+/** Whether a text matches an OpenSSH pattern (ssh_config(5), PATTERNS): `*` matches any characters, `?` matches one. */
 export function matchesPattern(pattern: string, text: string): boolean {
-  let [at, star, resume] = [0, -1, 0];
-  for (let index = 0; index < text.length;) {
-    if (pattern[at] === "*") {
-      star = at++;
-      resume = index;
-    } else if (pattern[at] === "?" || pattern[at] === text[index]) {
-      at++;
-      index++;
-    } else if (star !== -1) {
-      at = star + 1;
-      index = ++resume;
-    } else {
-      return false;
-    }
-  }
-  return /^\**$/.test(pattern.slice(at));
+  // Each of hundreds of nodes is compared with each line of known_hosts, and few lines have wildcards.
+  if (!/[*?]/.test(pattern)) return pattern === text;
+  return matchesWildcards([...pattern].map(wildcardToken), text);
 }
 
 /** Whether one of the patterns matches, and none of those with a leading `!`. */

@@ -1,3 +1,7 @@
+/**
+ * This folder connects with the user's own `ssh` program, for setups that the built-in client does not support.
+ */
+
 import { ConnectionError, type ConnectionFailure, inTerminal } from "../../errors.ts";
 import type {
   InstalledSsh,
@@ -15,10 +19,6 @@ import {
 import { OpenSshConnection } from "./connection.ts";
 import { PrivateDirectories } from "./private_directories.ts";
 import { runSsh } from "./ssh_program.ts";
-
-/**
- * This folder connects with the user's own `ssh` program, for setups that the built-in client does not support.
- */
 
 /** Time limit for `ssh -G`. A `Match exec` in the user's configuration may take a while. */
 const settingsSeconds = 30;

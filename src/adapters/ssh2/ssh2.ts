@@ -1,3 +1,5 @@
+/** This folder is the built-in SSH client, which uses the library ssh2. */
+
 import type { Duplex } from "node:stream";
 import { ConnectionError } from "../../errors.ts";
 import type { LoginKey, Ssh, SshConnection, SshConnectOptions, SshTarget } from "../../ports.ts";
@@ -8,8 +10,6 @@ import { Authentication } from "./authentication.ts";
 import { agentLoginKeys } from "./login_key.ts";
 import { openSocket, timeoutError } from "./tcp.ts";
 import { processTerminal, type Terminal } from "./terminal.ts";
-
-/** This folder is the built-in SSH client, which uses the library ssh2. */
 
 export interface Ssh2Options {
   /** Path of the agent's socket, SSH_AUTH_SOCK; undefined if there is no agent. */

@@ -1,3 +1,5 @@
+/** This folder exports the assets into one encrypted file, and imports such a file again. */
+
 import { AssetsError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { lockAssets } from "../assets_lock.ts";
@@ -5,8 +7,6 @@ import { assertPrivateKeys, readAssetsState } from "../assets_state.ts";
 import { readTree } from "../assets_tree.ts";
 import { type AgeEncryption, createEncrypter, encryptStream } from "./age_file.ts";
 import { packTree } from "./tar_archive.ts";
-
-/** This folder exports the assets into one encrypted file, and imports such a file again. */
 
 export interface AssetsExport {
   readonly clusterName: string;

@@ -1,3 +1,8 @@
+/**
+ * This folder knows what earlier releases of hakube have written and set. With it, their assets and clusters keep
+ * working.
+ */
+
 import { posix } from "node:path";
 import { z } from "zod";
 import {
@@ -18,11 +23,6 @@ import type { ClusterRecord } from "../cluster_record.ts";
 import { isRenderedFrom } from "../definition_digest.ts";
 import { isInside, type Manifest, sharedScripts } from "../manifest.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
-
-/**
- * This folder knows what earlier releases of hakube have written and set. With it, their assets and clusters keep
- * working.
- */
 
 /** What hakube 0.1.0 has set only once in a cluster, and what the user has not changed in the definition since. */
 export type Inherited = NonNullable<ClusterRecord["inherited"]>;

@@ -1,3 +1,8 @@
+/**
+ * This folder collects what `hakube inspect` shows. It reads the rendered scripts themselves, so it describes what
+ * would really run.
+ */
+
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { clusterParts } from "../../plan/parts/cluster_parts.ts";
@@ -20,11 +25,6 @@ import {
   nodesByAsset,
 } from "./inspect_certificates.ts";
 import { type ScriptStep, scriptSteps } from "./script_code.ts";
-
-/**
- * This folder collects what `hakube inspect` shows. It reads the rendered scripts themselves, so it describes what
- * would really run.
- */
 
 /** Everything that `hakube inspect` shows. It contains no secrets. */
 export interface Inspection {

@@ -1,3 +1,7 @@
+/**
+ * This folder creates and reads keys and X.509 certificates. It knows nothing about clusters or files.
+ */
+
 import type { Extension, Name, X509Certificate } from "@peculiar/x509";
 import { AssetsError } from "../../errors.ts";
 import type { CertificatePlan } from "../../plan/plan.ts";
@@ -12,10 +16,6 @@ import {
   signingAlgorithm,
 } from "./key_pair.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-
-/**
- * This folder creates and reads keys and X.509 certificates. It knows nothing about clusters or files.
- */
 
 /** A CA that can issue certificates. */
 export interface SigningCA {

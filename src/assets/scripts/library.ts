@@ -1,12 +1,12 @@
+/**
+ * This folder puts the scripts for nodes together, from the shared library and the values of one cluster.
+ */
+
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { clusterPartsOf, listOf, partsOf } from "../../plan/parts/node_parts.ts";
 import type { Files } from "../../ports.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
-
-/**
- * This folder puts the scripts for nodes together, from the shared library and the values of one cluster.
- */
 
 /** The shell code that is the same for every cluster: the text of each part by its path in `lib/`, such as `steps/etcd.sh`. */
 export type Library = ReadonlyMap<string, string>;

@@ -1,3 +1,8 @@
+/**
+ * This folder keeps the keys of the assets in one encrypted file for Git. Commands use the plain files, which Git
+ * ignores. To seal is to bring their changes into the encrypted file, and to unseal is the reverse.
+ */
+
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { AssetsError } from "../../errors.ts";
@@ -8,11 +13,6 @@ import { encryptVersion } from "./encrypted_version.ts";
 import { LocalSecrets } from "./local_secrets.ts";
 import { sealedPaths } from "./sealed_paths.ts";
 import { contentsOf, noVersion, withContents } from "./secrets_version.ts";
-
-/**
- * This folder keeps the keys of the assets in one encrypted file for Git. Commands use the plain files, which Git
- * ignores. To seal is to bring their changes into the encrypted file, and to unseal is the reverse.
- */
 
 /**
  * Writes the encrypted file, unless it has these secrets and recipients already. The caller must hold the lock.

@@ -1,3 +1,7 @@
+/**
+ * This folder has the commands, and none of them imports another. A command that needs several files has a folder.
+ */
+
 import type { CommandContext, Program } from "../cli_context.ts";
 import {
   allowOldSecretsOption,
@@ -7,10 +11,6 @@ import {
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
-
-/**
- * This folder has the commands, and none of them imports another. A command that needs several files has a folder.
- */
 
 const description =
   "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +

@@ -1,10 +1,10 @@
+/** This folder formats what commands print: errors, tables, diffs, help and JSON. */
+
 import { AssetsError, type HakubeError } from "../../errors.ts";
 import type { DocumentFields, JsonDocument } from "../../json_document.ts";
 import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
 import { withOlderNames } from "./json_names.ts";
 import type { JsonNames } from "./older_names.ts";
-
-/** This folder formats what commands print: errors, tables, diffs, help and JSON. */
 
 /** Standard output and standard error. Data goes to `out`, messages for people to `err`. */
 export interface Terminal {

@@ -1,3 +1,5 @@
+/** This folder shows the progress of a change as a live view, as lines of text, or as JSON. */
+
 import type { JsonDocument } from "../../json_document.ts";
 import type { ChangeObserver, StartingStage } from "../../operations/carry_out.ts";
 import type { PlanDocument } from "../../operations/change.ts";
@@ -9,8 +11,6 @@ import { printDocument } from "../output/terminal.ts";
 import { createRunView } from "./choose_view.ts";
 import type { stageDocument } from "./run_documents.ts";
 import { resumeHint, type RunView } from "./run_view.ts";
-
-/** This folder shows the progress of a change as a live view, as lines of text, or as JSON. */
 
 /** Shows all stages of a change. Each stage gets a view with its own nodes, and there is one summary at the end. */
 export class ChangeView implements RunView, ChangeObserver {

@@ -1,8 +1,8 @@
-import type { HelpTopic } from "./help_topics.ts";
-
 /**
  * This folder builds the reference once, and shows it as help topics, as manual pages and as Markdown.
  */
+
+import type { HelpTopic } from "./help_topics.ts";
 
 /** A part of a page. Texts are Markdown. */
 export type Block =

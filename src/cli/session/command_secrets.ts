@@ -23,15 +23,38 @@ interface SecretsFlags {
   readonly quiet?: true;
 }
 
+/** What a command does with the encrypted secrets. */
+interface UseOfSecrets {
+  /** Whether it decrypts them before it starts. */
+  readonly unseals: boolean;
+  /** Whether it can change them, and so must stop if it cannot decrypt them. Other commands only warn. */
+  readonly isStrict: boolean;
+  /** Whether it takes keys from the masters, which no recipient may get without a new approval. */
+  readonly fetchesKeys: boolean;
+}
+
+/** `addSecretsOptions()` has given each command the options that fit its use. */
+function useOfSecrets(command: CommandUnknownOpts): UseOfSecrets {
+  const options = command.options.map(({ long }) => long);
+  const isStrict = options.includes("--approve-recipient");
+  return {
+    // An import brings its own keys, and the encrypted file that belongs to them.
+    unseals: options.includes("--identity-file") && command.name() !== "import",
+    isStrict,
+    fetchesKeys: isStrict && ["adopt", "recover"].includes(command.name()),
+  };
+}
+
 /**
  * What happens to secrets around every command: it unseals them before, seals each change, and warns afterwards about
  * those that Git would take. Most of its code is loaded only for a cluster with recipients.
  */
 export class CommandSecrets implements SealedSecrets {
-  /** The command must use these. */
+  /** The command must use these files, because they notice each secret that it reads or writes. */
   readonly files: Files;
   recipients: readonly string[] = [];
   isStrict = false;
+  /** The paths of the plain secrets that the command has touched. */
   readonly #secrets = new Set<string>();
   #flags: SecretsFlags = {};
   #sealer: Sealer | undefined;
@@ -58,29 +81,29 @@ export class CommandSecrets implements SealedSecrets {
   /** Runs before the command. @param definition from `clusterArguments` @throws AssetsError if it is strict */
   async open(command: CommandUnknownOpts, definition = ""): Promise<void> {
     this.#flags = command.optsWithGlobals();
-    const has = (option: string): boolean => command.options.some(({ long }) => long === option);
-    this.isStrict = has("--approve-recipient");
-    // An import brings its own keys, and the encrypted file that belongs to them.
-    if (!has("--identity-file") || command.name() === "import") return;
-    const fetchesKeys = this.isStrict && ["adopt", "recover"].includes(command.name());
-    const hasFile = await this.#exists(this.file);
+    const { unseals, isStrict, fetchesKeys } = useOfSecrets(command);
+    this.isStrict = isStrict;
+    if (!unseals) return;
     try {
-      if (hasFile) await this.#unseal(fetchesKeys);
+      if (await this.#exists(this.file)) await this.#unseal(fetchesKeys);
       else if (!fetchesKeys) await this.#assertNotDeleted();
     } catch (error) {
-      if (this.isStrict || !(error instanceof HakubeError)) throw error;
-      // A reviewer has a clone without an identity, and misses nothing.
-      if (
-        hasFile && !this.identityFile &&
-        !await this.#exists(join(this.#directory, sealedPaths.seen))
-      ) {
-        return;
+      if (isStrict || !(error instanceof HakubeError)) throw error;
+      if (!await this.#isReviewer()) {
+        this.#warn(error.message, withDefinition(error.hints, definition));
       }
-      warn(this.terminal, error.message);
-      this.terminal.err(
-        safeLines(withDefinition(error.hints, definition).map((hint) => `  hint: ${hint}`)),
-      );
     }
+  }
+
+  /** A reviewer has a clone that was never decrypted, and no identity. Such a person misses nothing. */
+  async #isReviewer(): Promise<boolean> {
+    if (this.identityFile !== undefined || !await this.#exists(this.file)) return false;
+    return !await this.#exists(join(this.#directory, sealedPaths.seen));
+  }
+
+  #warn(message: string, hints: readonly string[] = []): void {
+    warn(this.terminal, message);
+    this.terminal.err(safeLines(hints.map((hint) => `  hint: ${hint}`)));
   }
 
   /** The command itself reports a directory that it cannot read. */
@@ -94,7 +117,7 @@ export class CommandSecrets implements SealedSecrets {
     await assertNotDeleted(this.files, this.#directory);
   }
 
-  /** @param fetchesKeys whether the command takes keys from the masters */
+  /** Brings the plain secrets up to date with the encrypted file. From then on, each change is sealed. */
   async #unseal(fetchesKeys: boolean): Promise<void> {
     const { forgetRecipients, unsealSecrets } = await import(
       "../../assets/sealed/unseal_secrets.ts"
@@ -112,10 +135,7 @@ export class CommandSecrets implements SealedSecrets {
       { ...this.context.ports, files: this.files },
     );
     if (copy !== undefined) {
-      warn(
-        this.terminal,
-        `the keys of both sides are in ${copy}; delete it when the cluster works`,
-      );
+      this.#warn(`the keys of both sides are in ${copy}; delete it when the cluster works`);
     }
     if (!fetchesKeys) this.recipients = recipients;
     else if (!this.#flags.dryRun) await forgetRecipients(this.#directory, this.context.ports);
@@ -141,22 +161,23 @@ export class CommandSecrets implements SealedSecrets {
   /** Runs after the command, even if it has failed. @param directory of the definition */
   async close(directory: string): Promise<void> {
     if (this.#secrets.size === 0) return;
-    const { gitWarnings } = await import("./git_warnings.ts");
     const sealed = this.#sealer?.hasSealed ? this.file : undefined;
-    // An identity opens everything, so it counts even if this command has not read it.
-    const paths = [...this.#secrets, join(directory, "age.key"), this.identityFile ?? []].flat();
-    const distinct = new Map(paths.map((path) => [relative(".", path), path]));
-    for (
-      const { message, hint } of await gitWarnings([...distinct.values()], sealed, this.context)
-    ) {
-      warn(this.terminal, message);
-      this.terminal.err(safeLines([`  hint: ${hint}`]));
-    }
+    await this.#warnAboutGit(directory, sealed);
     if (sealed === undefined || this.#flags.json || this.#flags.quiet) return;
-    this.terminal.err(
-      safeLines([
-        `${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`,
-      ]),
-    );
+    const reminder =
+      `${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`;
+    this.terminal.err(safeLines([reminder]));
+  }
+
+  /** Warns about plain secrets that Git would take. @param sealed the encrypted file, if it has changed */
+  async #warnAboutGit(directory: string, sealed: string | undefined): Promise<void> {
+    const { gitWarnings } = await import("./git_warnings.ts");
+    // An identity opens everything, so it counts even if this command has not read it.
+    const paths = [...this.#secrets, join(directory, "age.key")];
+    if (this.identityFile !== undefined) paths.push(this.identityFile);
+    // One file can be there in two spellings.
+    const distinct = new Map(paths.map((path) => [relative(".", path), path]));
+    const warnings = await gitWarnings([...distinct.values()], sealed, this.context);
+    for (const { message, hint } of warnings) this.#warn(message, [hint]);
   }
 }

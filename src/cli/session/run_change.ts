@@ -1,3 +1,8 @@
+/**
+ * This folder has the steps that many commands share: they load a definition and its assets, log in to the nodes, show
+ * a plan and ask.
+ */
+
 import { NoAssetsError, unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { changeableAssets } from "../../assets/change_assets.ts";
 import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
@@ -34,11 +39,6 @@ import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
 import type { RenderFlags } from "./prepare_render.ts";
 import { printPlan, type ShownPlan } from "./print_plan.ts";
 import { approveRecipients, type RecipientFlags, showRecipients } from "./approve_recipients.ts";
-
-/**
- * This folder has the steps that many commands share: they load a definition and its assets, log in to the nodes, show
- * a plan and ask.
- */
 
 /** The options of commands that change machines. Each command has only some of them. */
 export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & RecipientFlags & {

@@ -1,3 +1,5 @@
+/** This folder reads the add-ons of a cluster, and compares them with the definition. */
+
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { addonDigest } from "../../assets/scripts/addon_files.ts";
@@ -5,8 +7,6 @@ import type { Addon, ClusterDefinition } from "../../definition/cluster_definiti
 import { listNames } from "../../text.ts";
 import type { AddonRecord, InstalledAddons } from "./installed_addons.ts";
 import { objectId, type ObjectName, objectTitle } from "./addon_objects.ts";
-
-/** This folder reads the add-ons of a cluster, and compares them with the definition. */
 
 /** How an add-on in the cluster differs from the definition. */
 export interface AddonDifference {

@@ -1,13 +1,13 @@
+/**
+ * This folder lists the certificates in the assets and on the nodes, and decides which ones are due for renewal.
+ */
+
 import { z } from "zod";
 import type { CheckedAssets } from "../../assets/check_assets.ts";
 import { certificateFacts, daysUntil } from "../../assets/pki/certificate_facts.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import type { Answers } from "../facts/facts.ts";
-
-/**
- * This folder lists the certificates in the assets and on the nodes, and decides which ones are due for renewal.
- */
 
 export const certificateSchema = z.object({
   node: z.string().optional()

@@ -1,3 +1,8 @@
+/**
+ * This folder finds where a cluster differs from its definition. `status` reports these differences, and `apply`
+ * repairs the same ones.
+ */
+
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { findInherited } from "../../assets/earlier_releases/inherited.ts";
 import { givenTaints } from "../../assets/recorded_taints.ts";
@@ -14,11 +19,6 @@ import { compareSettings } from "./compare_settings.ts";
 import { compareTaints } from "./compare_taints.ts";
 import type { Difference } from "./difference.ts";
 import { keepInherited } from "./keep_inherited.ts";
-
-/**
- * This folder finds where a cluster differs from its definition. `status` reports these differences, and `apply`
- * repairs the same ones.
- */
 
 /**
  * Finds what is not as the definition says. Nodes, versions and certificates have their own checks.

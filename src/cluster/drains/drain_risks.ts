@@ -1,8 +1,8 @@
+/** This folder predicts what stops a drain, and which pods and data a drain would cost. */
+
 import { z } from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 import type { Budget, Expression, PersistentVolume, Pod, Workloads } from "./workloads.ts";
-
-/** This folder predicts what stops a drain, and which pods and data a drain would cost. */
 
 export const drainRiskSchema = z.object({
   reason: z.enum([

@@ -1,3 +1,8 @@
+/**
+ * This folder has the protocol of `lib/sessions/state.sh`, and a parser for each answer. This file says which request has
+ * which fact, for the facts that several rules or commands need.
+ */
+
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
@@ -24,11 +29,6 @@ import { type NetworkInEffect, parseNetworkInEffect } from "./network_in_effect.
 import { type NodeInEffect, observedPaths, parseNodeInEffect } from "./node_in_effect.ts";
 import type { StateAnswer, StateRequest } from "./state_protocol.ts";
 import { parseStoredState, type StoredState } from "./stored_state.ts";
-
-/**
- * This folder has the protocol of `lib/sessions/state.sh`, and a parser for each answer. This file says which request has
- * which fact, for the facts that several rules or commands need.
- */
 
 /** Asks a master about etcd, itself and the cluster at once. */
 export function askStatus({ ask, plan }: NodeQuestions): Promise<StateAnswer<"status">> {

@@ -1,3 +1,9 @@
+/**
+ * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. An
+ * operation names the work in its plan, and refuses only for the findings that block this work. The scripts check again on
+ * the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
+ */
+
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { Clock } from "../../ports.ts";
@@ -11,12 +17,6 @@ import { nodeRules } from "./node_rules.ts";
 import { podRules } from "./pod_rules.ts";
 import type { Background, Finding, Rule, Work, WorkKind } from "./rule.ts";
 import { versionRules } from "./version_rules.ts";
-
-/**
- * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. An
- * operation names the work in its plan, and refuses only for the findings that block this work. The scripts check again on
- * the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
- */
 
 export const rules: readonly Rule[] = [
   ...machineRules,

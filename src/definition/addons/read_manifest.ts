@@ -1,9 +1,9 @@
+/** This folder reads manifests and charts by the rules of kubectl and Helm, to find mistakes before a master does. */
+
 import { measureJson } from "../../formats/read_json.ts";
 import { readYaml, type YamlContent } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import { valueAt } from "../json_path.ts";
-
-/** This folder reads manifests and charts by the rules of kubectl and Helm, to find mistakes before a master does. */
 
 export type KubernetesObject = Readonly<Record<string, unknown>>;
 

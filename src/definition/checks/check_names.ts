@@ -1,3 +1,8 @@
+/**
+ * This folder has the rules of a definition that a schema cannot express, such as two nodes with the same address. Each
+ * file covers one topic, and returns findings instead of throwing.
+ */
+
 import { isObject } from "../../json.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
@@ -8,11 +13,6 @@ import { quote } from "../../text.ts";
 import { closestMatch } from "../suggest.ts";
 import { compareVersions, minorVersion } from "../version.ts";
 import { type NameKind, releasesByName } from "./kubernetes_names.ts";
-
-/**
- * This folder has the rules of a definition that a schema cannot express, such as two nodes with the same address. Each
- * file covers one topic, and returns findings instead of throwing.
- */
 
 /** Checks flags, feature gates and admission plugins. A program does not start with one that it does not know. */
 export function checkNames(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {

@@ -1,10 +1,10 @@
-import { z } from "zod";
-import type { KnownReleases } from "../known_releases.ts";
-
 /**
  * This folder declares the nested keys of a definition. Each declaration has the schema and the text for the reference,
  * so the two cannot differ.
  */
+
+import { z } from "zod";
+import type { KnownReleases } from "../known_releases.ts";
 
 /** What hakube knows about a key besides its schema. Texts are Markdown for `docs/reference/`. */
 export type KeyNotes<Value = unknown> =

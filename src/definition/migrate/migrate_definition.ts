@@ -1,3 +1,7 @@
+/**
+ * This folder converts a definition of hakube-installer. It edits the text, so that the comments and the layout stay.
+ */
+
 import { applyEdits, type Edit } from "jsonc-parser";
 import { DefinitionError } from "../../errors.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
@@ -22,10 +26,6 @@ import {
   missingVersionRule,
 } from "./version_rules.ts";
 import { parseJsonSyntax } from "../../formats/read_json.ts";
-
-/**
- * This folder converts a definition of hakube-installer. It edits the text, so that the comments and the layout stay.
- */
 
 /** A change of the text, or a note about a value that means something else now. */
 export interface MigrationEdit {

@@ -21,35 +21,47 @@ export interface FoundImages {
 /** Searches manifests, or the output of Helm. */
 export function findImages(texts: readonly string[]): FoundImages {
   const documents = texts.flatMap((text) => text.split(/^---(?=\s)/m)).map(readDocument);
-  const { CustomResourceDefinition: crds = [], Secret: _, ...rest } = Object.groupBy(
-    documents.flatMap((objects) => objects ?? []),
-    (object) => String(valueAt(object, ["kind"])),
+  const objects = documents.flatMap((found) => found ?? []);
+  const crds = objects.filter((object) => kindOf(object) === "CustomResourceDefinition");
+  // A CRD only describes fields, and no word of a Secret may be printed.
+  const searched = objects.filter((object) =>
+    !["CustomResourceDefinition", "Secret"].includes(kindOf(object))
   );
-  const objects = Object.values(rest).flat();
-  // Istio replaces the image "auto" when a pod starts.
-  const { valid = [], other = [] } = Object.groupBy(
-    imagesIn(objects),
-    (name) => name !== "auto" && isImage(fullImageName(name)) ? "valid" : "other",
-  );
-  const images = [...new Set(valid.map(fullImageName))].sort();
-  const mentioned = [
-    ...other,
-    ...mentionsIn(objects).filter((one) => !other.includes(one)).map(fullImageName).filter(isImage),
-  ];
+
+  const inContainers = imagesIn(searched);
+  const images = sortedOnce(inContainers.filter(canBePulled).map(fullImageName));
+  const invalid = inContainers.filter((name) => !canBePulled(name));
+  const elsewhere = mentionsIn(searched).filter((word) => !invalid.includes(word)).map(
+    fullImageName,
+  ).filter(isImage);
   return {
     images,
-    mentioned: [...new Set(mentioned)].filter((one) => !images.includes(one)).sort(),
+    mentioned: sortedOnce([...invalid, ...elsewhere]).filter((name) => !images.includes(name)),
     apis: crds.flatMap(apisOf),
-    unread: documents.filter((one) => one === undefined).length,
+    unread: documents.filter((found) => found === undefined).length,
   };
 }
 
-/** Charts often render a key twice, and Helm takes the last one. */
+function kindOf(object: unknown): string {
+  return String(valueAt(object, ["kind"]));
+}
+
+function sortedOnce(names: readonly string[]): string[] {
+  return [...new Set(names)].sort();
+}
+
+function canBePulled(name: string): boolean {
+  // Istio replaces the image "auto" when a pod starts.
+  return name !== "auto" && isImage(fullImageName(name));
+}
+
+/** Returns the objects of a document, or undefined if it is no YAML. Charts often render a key twice, and Helm takes the last one. */
 function readDocument(text: string): readonly unknown[] | undefined {
   const { objects, problem } = readManifest(text, { mayBeEmpty: true });
   if (problem === undefined) return objects;
   const [document] = parseYamlSyntax(text, { rules: "kubernetes" }).documents ?? [];
-  const { value } = document?.errors.length === 0 ? documentValue(document) : {};
+  if (document === undefined || document.errors.length > 0) return undefined;
+  const { value } = documentValue(document);
   return value === undefined ? undefined : itemsOf(value);
 }
 
@@ -57,6 +69,7 @@ function isImage(name: string): boolean {
   return textFormats.image.pattern.test(name);
 }
 
+/** Collects the words that look like images, in all texts below a value. @param key that has this value */
 function mentionsIn(value: unknown, key = ""): string[] {
   if (typeof value === "object") {
     // A variable of the environment has its name next to its value.
@@ -66,19 +79,23 @@ function mentionsIn(value: unknown, key = ""): string[] {
     );
   }
   const words = typeof value === "string" ? value.split(/[\s"'=,]+/) : [];
-  return words.filter((word, index) => {
-    const before = words[index - 1] ?? key;
-    return isImage(word) || before === "image:" ||
-      /image/i.test(before) && /\w:\w/.test(word);
-  });
+  return words.filter((word, index) => looksLikeImage(word, words[index - 1] ?? key));
 }
 
+/** A short name such as `nginx:1.27` only counts if the word before it speaks of an image. */
+function looksLikeImage(word: string, wordBefore: string): boolean {
+  if (isImage(word) || wordBefore === "image:") return true;
+  const hasTag = /\w:\w/.test(word);
+  return hasTag && /image/i.test(wordBefore);
+}
+
+/** Helm names each version of a CRD twice: as `group/version`, and as `group/version/Kind`. */
 function apisOf(crd: unknown): string[] {
-  const [group, kind] = [valueAt(crd, ["spec", "group"]), valueAt(crd, ["spec", "names", "kind"])];
-  return [valueAt(crd, ["spec", "versions"])].flat().map((one) =>
-    `${group}/${valueAt(one, ["name"])}`
-  )
-    .flatMap((api) => [api, `${api}/${kind}`]).filter((api) => /^[\w./-]{1,400}$/.test(api));
+  const group = valueAt(crd, ["spec", "group"]);
+  const kind = valueAt(crd, ["spec", "names", "kind"]);
+  const versions = [valueAt(crd, ["spec", "versions"])].flat().map((one) => valueAt(one, ["name"]));
+  return versions.flatMap((version) => [`${group}/${version}`, `${group}/${version}/${kind}`])
+    .filter((api) => /^[\w./-]{1,400}$/.test(api));
 }
 
 /**
@@ -89,18 +106,21 @@ export function updatedImages(
   listed: readonly string[],
   { images, mentioned }: Pick<FoundImages, "images" | "mentioned">,
 ): string[] {
-  const nameOf = (image: string): string => {
-    const { registry, repository } = parseImageName(image);
-    return `${registry}/${repository}`;
-  };
   const found = [...images, ...mentioned.filter(isImage)];
-  const known = new Set(listed.map(fullImageName));
-  const stale = Map.groupBy(listed.filter((one) => !found.includes(fullImageName(one))), nameOf);
-  const updated = listed.map((old) => {
-    const isOnlyOne = String(stale.get(nameOf(old))) === old;
-    const newer = isOnlyOne && found.find((one) => !known.has(one) && nameOf(one) === nameOf(old));
-    if (newer) known.add(newer);
-    return newer || old;
+  const listedInFull = listed.map(fullImageName);
+  const unlisted = found.filter((image) => !listedInFull.includes(image));
+  const stale = listed.filter((image) => !found.includes(fullImageName(image)));
+
+  const updated = listed.map((entry) => {
+    const isSameImage = (image: string): boolean => withoutVersion(image) === withoutVersion(entry);
+    const isOnlyStaleVersion = stale.includes(entry) && stale.filter(isSameImage).length === 1;
+    return isOnlyStaleVersion ? unlisted.find(isSameImage) ?? entry : entry;
   });
-  return [...updated, ...images.filter((one) => !known.has(one))];
+  const added = images.filter((image) => unlisted.includes(image) && !updated.includes(image));
+  return [...updated, ...added];
+}
+
+function withoutVersion(image: string): string {
+  const { registry, repository } = parseImageName(image);
+  return `${registry}/${repository}`;
 }

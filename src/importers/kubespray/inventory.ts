@@ -1,13 +1,13 @@
+/**
+ * This folder reads nodes and settings from an inventory of Ansible, with the variables of Kubespray.
+ */
+
 import { UsageError } from "../../errors.ts";
 import { isObject } from "../../json.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { inventoryFormat } from "../input_limits.ts";
 import { parseToolOutput } from "../tool_output.ts";
 import { resolveValue, type Variables } from "./templates.ts";
-
-/**
- * This folder reads nodes and settings from an inventory of Ansible, with the variables of Kubespray.
- */
 
 /** The output of `ansible-inventory --list`. It remembers which variables were read, and which could not be. */
 export class Inventory {

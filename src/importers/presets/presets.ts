@@ -1,10 +1,10 @@
+/** This folder writes ready-made add-ons, such as an ingress controller, into a definition. */
+
 import type { AddonInput } from "../../definition/keys/addon_keys.ts";
 import { quote } from "../../text.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { UsageError } from "../../errors.ts";
 import * as entries from "./preset_entries.ts";
-
-/** This folder writes ready-made add-ons, such as an ingress controller, into a definition. */
 
 /** Entries for `addons` that hakube writes into a definition. From then on they are the user's. */
 const presets: Readonly<Record<string, (addresses: readonly string[]) => AddonInput[]>> = {

@@ -1,3 +1,5 @@
+/** This folder finds the nodes and the address of the API in the outputs of Terraform. */
+
 import { expandDefinition } from "../../definition/expand_definition.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { listNames } from "../../text.ts";
@@ -20,8 +22,6 @@ import {
   unusedFieldWarnings,
 } from "./output_warnings.ts";
 import { type Output, parseOutputs, partsOf } from "./outputs.ts";
-
-/** This folder finds the nodes and the address of the API in the outputs of Terraform. */
 
 export interface TerraformOptions extends ChoiceContext {
   /** The outputs that the user has named for a role, separated by commas. */

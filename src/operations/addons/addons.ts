@@ -1,3 +1,5 @@
+/** This folder makes one plan for the objects of all add-ons. A master only carries it out. */
+
 import { z } from "zod";
 import { recordAddons } from "../../assets/cluster_record.ts";
 import { AddonSession, parseRendered } from "../../cluster/addons/addon_session.ts";
@@ -24,8 +26,6 @@ import {
 } from "./describe_plan.ts";
 import { masterInputs } from "./master_inputs.ts";
 import { type AddonsSituation, type ObjectsPlan, planObjects } from "./plan_objects.ts";
-
-/** This folder makes one plan for the objects of all add-ons. A master only carries it out. */
 
 const addonsSchema = z.object({
   apply: z.array(z.string()).describe("Add-ons that will be installed or changed, in order."),

@@ -1,3 +1,7 @@
+/**
+ * This folder takes over a cluster that kubeadm has created. It first reviews the cluster, so that no setting is lost.
+ */
+
 import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { replaceSettings } from "../../assets/cluster_record.ts";
@@ -35,10 +39,6 @@ import { oneByOne } from "../stage_runs.ts";
 import { assertSupported } from "./import_cluster.ts";
 import { userPatches } from "./review.ts";
 import { reviewAdoption } from "./review_adoption.ts";
-
-/**
- * This folder takes over a cluster that kubeadm has created. It first reviews the cluster, so that no setting is lost.
- */
 
 export const adoptionPlanDocument = jsonDocument("AdoptionPlan", {
   commands: ["adopt"],

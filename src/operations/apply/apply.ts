@@ -1,3 +1,8 @@
+/**
+ * This folder makes a cluster match its definition. It finds the differences, orders the tasks, and borrows the stages
+ * of other operations.
+ */
+
 import { z } from "zod";
 import { endInheritedSettings, replaceSettings } from "../../assets/cluster_record.ts";
 import type { RecordedSettings } from "../../assets/cluster_settings.ts";
@@ -54,11 +59,6 @@ import { servicesStage } from "./start_services.ts";
 import { networkStage } from "./network_stage.ts";
 import { taintsStage } from "./taints_stage.ts";
 import { changesCluster, changesVersions, namesIn, orderTasks, type Task } from "./order_tasks.ts";
-
-/**
- * This folder makes a cluster match its definition. It finds the differences, orders the tasks, and borrows the stages
- * of other operations.
- */
 
 export const applyPlanDocument = jsonDocument("ApplyPlan", {
   commands: ["apply"],

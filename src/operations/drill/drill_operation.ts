@@ -1,3 +1,5 @@
+/** This folder stops one master after another, and measures what clients of the API notice. */
+
 import { z } from "zod";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
@@ -10,8 +12,6 @@ import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { assertDrillPossible, downSeconds, Drill, drillFacts } from "./drill.ts";
 import { createDrillReport, type DrillReport, drillReportSchema } from "./drill_report.ts";
-
-/** This folder stops one master after another, and measures what clients of the API notice. */
 
 export const drillPlanDocument = jsonDocument("DrillPlan", {
   commands: ["drill"],

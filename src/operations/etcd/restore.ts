@@ -1,3 +1,7 @@
+/**
+ * This folder repairs etcd. It restores a snapshot, recovers from the data of one master, or returns unused space.
+ */
+
 import { recordTrustedCAs } from "../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
@@ -42,10 +46,6 @@ import {
 } from "./restore_etcd.ts";
 import { describeRestore, describeResumed, restoreFields } from "./restore_plan.ts";
 import { planClaims, runClaimed } from "./run_claimed.ts";
-
-/**
- * This folder repairs etcd. It restores a snapshot, recovers from the data of one master, or returns unused space.
- */
 
 export interface RestoreRequest extends OpenOptions {
   /** Calls the handler for a signal, instead of ending the process. @returns a function that removes the handler */

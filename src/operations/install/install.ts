@@ -1,3 +1,5 @@
+/** This folder runs the boot scripts, and decides which master creates a new cluster. */
+
 import { assertSameApiServerFiles } from "../../assets/api_server_files.ts";
 import { assertSameAddress } from "../../assets/cluster_settings.ts";
 import { readKubernetesCA } from "../../assets/kubernetes_ca.ts";
@@ -36,8 +38,6 @@ import {
 import { Installation } from "./installation.ts";
 import { findSettledNodes } from "./settled_nodes.ts";
 import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
-
-/** This folder runs the boot scripts, and decides which master creates a new cluster. */
 
 export interface InstallRequest extends PreflightChoices {
   /** None for all nodes. */

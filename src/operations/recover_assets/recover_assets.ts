@@ -1,3 +1,8 @@
+/**
+ * This folder rebuilds lost assets from a running cluster. It takes the keys that the masters have, and replaces those
+ * that only the assets had.
+ */
+
 import { z } from "zod";
 import { NewSecrets } from "../../assets/new_secrets.ts";
 import { etcd, kubernetesNodes } from "../../cluster/facts/facts.ts";
@@ -15,11 +20,6 @@ import { linesIf, quote, quoteAll } from "../../text.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { recoveryStages } from "./recovery_stages.ts";
-
-/**
- * This folder rebuilds lost assets from a running cluster. It takes the keys that the masters have, and replaces those
- * that only the assets had.
- */
 
 export const assetsRecoveryPlanDocument = jsonDocument("AssetsRecoveryPlan", {
   commands: ["assets recover"],

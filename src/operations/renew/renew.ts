@@ -1,3 +1,5 @@
+/** This folder renews certificates, in an order that lets etcd keep its quorum. */
+
 import { z } from "zod";
 import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
@@ -28,8 +30,6 @@ import {
   renewalRuns,
   sortUnhealthyFirst,
 } from "./renew_certificates.ts";
-
-/** This folder renews certificates, in an order that lets etcd keep its quorum. */
 
 export const renewalPlanDocument = jsonDocument("RenewalPlan", {
   commands: ["certs renew", "apply", "adopt"],

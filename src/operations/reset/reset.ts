@@ -1,3 +1,7 @@
+/**
+ * This folder removes nodes from a cluster and cleans their machines, or destroys the whole cluster.
+ */
+
 import { z } from "zod";
 import { removedNodes } from "../../assets/orphans.ts";
 import { factsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
@@ -25,10 +29,6 @@ import { scriptsField } from "../planned_scripts.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
 import { removalProcedure, type ResetSettings } from "./reset_nodes.ts";
-
-/**
- * This folder removes nodes from a cluster and cleans their machines, or destroys the whole cluster.
- */
 
 export const resetPlanDocument = jsonDocument("ResetPlan", {
   commands: ["reset", "apply"],

@@ -1,3 +1,8 @@
+/**
+ * This folder replaces keys and CAs in a running cluster. Each rotation can be interrupted, and the same command
+ * continues it.
+ */
+
 import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
 import type {
@@ -23,11 +28,6 @@ import type { OperationSequence } from "../sequence.ts";
 import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 import { checkUndefinedNodes, type WorkerEffect } from "./undefined_nodes.ts";
-
-/**
- * This folder replaces keys and CAs in a running cluster. Each rotation can be interrupted, and the same command
- * continues it.
- */
 
 export interface SharedKeyRotation {
   readonly key: Pick<SharedKeyAssets, "stage" | "advance" | "finish">;

@@ -1,3 +1,7 @@
+/**
+ * This folder changes the settings of Kubernetes, one node after another. A change that harms its first node is undone.
+ */
+
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { type ClusterRecord, replaceSettings } from "../../assets/cluster_record.ts";
@@ -35,10 +39,6 @@ import {
   assertSettingsCanChange,
   startsEncryption,
 } from "./check_settings.ts";
-
-/**
- * This folder changes the settings of Kubernetes, one node after another. A change that harms its first node is undone.
- */
 
 /** A setting that changes. */
 export const settingFields = {

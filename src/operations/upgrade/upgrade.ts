@@ -1,3 +1,7 @@
+/**
+ * This folder gives etcd, the masters and the workers the versions of the definition, while the cluster stays in use.
+ */
+
 import { z } from "zod";
 import { recordVersions } from "../../assets/cluster_record.ts";
 import { expiringSoon } from "../../cluster/certificates/list_certificates.ts";
@@ -34,10 +38,6 @@ import {
   type UpgradePlan,
   versionViolations,
 } from "./plan_upgrade.ts";
-
-/**
- * This folder gives etcd, the masters and the workers the versions of the definition, while the cluster stays in use.
- */
 
 const change = {
   node: z.string().describe("Name of the node."),

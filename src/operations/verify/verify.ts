@@ -1,3 +1,5 @@
+/** This folder tests from one master that etcd, pods, Services and DNS work. */
+
 import { z } from "zod";
 import { findCoordinator } from "../../cluster/coordinator.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
@@ -12,8 +14,6 @@ import {
   type VerifyReport,
   verifyReportSchema,
 } from "./verify_report.ts";
-
-/** This folder tests from one master that etcd, pods, Services and DNS work. */
 
 export const verifyPlanDocument = jsonDocument("VerifyPlan", {
   commands: ["verify"],

@@ -1,3 +1,5 @@
+/** This folder reads repositories of apt and dnf, and selects the packages for a pack. */
+
 import type { PackageManager } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { SystemRepository } from "../../plan/sources/system_repositories.ts";
@@ -6,8 +8,6 @@ import { type Directory, type Part, pathOf, type RemotePart } from "../parts.ts"
 import { downloadListed, field, packagePart, readPackages, readSuite } from "./apt_suite.ts";
 import { comparePackageVersions, newest } from "./package_versions.ts";
 import { readRpmRepository } from "./rpm_repository.ts";
-
-/** This folder reads repositories of apt and dnf, and selects the packages for a pack. */
 
 interface ListedPackage {
   readonly name: string;

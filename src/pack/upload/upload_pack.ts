@@ -1,11 +1,11 @@
+/** This folder checks a pack, and uploads the parts of it that a master lacks. */
+
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { transferProgress } from "../../snapshots/transfer_progress.ts";
 import { InterruptedError, PreconditionError } from "../../errors.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { PackSession, StoredParts } from "./pack_session.ts";
 import { planTransfers, sizeOf, type StoredPack, type Transfer } from "./stored_pack.ts";
-
-/** This folder checks a pack, and uploads the parts of it that a master lacks. */
 
 /** What must stay free on a master, whose etcd may use the same disk. */
 const reserveBytes = 2 ** 30;

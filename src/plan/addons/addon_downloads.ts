@@ -1,3 +1,7 @@
+/**
+ * This folder plans what a master needs for the add-ons: their downloads and their secret files.
+ */
+
 import type {
   Addon,
   ClusterDefinition,
@@ -6,10 +10,6 @@ import type {
 } from "../../definition/cluster_definition.ts";
 import { type HelmDownload, helmSource } from "../helm.ts";
 import { type ChartPlace, chartPlace, serverAccess } from "./chart_place.ts";
-
-/**
- * This folder plans what a master needs for the add-ons: their downloads and their secret files.
- */
 
 /** The chart or the manifest of an add-on that a master downloads. */
 export interface AddonDownload {

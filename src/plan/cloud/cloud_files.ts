@@ -1,10 +1,10 @@
+/** This folder has the Kubernetes objects and files that connect a cluster to a cloud provider. */
+
 import type { ClusterDefinition, JsonObject } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../node_paths.ts";
 import type { PlannedFile } from "../plan.ts";
 import { toYaml } from "../yaml_documents.ts";
 import { awsCloudControllerManager, awsImages } from "./aws_cloud_controller_manager.ts";
-
-/** This folder has the Kubernetes objects and files that connect a cluster to a cloud provider. */
 
 interface CloudControllerManager {
   readonly manifest: (definition: ClusterDefinition) => JsonObject[];

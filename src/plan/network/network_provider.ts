@@ -1,3 +1,7 @@
+/**
+ * This folder describes the pod networks that come with hakube: their downloads, ports and patches.
+ */
+
 import type { NetworkReleases } from "../../catalog/pod_networks.ts";
 import type {
   ClusterDefinition,
@@ -6,10 +10,6 @@ import type {
 } from "../../definition/cluster_definition.ts";
 import type { KnownNetwork } from "../../definition/definition_facts.ts";
 import type { ArchiveSha256 } from "../package_sources.ts";
-
-/**
- * This folder describes the pod networks that come with hakube: their downloads, ports and patches.
- */
 
 /** A pod network that is bundled with hakube. */
 export interface NetworkProvider

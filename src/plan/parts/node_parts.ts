@@ -1,3 +1,8 @@
+/**
+ * This folder has one record for each part of a node. `render`, `inspect`, `status`, `preflight`, `pack` and `reset`
+ * read these records, so none of them has to know a part by its name.
+ */
+
 import {
   allNodes,
   type ClusterDefinition,
@@ -21,11 +26,6 @@ import { type NodePart, type PartEntries, type PartLists, resolve } from "./node
 import { packages } from "./packages.ts";
 import { scheduledSnapshots } from "./snapshots.ts";
 import { access, host, trust } from "./system.ts";
-
-/**
- * This folder has one record for each part of a node. `render`, `inspect`, `status`, `preflight`, `pack` and `reset`
- * read these records, so none of them has to know a part by its name.
- */
 
 const runtime = [trust, packages, hostSettings, containerd, images, ownKubelet];
 

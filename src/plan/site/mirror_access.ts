@@ -1,3 +1,8 @@
+/**
+ * This folder plans how nodes reach their downloads at a site: through a proxy, from mirrors, or from a pack on the
+ * masters.
+ */
+
 import type {
   ClusterDefinition,
   Mirror,
@@ -6,11 +11,6 @@ import type {
 import { compareVersions } from "../../definition/version.ts";
 import { nodePaths } from "../node_paths.ts";
 import { bundleDirectory, type PlannedFile, type PlannedSecret } from "../plan.ts";
-
-/**
- * This folder plans how nodes reach their downloads at a site: through a proxy, from mirrors, or from a pack on the
- * masters.
- */
 
 /** The login from a mirror's `credentialsFile`. */
 export interface Credentials {

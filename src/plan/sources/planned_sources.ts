@@ -1,3 +1,8 @@
+/**
+ * This folder lists the packages, files and images that nodes download. `hakube images` and `hakube pack` use the same
+ * list.
+ */
+
 import type { Architecture } from "../../catalog/etcd.ts";
 import { defaultUrls } from "../../catalog/repositories.ts";
 import {
@@ -25,11 +30,6 @@ import {
   kubernetesPackages,
   type VersionedPackage,
 } from "./packages.ts";
-
-/**
- * This folder lists the packages, files and images that nodes download. `hakube images` and `hakube pack` use the same
- * list.
- */
 
 /** Everything that nodes download while a cluster is installed. */
 export interface PlannedSources {

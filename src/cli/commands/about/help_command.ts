@@ -1,3 +1,7 @@
+/**
+ * This folder has the commands about hakube itself: its help, its version and the completion for shells.
+ */
+
 import {
   Argument,
   type CommandUnknownOpts,
@@ -13,10 +17,6 @@ import { printDocument } from "../../output/terminal.ts";
 import { helpTopics } from "../../reference/help_topics.ts";
 import type { helpDocument } from "./about_documents.ts";
 import { findCommand } from "./complete.ts";
-
-/**
- * This folder has the commands about hakube itself: its help, its version and the completion for shells.
- */
 
 /** `hakube help [COMMAND | TOPIC]` */
 export function addHelpCommand(program: Program, { terminal }: CommandContext): void {

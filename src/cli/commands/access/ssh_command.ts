@@ -1,9 +1,9 @@
+/** This folder has the commands that give people and new machines access to a cluster. */
+
 import { selectNode } from "../../../cluster/select_nodes.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has the commands that give people and new machines access to a cluster. */
 
 /** `hakube ssh DEFINITION NODE [-- COMMAND...]` */
 export function addSshCommand(program: Program, context: CommandContext): void {

@@ -1,8 +1,8 @@
+/** This folder has the `addons` commands, which edit the add-ons in a definition. */
+
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has the `addons` commands, which edit the add-ons in a definition. */
 
 const publicOption = [
   "--public",

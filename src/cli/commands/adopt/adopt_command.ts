@@ -1,8 +1,8 @@
+/** This folder has `hakube adopt`, which takes over a cluster of kubeadm. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { ignorePreflightOption, operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube adopt`, which takes over a cluster of kubeadm. */
 
 /** `hakube adopt DEFINITION` */
 export function addAdoptCommand(program: Program, context: CommandContext): void {

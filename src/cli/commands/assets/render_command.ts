@@ -1,3 +1,5 @@
+/** This folder has the commands that render, export and import the assets. */
+
 import { Option } from "@commander-js/extra-typings";
 import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
@@ -16,8 +18,6 @@ import {
   type RecipientFlags,
   showRecipients,
 } from "../../session/approve_recipients.ts";
-
-/** This folder has the commands that render, export and import the assets. */
 
 /** Longer lists of files are cut. */
 const maxListedFiles = 40;

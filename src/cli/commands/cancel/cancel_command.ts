@@ -1,8 +1,8 @@
+/** This folder has `hakube cancel`, which stops the runs on nodes. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube cancel`, which stops the runs on nodes. */
 
 /** `hakube cancel DEFINITION` */
 export function addCancelCommand(program: Program, context: CommandContext): void {

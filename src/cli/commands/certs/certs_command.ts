@@ -1,9 +1,9 @@
+/** This folder has the `certs` commands, which list and renew certificates. */
+
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, operationCommand, parseCount, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
-
-/** This folder has the `certs` commands, which list and renew certificates. */
 
 /** `hakube certs list` and `hakube certs renew` */
 export function addCertsCommand(program: Program, context: CommandContext): void {

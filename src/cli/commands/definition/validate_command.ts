@@ -1,3 +1,7 @@
+/**
+ * This folder has the commands that need only a definition: they check it, show it, or convert it.
+ */
+
 import { join } from "node:path";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { formatCount } from "../../../text.ts";
@@ -15,10 +19,6 @@ import {
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, type Terminal } from "../../output/terminal.ts";
 import type { validationDocument } from "./definition_documents.ts";
-
-/**
- * This folder has the commands that need only a definition: they check it, show it, or convert it.
- */
 
 /** `hakube validate DEFINITION...` */
 export function addValidateCommand(program: Program, context: CommandContext): void {

@@ -1,9 +1,9 @@
+/** This folder has `hakube diff`, which compares a definition with its assets or with the nodes. */
+
 import { Option } from "@commander-js/extra-typings";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube diff`, which compares a definition with its assets or with the nodes. */
 
 /** `hakube diff DEFINITION [NODE...]` */
 export function addDiffCommand(program: Program, context: CommandContext): void {

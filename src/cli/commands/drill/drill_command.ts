@@ -1,9 +1,9 @@
+/** This folder has `hakube drill`, which stops each master in turn, and its report. */
+
 import { InvalidArgumentError } from "@commander-js/extra-typings";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { operationCommand, parseCount } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube drill`, which stops each master in turn, and its report. */
 
 /** A stopped master starts again by itself after 150 s. The drill must be done with it by then. */
 const maxSeconds = 60;

@@ -1,9 +1,9 @@
+/** This folder has the `etcd` commands, which save, verify and restore the data of a cluster. */
+
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, operationCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
-
-/** This folder has the `etcd` commands, which save, verify and restore the data of a cluster. */
 
 /** `hakube etcd` and its subcommands */
 export function addEtcdCommand(program: Program, context: CommandContext): void {

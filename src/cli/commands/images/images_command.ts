@@ -1,3 +1,5 @@
+/** This folder has `hakube images`, which lists what nodes download. */
+
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument, safeLines } from "../../../safe_text.ts";
@@ -6,8 +8,6 @@ import { clusterCommand, type ClusterFlags } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import type { imagesDocument } from "./images_documents.ts";
-
-/** This folder has `hakube images`, which lists what nodes download. */
 
 /** Lists for other programs. */
 const formats = ["list", "crane", "skopeo", "aria2"] as const;

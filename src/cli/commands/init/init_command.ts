@@ -1,3 +1,5 @@
+/** This folder has `hakube init`, which asks questions and writes a first definition. */
+
 import { type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
 import {
   inventoryFormat,
@@ -9,8 +11,6 @@ import { maxJsonLevels } from "../../../formats/limits.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { example } from "../../output/help_configuration.ts";
 import type { InitOptions } from "./init_options.ts";
-
-/** This folder has `hakube init`, which asks questions and writes a first definition. */
 
 const importHelp =
   "--terraform reads the output cluster_definition. If there is no such output, init reads " +

@@ -1,8 +1,8 @@
+/** This folder has `hakube inspect`, which describes what an installation would do. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube inspect`, which describes what an installation would do. */
 
 /** `hakube inspect DEFINITION [NODE...]` */
 export function addInspectCommand(program: Program, context: CommandContext): void {

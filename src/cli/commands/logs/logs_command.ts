@@ -1,10 +1,10 @@
+/** This folder has `hakube logs`, which reads the logs of runs from the nodes. */
+
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube logs`, which reads the logs of runs from the nodes. */
 
 /** `hakube logs DEFINITION NODE`, `hakube logs --timeline DEFINITION [NODE...]` */
 export function addLogsCommand(program: Program, context: CommandContext): void {

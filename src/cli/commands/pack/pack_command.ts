@@ -1,10 +1,10 @@
+/** This folder has `hakube pack`, which writes the file for an air-gapped site. */
+
 import { Option } from "@commander-js/extra-typings";
 import { systems } from "../../../plan/sources/systems.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube pack`, which writes the file for an air-gapped site. */
 
 /** `hakube pack DEFINITION` */
 export function addPackCommand(program: Program, context: CommandContext): void {

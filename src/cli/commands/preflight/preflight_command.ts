@@ -1,8 +1,8 @@
+/** This folder has `hakube preflight`, which checks machines before an installation. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, parseCount, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube preflight`, which checks machines before an installation. */
 
 /** `hakube preflight DEFINITION [NODE...]` */
 export function addPreflightCommand(program: Program, context: CommandContext): void {

@@ -1,8 +1,8 @@
+/** This folder has `hakube status`, which reports the health of a cluster. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube status`, which reports the health of a cluster. */
 
 /** `hakube status DEFINITION` */
 export function addStatusCommand(program: Program, context: CommandContext): void {

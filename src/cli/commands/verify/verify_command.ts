@@ -1,8 +1,8 @@
+/** This folder has `hakube verify`, which tests a cluster with real pods. */
+
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
-
-/** This folder has `hakube verify`, which tests a cluster with real pods. */
 
 /** `hakube verify DEFINITION` */
 export function addVerifyCommand(program: Program, context: CommandContext): void {
