@@ -6,7 +6,7 @@ export CI=true DEBIAN_FRONTEND=noninteractive
 deno=(npx --yes deno@2.9.6)
 deno_test=("${deno[@]}" test --quiet -P=tests)
 passed=0 failed=0 times=() errors=() idle_stages=() idle_jobs=()
-logs=$(mktemp --directory)
+logs=$(mktemp --directory) new_user=$(mktemp --directory)
 
 # Go's compiler needs a quarter less time if it collects garbage less often.
 lab_build=(env GOGC=400 GOMEMLIMIT=2GiB tests/lab/lab build)
@@ -21,7 +21,7 @@ clean_up() {
   for job in $(jobs -pr); do kill "$job"; done
   if [ -n "${cluster_begun:-}" ]; then tests/lab/lab down; fi
   if [ -e demo ]; then "${deno[@]}" task demo:down; fi
-  rm -rf "$logs"
+  rm -rf "$logs" "$new_user"
 }
 trap clean_up EXIT
 
@@ -83,16 +83,20 @@ wait_for_idle_stages() {
 add_row() { times+=("$(printf '%-24s %-7s %5d s' "$@")"); }
 
 # count LOG: adds up the last lines of `deno test`, such as `ok | 3 passed (2 steps) | 0 failed (9s)`, and of the task `test`.
-# Every test must run here, so an ignored test and a skipped file count as failed.
+# Every test must run here, so an ignored test and a skipped file count as failed. With `may_skip`, the caller runs the
+# skipped files in another stage.
 count() {
-  local kind number
-  failed=$((failed + $(grep --count --extended-regexp '^(skipped: \S+ \(needs|ignored: [0-9]+ in) ' "$1")))
+  local kind number last_line='^[0-9]+ passed, [0-9]+ failed$' not_run='^(skipped: \S+ \(needs|ignored: [0-9]+ in) '
+  # The task prints both lines for the same tests.
+  grep --quiet --extended-regexp "$last_line" "$1" || last_line='^(ok|FAILED) \| [0-9]+ passed'
+  if [ -n "${may_skip:-}" ]; then not_run='^ignored: [0-9]+ in '; fi
+  failed=$((failed + $(grep --count --extended-regexp "$not_run" "$1")))
   while read -r number kind; do
     case $kind in
       passed) passed=$((passed + number)) ;;
       failed | ignored) failed=$((failed + number)) ;;
     esac
-  done < <(sed 's/\x1b\[[0-9;]*m//g' "$1" | grep --extended-regexp '^(ok|FAILED) \| [0-9]+ passed|^[0-9]+ passed, [0-9]+ failed$' |
+  done < <(sed 's/\x1b\[[0-9;]*m//g' "$1" | grep --extended-regexp "$last_line" |
     grep --extended-regexp --only-matching '[0-9]+ (passed|failed|ignored)')
 }
 
@@ -120,7 +124,7 @@ prepare() {
   for name in lab demotest; do HAKUBE_LAB_NAME=$name tests/lab/lab down; done
   # shellcheck disable=SC2046 # one word per package
   stage packages 600 scripts/install_packages.sh --install-recommends ca-certificates e2fsprogs git gpg nftables \
-    python3-pip python3-venv shellcheck strace tinyproxy-bin $(tests/lab/lab packages)
+    openssh-server python3-pip python3-venv shellcheck strace tinyproxy-bin $(tests/lab/lab packages)
 }
 
 # compile_when_idle: compiles the lab's programs in the background. It only gets processor time that

@@ -19,7 +19,8 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    # The tests compile Kubernetes first. docs/development/ci.md has the times.
+    timeout-minutes: 150
     permissions:
       contents: read
     steps:
@@ -32,5 +33,9 @@ jobs:
       - run: deno ci
       - run: deno task ok
       - run: deno task release check
-      # Some tests need root for namespaces. The task installs missing tools, and lists skipped tests.
-      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task test --all
+      - run: deno task compile
+      - name: Free disk space for the build of Kubernetes
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - run: .ci/github-tools
+      # Some tests need root for namespaces. The task installs missing tools, and fails if it must skip a test.
+      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task test --all --complete

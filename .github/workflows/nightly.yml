@@ -31,12 +31,7 @@ jobs:
           fetch-depth: 0
       - name: Free disk space for the lab
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      - name: Install Go and micromamba
-        run: |
-          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/tools" --override-channels --channel conda-forge micromamba
-          mkdir "$RUNNER_TEMP/bin"
-          ln -s "$RUNNER_TEMP/tools/bin/micromamba" "$RUNNER_TEMP/bin/"
-          printf '%s\n' "$RUNNER_TEMP/bin" "$(GOTOOLCHAIN=go1.26.8 go env GOROOT)/bin" >>"$GITHUB_PATH"
+      - run: .ci/github-tools
       - env:
           PART: ${{ inputs.part }}
         run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" .ci/nightly ${PART:+"$PART"}

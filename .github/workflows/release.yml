@@ -1,6 +1,6 @@
 # The tag v0.1.0 creates a draft of release 0.1.0, which a maintainer reviews and publishes. If you start this workflow
 # manually, it tests the release on any branch, but publishes nothing. The steps are in scripts/release/ and
-# scripts/compile/. CONTRIBUTING.md explains the reasons.
+# scripts/compile/. docs/development/releases.md explains the reasons.
 name: release
 
 on:
@@ -19,7 +19,8 @@ env:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    # The tests compile Kubernetes first. docs/development/ci.md has the times.
+    timeout-minutes: 150
     permissions:
       contents: read
     steps:
@@ -30,15 +31,15 @@ jobs:
         with:
           deno-version: 2.9.6
       - run: deno ci
-      - name: Check that the tag matches the program and the changelog
+      - name: Check that the tag matches the program, the changelog and the results of the lab
         if: github.ref_type == 'tag'
         run: deno task release check "$GITHUB_REF_NAME"
       - run: deno task ok
       - run: deno task compile:all
-      - name: Test the binary
-        run: |
-          binary=$(echo "$PWD"/dist/hakube-*-linux-x64)
-          sudo --preserve-env=NO_COLOR env "PATH=$PATH" "HAKUBE_BIN=$binary" deno task test --all
+      - name: Free disk space for the build of Kubernetes
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - run: .ci/github-tools
+      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task release:test
       - name: Create the bill of materials, checksums and release notes
         run: |
           SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)

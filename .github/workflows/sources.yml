@@ -1,5 +1,5 @@
 # Checks every day what changes outside this repository: the public packages, keys, files and images. No other test
-# uses them. CONTRIBUTING.md says what to do if it fails.
+# uses them. docs/development/ci.md says what to do if it fails.
 name: sources
 
 on:

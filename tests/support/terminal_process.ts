@@ -1,13 +1,12 @@
 import type { WindowSize } from "../../src/cli/output/terminal.ts";
 
-/** After this many seconds the program is killed, because it hangs. */
-const deadline = 90;
-
 export interface TerminalOptions {
   readonly cwd: string;
   readonly env: Record<string, string>;
   /** Default: unknown. */
   readonly window?: WindowSize;
+  /** After this many seconds the program is killed, because it hangs. Default: 90. */
+  readonly deadline?: number;
 }
 
 /** A program that runs at a terminal of script(1). Tests read its output and press keys. */
@@ -23,7 +22,7 @@ export class TerminalProcess implements AsyncDisposable {
   /** The common start of the names of two files: one with the program's process ID, one with its terminal. */
   readonly #files: string;
 
-  private constructor(process: Deno.ChildProcess, files: string) {
+  private constructor(process: Deno.ChildProcess, files: string, deadline: number) {
     this.#process = process;
     this.#files = files;
     this.#keyboard = process.stdin.getWriter();
@@ -34,7 +33,7 @@ export class TerminalProcess implements AsyncDisposable {
   /** @param command a program and its arguments, without single quotes */
   static start(
     command: readonly string[],
-    { cwd, env, window }: TerminalOptions,
+    { cwd, env, window, deadline = 90 }: TerminalOptions,
   ): TerminalProcess {
     const words = command.map((word) => `'${word}'`).join(" ");
     const files = `${cwd}/terminal-${crypto.randomUUID()}`;
@@ -49,7 +48,7 @@ export class TerminalProcess implements AsyncDisposable {
       stdin: "piped",
       stdout: "piped",
     }).spawn();
-    return new TerminalProcess(process, files);
+    return new TerminalProcess(process, files, deadline);
   }
 
   /**

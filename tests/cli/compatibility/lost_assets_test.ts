@@ -7,7 +7,7 @@ import { Site } from "./stored_site.ts";
 
 /** Recovers the assets of simulated nodes that have the keys and boot scripts of an earlier release. */
 
-for (const release of ["950bc4c", "efc52e53", "32fa728d"]) {
+for (const release of ["950bc4c", "efc52e53", "32fa728d", "1ec70985"]) {
   Deno.test(`assets recover keeps the versions of a cluster of ${release}`, async () => {
     await using site = await Site.of(release);
     const { plan: { definition, nodes: planned }, assets } = await site.load();
@@ -16,7 +16,8 @@ for (const release of ["950bc4c", "efc52e53", "32fa728d"]) {
     const nodes = await KeysOnNodes.of(cluster);
     nodes.hakubeVersion = assets.clusterRecord?.createdWith ?? "";
     nodes.loseAssets();
-    const { code, stderr } = await cluster.hakube("assets", "recover", "--yes");
+    const approvals = definition.recipients.map((key) => `--approve-recipient=${key}`);
+    const { code, stderr } = await cluster.hakube("assets", "recover", "--yes", ...approvals);
     assert.equal(code, 0, stderr);
     assert.deepEqual(nodes.outages, []);
     await cluster.edit({});

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { channelTo, SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { readJson, Site } from "./stored_site.ts";
 
-/** Runs the current commands with the assets, the pack and the simulated nodes of 32fa728d. */
+/** Runs the current commands with the assets, the pack and the simulated nodes of earlier releases. */
 
 type Answer = Record<string, string>;
 
-async function clusterOfRelease(): Promise<SimulatedCluster> {
-  await using site = await Site.of("32fa728d");
+async function clusterOfRelease(release = "32fa728d"): Promise<SimulatedCluster> {
+  await using site = await Site.of(release);
   const { stored, addons, nodes } = await readJson(site.path("answers.json"));
   const files = await site.inMemory();
   const cluster = await SimulatedCluster.resume(files, nodes as Record<string, Answer>);
@@ -99,3 +99,23 @@ Deno.test("apply accepts the pack of 32fa728d, and plans only new boot scripts",
     if (render.length === 0) assert.deepEqual(plan["update"], []);
   }
 });
+
+for (const isClone of [false, true]) {
+  Deno.test(`a cluster of 1ec70985 with recipients, host and a chart needs no change${isClone ? ", in a new clone" : ""}`, async () => {
+    const cluster = await clusterOfRelease("1ec70985");
+    const caKey = "/site/assets/pki/kubernetes/ca.key";
+    const stored = cluster.files.text(caKey);
+    for (const [path, { mode }] of cluster.files.files) {
+      const isLocal = path.includes("/pki/") && mode === 0o600 || path.includes("secrets-seen");
+      if (isClone && isLocal) cluster.files.files.delete(path);
+    }
+    for (const line of ["status", "apply --yes", "render", "status"]) {
+      const { code, stdout, stderr } = await cluster.hakube(
+        ...line.split(" "),
+        "--identity-file=/site/age.key",
+      );
+      assert.deepEqual([code, cluster.runs], [0, []], `${line}: ${stdout}${stderr}`);
+    }
+    assert.equal(cluster.files.text(caKey), stored);
+  });
+}

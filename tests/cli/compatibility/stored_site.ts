@@ -17,6 +17,8 @@ import { outputOf } from "../../support/run_program.ts";
  *   efc52e53, they also replaced the encryption key, and began to replace the service account key and the CAs.
  * - For 32fa728d, that archive also has the files that the definition names. `site.tar` is from `hakube pack`, with tiny
  *   stand-ins for the downloads. `answers.json` has what the simulated nodes of that release report.
+ * - For 1ec70985, the definition has `recipients`, `host` and a chart by name. The archive has the same kinds of files
+ *   but no pack, and the identity `age.key`.
  * - `export.age` is from `hakube assets export` of these assets.
  * - `snapshot.db.json` is the record of a snapshot, in the release's format, with invented numbers.
  */
