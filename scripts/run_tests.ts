@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { printLine } from "./print_line.ts";
 import { repositoryFiles, repositoryRoot } from "./repository_files.ts";
 import { provideNeeds } from "./test_run/provide_needs.ts";
-import { runDenoTest } from "./test_run/start_deno.ts";
+import { runFiles } from "./test_run/run_files.ts";
 import { parseTestOptions, type TestOptions, testUsage } from "./test_run/test_options.ts";
 import { formatTimes, summarize } from "./test_run/test_result.ts";
 import { isSelected } from "./test_run/test_sets.ts";
@@ -24,7 +24,7 @@ async function runTests({ set, paths, complete, denoOptions }: TestOptions): Pro
   }
   const files = all.filter(({ path }) => prefixes.some((prefix) => isSelected(path, set, prefix)));
   const skipped = await provideNeeds(files);
-  const run = await runDenoTest(
+  const run = await runFiles(
     files.map(({ path }) => path).filter((path) => !skipped.has(path)),
     denoOptions,
   );
