@@ -30,6 +30,7 @@ class Scene {
           sealFor: () => assert.fail(),
           seal: () => assert.fail(),
         },
+        atEnd: () => {},
         commandLine: "",
         directories: () => ({ definition: ".", snapshots: "snapshots" }),
         setExitCode: () => {},

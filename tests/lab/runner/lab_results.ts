@@ -14,6 +14,8 @@ const metricSchema = z.union([
 /** A time in seconds, a number of failures with the total, or a text for anything else. */
 export type Metric = z.infer<typeof metricSchema>;
 
+export type Failures = Exclude<Metric, number | string>;
+
 /** Adds a metric, for example `API outage after stopping m0`, 3.1. */
 export type AddMetric = (name: string, metric: Metric) => void;
 

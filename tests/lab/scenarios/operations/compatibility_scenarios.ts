@@ -22,6 +22,7 @@ import { ReceivedCode } from "./received_code.ts";
 import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_cluster.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
+import { updateTeamCluster } from "./inherited_team.ts";
 
 interface Release extends Origin {
   /** Some of the defaults that have changed since. */
@@ -80,6 +81,15 @@ export const compatibilityScenarios: readonly Scenario[] = [
       "stays, no load balancer restarts, and the release refuses to go on with its old assets",
     build: [],
     run: updatePackedCluster,
+  },
+  {
+    id: "from-1ec70985",
+    title: "Update hakube from 1ec70985",
+    what:
+      "This release installs a master with `recipients`, `host` and a chart by name. From what Git has, the " +
+      "current code finds the cluster healthy, and changes a file of `host`. The chart stays",
+    build: [],
+    run: updateTeamCluster,
   },
 ];
 
