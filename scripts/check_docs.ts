@@ -11,7 +11,7 @@ import { sizeFindings } from "./rules/size_rules.ts";
 import { pageFindings } from "./rules/page_rules.ts";
 import type { SourceFile } from "./source_file.ts";
 
-/** Checks all files of the repository against the rules in CONTRIBUTING.md. */
+/** Checks all files of the repository against the rules in docs/development/style.md. */
 export function docsFindings(files: readonly SourceFile[]): Finding[] {
   return [
     ...docCommentFindings(files),

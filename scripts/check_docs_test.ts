@@ -207,11 +207,11 @@ Deno.test("dependencyFindings() requires exact versions and explanations", () =>
     "| `@std/x` | `d` | there |\n| package | reason |\n| `a`, `@b/c` | why |\n";
   const files = [
     { path: "deno.json", text: config },
-    { path: "CONTRIBUTING.md", text: reasons },
+    { path: "docs/development/dependencies.md", text: reasons },
   ];
   assert.deepEqual(dependencyFindings(files).map(({ line, message }) => `${line} ${message}`), [
     "4 @b/c needs an exact version",
-    "5 d is not explained in CONTRIBUTING.md",
+    "5 d is not explained in docs/development/dependencies.md",
   ]);
 });
 

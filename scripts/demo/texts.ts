@@ -41,13 +41,13 @@ export function buildNotice(build: BuildNeed, isPrebuilt: boolean): string[] {
   if (isPrebuilt) {
     return [
       "  To fill the mirror, the demo downloads Kubernetes from conda-forge, and",
-      "  compiles etcd, containerd, CoreDNS and flannel. That takes about 10 minutes",
+      "  compiles etcd, containerd, CoreDNS and flannel. That takes about 15 minutes",
       "  on 2 CPU cores. The next demo uses the same mirror, and does not build again.",
     ];
   }
   return [
     "  To fill the mirror, the demo compiles Kubernetes, etcd and containerd from",
-    "  their source code. That takes about 25 minutes on 2 CPU cores, and 3 GiB of",
+    "  their source code. That takes about 30 minutes on 2 CPU cores, and 3 GiB of",
     "  memory. The next demo uses the same mirror, and does not build again.",
   ];
 }

@@ -8,7 +8,7 @@ export const packagedDeno = "2.9.6";
 const nativeParts = ["buildcheck", "cpu-features", "nan"];
 
 /**
- * Returns the text of package.json. CONTRIBUTING.md says why it has no scripts, and only peer dependencies.
+ * Returns the text of package.json. docs/development/releases.md says why it has no scripts, and only peer dependencies.
  * @param packages all packages of the program, with the versions of deno.lock
  */
 export function packageManifest(packages: readonly Pick<NpmPackage, "name" | "version">[]): string {

@@ -4,7 +4,7 @@ import module from "node:module";
 
 /**
  * Lets Deno import the TypeScript files of the npm package. Deno does not compile files below `node_modules` by itself,
- * and npm cannot compile them during the installation (CONTRIBUTING.md).
+ * and npm cannot compile them during the installation (docs/development/releases.md).
  */
 
 /**

@@ -3,13 +3,12 @@ import type { Finding } from "../finding.ts";
 import type { SourceFile } from "../source_file.ts";
 
 /** The page that explains each dependency. */
-const explanations = "CONTRIBUTING.md";
+const explanations = "docs/development/dependencies.md";
 
 /** Checks that every dependency in `deno.json` has an exact version and an explanation. */
 export function dependencyFindings(files: readonly SourceFile[]): Finding[] {
   const config = files.find(({ path }) => path === "deno.json")?.text ?? "{}";
-  const page = files.find(({ path }) => path === explanations)?.text ?? "";
-  const text = page.split(/^## /m).find((section) => section.startsWith("Dependencies\n")) ?? "";
+  const text = files.find(({ path }) => path === explanations)?.text ?? "";
   const tree = parseTree(config);
   const imports = tree === undefined ? undefined : findNodeAtLocation(tree, ["imports"]);
   return (imports?.children ?? []).flatMap(({ offset, children = [] }) => {

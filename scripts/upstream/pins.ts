@@ -98,7 +98,7 @@ export const pins: readonly Pin[] = [
 
 /** Files with examples that name the current versions. */
 const examples =
-  /^(samples\/|docs\/(air-gapped|change|networks|troubleshooting)\b|tests\/lab\/README|src\/definition\/(definition_schema|keys\/pod_network_keys))/;
+  /^(samples\/|docs\/(air-gapped|change|networks|troubleshooting)\b|docs\/development\/lab|src\/definition\/(definition_schema|keys\/pod_network_keys))/;
 
 /** Returns the newest version that a pin may have, or its current version if there is no newer one. */
 export function newestVersion(

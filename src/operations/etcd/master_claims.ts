@@ -28,7 +28,7 @@ export interface ClaimOptions {
 
 /**
  * Claims masters for an operation that stops etcd. Without etcd there is no lock in etcd, so each master keeps a file
- * that names the operation and refuses others (docs/design.md).
+ * that names the operation and refuses others (docs/development/design.md).
  */
 export class MasterClaims {
   private constructor(

@@ -52,7 +52,7 @@ export interface BootstrapPlan {
 type NamedFacts = readonly [name: string, facts: NodeFacts];
 
 /**
- * Plans how the nodes form a cluster (docs/design.md). etcd starts as a new cluster only if every master answered, none
+ * Plans how the nodes form a cluster (docs/development/design.md). etcd starts as a new cluster only if every master answered, none
  * has data, and the assets have no record of the cluster.
  * @throws AssetsError when a node belongs to another cluster; PreconditionError when continuing could damage this one;
  *   ConnectionError when too few masters answered

@@ -104,7 +104,7 @@ export function hookNote({ plan: { definition: { hooks } } }: Inspection): strin
   return own.length === 0 ? [] : [`Your hooks can change more: ${own.join(", ")}.`];
 }
 
-/** Decisions about the whole cluster, and who makes them (docs/design.md). */
+/** Decisions about the whole cluster, and who makes them (docs/development/design.md). */
 export const decisions: readonly { readonly question: string; readonly answer: string }[] = [
   {
     question: "Is a new etcd created?",
