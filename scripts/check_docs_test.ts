@@ -203,7 +203,7 @@ Deno.test("dependencyFindings() requires exact versions and explanations", () =>
     "d": "npm:d@1.2.3"
   }
 }`;
-  const reasons = "## Tasks\n| `d` | a task |\n## Dependencies\n" +
+  const reasons = "# Dependencies\n" +
     "| `@std/x` | `d` | there |\n| package | reason |\n| `a`, `@b/c` | why |\n";
   const files = [
     { path: "deno.json", text: config },

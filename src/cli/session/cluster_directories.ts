@@ -48,10 +48,10 @@ export async function setDefaultDirectories(
  */
 export async function definitionOfAssets(
   command: CommandUnknownOpts,
-  { ports: { files } }: CommandContext,
+  { ports: { files }, environment }: CommandContext,
 ): Promise<string | undefined> {
   if (command.parent?.name() !== "assets") return undefined;
-  const named = command.getOptionValue("file") as string | undefined;
+  const named = command.getOptionValue("file") as string | undefined ?? environment("HAKUBE_FILE");
   for (const path of named ? [named] : defaultDefinitionNames) {
     const kind = (await files.stat(path))?.kind;
     if (kind !== undefined && kind !== "directory") return path;

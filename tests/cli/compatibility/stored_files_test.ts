@@ -64,11 +64,12 @@ for (const { name: release } of Deno.readDirSync(fixtures)) {
     const before = await Deno.readTextFile(script);
     const run = async (...words: string[]): Promise<string> =>
       (await runInProcess([...words, definition], { files: denoFiles, now: site.now })).stderr;
+    await using copy = await Site.of(release);
+    await copy.hakube("render", copy.path("cluster.json"));
+    const isOutdated = await Deno.readTextFile(copy.path("assets/scripts/m0.sh")) !== before;
     for (let round = 0; round < 2; round++) {
-      assert.match(
-        await run("render", "--no-overwrite-scripts"),
-        /from an earlier hakube, and were kept/,
-      );
+      const said = await run("render", "--no-overwrite-scripts");
+      assert.equal(said.includes("from an earlier hakube, and were kept"), isOutdated, said);
     }
     assert.equal(await Deno.readTextFile(script), before);
     assert.deepEqual((await site.load()).assets.edited, []);
