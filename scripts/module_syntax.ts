@@ -48,10 +48,19 @@ export interface ModuleSyntax {
  * Parses a module. Regular expressions would also find imports in comments and strings.
  * @throws Error if it is not valid TypeScript
  */
-export function parseModule({ path, text }: SourceFile): ModuleSyntax {
+export function parseModule(file: SourceFile): ModuleSyntax {
+  const syntax = parsed.get(file) ?? readModule(file);
+  parsed.set(file, syntax);
+  return syntax;
+}
+
+/** Several rules ask about each file. */
+const parsed = new WeakMap<SourceFile, ModuleSyntax>();
+
+function readModule({ path, text }: SourceFile): ModuleSyntax {
   const program = parseProgram(path, text);
   const body = program["body"] as Node[];
-  const nodes = [...nodesIn(program)];
+  const nodes = nodesIn(program);
   const declared = declaredNames(nodes);
   return {
     imports: nodes.flatMap(importsOf),

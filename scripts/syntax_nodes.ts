@@ -28,14 +28,16 @@ export function position(node: Node): { line: number } {
  * Returns a node and all its descendants in source order. It omits the names of keys and members, because `b` in `a.b`
  * and `{ b: a }` does not refer to a variable.
  */
-export function* nodesIn(node: Node): Generator<Node> {
-  yield node;
-  for (const [key, value] of Object.entries(node)) {
-    if (isKeyOnly(node, key, value)) continue;
+export function nodesIn(node: Node, found: Node[] = []): Node[] {
+  found.push(node);
+  for (const key in node) {
+    const value = node[key];
+    if (typeof value !== "object" || isKeyOnly(node, key, value)) continue;
     for (const child of Array.isArray(value) ? value : [value]) {
-      if (isNode(child) && !child.type.startsWith("Comment")) yield* nodesIn(child);
+      if (isNode(child) && !child.type.startsWith("Comment")) nodesIn(child, found);
     }
   }
+  return found;
 }
 
 function isKeyOnly(node: Node, key: string, value: unknown): boolean {

@@ -13,7 +13,7 @@ type Outcome = Omit<TestRun, "skipped">;
 /** Up to this many files go to Deno as they are. */
 const fewFiles = 30;
 /** This does not depend on the number of cores, so that the same files share a batch on every computer. */
-const batches = 6;
+const batches = 4;
 
 /** Runs test files. With few files, or with options for Deno, the user sees the output of one `deno test`. */
 export async function runFiles(
@@ -60,9 +60,13 @@ async function runInProcesses(modules: readonly string[], directory: string): Pr
   // Many tests mostly wait for servers and time limits, so one process per core would leave cores idle.
   const jobs = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency + 2;
   printLine(
-    `running the tests in ${modules.length} parts, ${jobs} at a time; a part can take minutes`,
+    `running the tests in ${modules.length} parts, ${jobs} at a time`,
   );
   let done = 0;
+  const timer = setInterval(
+    () => printLine(`${countPassed(directory)} tests have passed so far`),
+    20_000,
+  );
   const outcomes = await mapLimit(modules, jobs, async (module, index) => {
     const log = `${directory}/${index}.log`;
     const start = performance.now();
@@ -79,9 +83,15 @@ async function runInProcesses(modules: readonly string[], directory: string): Pr
       printLine(lines.filter((line) => !line.includes(" ... ok (")).join("\n"));
     }
     return outcome;
-  });
+  }).finally(() => clearInterval(timer));
   return {
     success: outcomes.every(({ success }) => success),
     results: outcomes.flatMap(({ results }) => results),
   };
+}
+
+function countPassed(directory: string): number {
+  const logs = [...Deno.readDirSync(directory)].filter(({ name }) => name.endsWith(".log"));
+  const output = logs.map(({ name }) => Deno.readTextFileSync(`${directory}/${name}`)).join("");
+  return stripVTControlCharacters(output).split(" ... ok (").length - 1;
 }

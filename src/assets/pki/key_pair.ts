@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { createPrivateKey } from "node:crypto";
+import { parseOnce } from "./parse_once.ts";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256" } as const;
 
@@ -43,7 +44,9 @@ export async function publicKeyToPem(key: CryptoKey): Promise<string> {
 }
 
 /** @returns undefined if the text is not a private key in the format of {@link privateKeyToPem} */
-export async function keyPairFromPem(pem: string): Promise<KeyPair | undefined> {
+export const keyPairFromPem: typeof importKeyPair = parseOnce(importKeyPair);
+
+async function importKeyPair(pem: string): Promise<KeyPair | undefined> {
   const body = /^-----BEGIN PRIVATE KEY-----([\s\S]+)-----END PRIVATE KEY-----\s*$/.exec(pem)?.[1];
   if (body === undefined) return undefined;
   const pkcs8 = new Uint8Array(Buffer.from(body, "base64"));

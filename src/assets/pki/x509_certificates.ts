@@ -16,6 +16,7 @@ import {
   signingAlgorithm,
 } from "./key_pair.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { parseOnce } from "./parse_once.ts";
 
 /** A CA that can issue certificates. */
 export interface SigningCA {
@@ -111,7 +112,9 @@ export async function readCA(
 }
 
 /** @returns undefined if the text is not a certificate in PEM format */
-export async function parseCertificate(pem: string): Promise<X509Certificate | undefined> {
+export const parseCertificate: typeof decodeCertificate = parseOnce(decodeCertificate);
+
+async function decodeCertificate(pem: string): Promise<X509Certificate | undefined> {
   const { X509Certificate } = await loadX509();
   // The library also accepts plain base64 and DER, but Kubernetes and etcd do not.
   if (!pem.includes("-----BEGIN CERTIFICATE-----")) return undefined;

@@ -10,6 +10,18 @@ import { validDefinition, validHostKey } from "./valid_definition.ts";
 /** The path of the definition in {@link installedSite}. */
 export const definitionPath = "/site/cluster.json";
 
+/** A render takes longer than most tests, so sites with the same definition are copies, and have the same keys. */
+const rendered = new Map<string, ProgramFiles>();
+
+async function render(definition: string): Promise<ProgramFiles> {
+  const files = new ProgramFiles();
+  files.directories.set("/site", 0o755);
+  files.edit(definitionPath, definition);
+  const { code, stderr } = await runInProcess(["render", definitionPath], { files });
+  if (code !== 0) throw new Error(stderr);
+  return files;
+}
+
 /** Creates a definition and its assets. By default, the assets record that the cluster is installed. */
 export async function installedSite(
   { installed = true, overrides = {} }: {
@@ -17,12 +29,15 @@ export async function installedSite(
     readonly overrides?: Readonly<Record<string, unknown>>;
   } = {},
 ): Promise<ProgramFiles> {
-  const files = new ProgramFiles();
-  files.directories.set("/site", 0o755);
   const plain = { hooks: undefined, snapshots: undefined, dockerVersion: undefined };
-  files.edit(definitionPath, JSON.stringify(validDefinition({ ...plain, ...overrides })));
-  const { code, stderr } = await runInProcess(["render", definitionPath], { files });
-  if (code !== 0) throw new Error(stderr);
+  const definition = JSON.stringify(validDefinition({ ...plain, ...overrides }));
+  const original = rendered.get(definition) ?? await render(definition);
+  rendered.set(definition, original);
+  const files = new ProgramFiles();
+  for (const [path, mode] of original.directories) files.directories.set(path, mode);
+  for (const [path, { bytes, mode }] of original.files) {
+    files.files.set(path, { bytes: bytes.slice(), mode });
+  }
   if (!installed) return files;
   await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
   return files;

@@ -638,7 +638,7 @@ export class SimulatedCluster {
 }
 
 function requestIn(bytes: Uint8Array): string {
-  return new TextDecoder().decode(bytes).split(/\s/)[0] ?? "";
+  return new TextDecoder().decode(bytes.subarray(0, 100)).split(/\s/)[0] ?? "";
 }
 
 const snapshotProgram = (bucket: ReadonlyMap<string, Uint8Array>): Program => ({
