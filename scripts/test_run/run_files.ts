@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { mapLimit } from "../../src/concurrency.ts";
@@ -49,7 +50,7 @@ function needsOwnProcess(file: string): boolean {
 function writeBatches(files: readonly string[], directory: string): string[] {
   return [...Map.groupBy(files, (_, index) => index % batches)].map(([number, batch]) => {
     const path = `${directory}/batch_${number + 1}.js`;
-    const urls = batch.map((file) => JSON.stringify(pathToFileURL(`${repositoryRoot}${file}`)));
+    const urls = batch.map((file) => JSON.stringify(pathToFileURL(resolve(repositoryRoot, file))));
     Deno.writeTextFileSync(path, urls.map((url) => `await import(${url});\n`).join(""));
     return path;
   });

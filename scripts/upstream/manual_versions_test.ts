@@ -1,3 +1,4 @@
+// needs: git
 import assert from "node:assert/strict";
 import * as earlierDefaults from "../../src/catalog/earlier_defaults.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
