@@ -1,13 +1,13 @@
 import { deepEqual, ok } from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { textProblems } from "../../support/fakes/definition_problems.ts";
 import {
   neverAccepted,
   refusedByLists,
   textPaths,
   withText,
-} from "../../tests/support/fakes/hostile_definitions.ts";
-import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
-import { type JsonPath, toPointer } from "./json_path.ts";
+} from "../../support/fakes/hostile_definitions.ts";
+import { validDefinition } from "../../support/fakes/valid_definition.ts";
+import { type JsonPath, toPointer } from "../../../src/definition/json_path.ts";
 
 /** Returns true for strings that only reach the admin machine's file system or a serializer. */
 function isFree(path: JsonPath): boolean {

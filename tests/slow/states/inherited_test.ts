@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Difference } from "../../src/cluster/compare/difference.ts";
-import { exitCodes } from "../../src/errors.ts";
-import { type Damage, SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
-import { validHostKey } from "../support/fakes/valid_definition.ts";
+import type { Difference } from "../../../src/cluster/compare/difference.ts";
+import { exitCodes } from "../../../src/errors.ts";
+import { type Damage, SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
+import { validHostKey } from "../../support/fakes/valid_definition.ts";
 
 /** What hakube 0.1.0 set only once stays as it is, until the definition changes. The nodes are simulated. */
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
-import type { RenderOptions } from "./render_assets.ts";
+import { MemoryFiles } from "../../support/fakes/memory_files.ts";
+import { Rendering } from "../../support/fakes/rendering.ts";
+import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import type { RenderOptions } from "../../../src/assets/render_assets.ts";
 
 /** Small, because the tests render it once for each of its files. */
 const small = {
