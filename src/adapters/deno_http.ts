@@ -15,11 +15,12 @@ const clients = new Map<string, Deno.HttpClient>();
 function trustSystemCAs(): void {
   if (Deno.env.get("DENO_TLS_CA_STORE")) return;
   Deno.env.set("DENO_TLS_CA_STORE", "system,mozilla");
+  const file = Deno.env.get("SSL_CERT_FILE");
   try {
-    Deno.createHttpClient({}).close();
+    if (file !== undefined) Deno.readFileSync(file);
   } catch {
-    // A store that cannot be read must not stop the downloads that do not need it.
-    Deno.env.set("DENO_TLS_CA_STORE", "mozilla");
+    // Deno would fail every download, also those that need no CA from this file.
+    Deno.env.delete("SSL_CERT_FILE");
   }
 }
 
@@ -36,7 +37,8 @@ async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
   const transfer = new AbortController();
   const wait = <Result>(work: Promise<Result>): Promise<Result> => waitFor(work, transfer, options);
   trustSystemCAs();
-  const client = clientFor(options);
+  // A damaged file of CAs shows here, and is a reason like any other why a download fails.
+  const client = await wait(Promise.resolve(options).then(clientFor));
   const { status, headers, body } = await wait(fetch(url, {
     ...(client && { client }),
     method: options.method ?? "GET",

@@ -131,7 +131,14 @@ export class KeyQuestions {
     const question = safe`${problem}\n${list}${what} of the SSH key to use (empty to give up):`;
     const answer = (await this.ports.prompter.text(question)).trim();
     if (answer === "") return undefined;
-    const path = resolve(expandHome(offered[Number(answer) - 1] ?? answer, this.home));
+    const isNumber = /^\d+$/.test(answer);
+    const listed = isNumber
+      ? offered[Number(answer) - 1]
+      : offered.find((one) => one === `~/.ssh/${answer}`);
+    if (isNumber && listed === undefined) {
+      return await this.#ask(`there is no key number ${answer}`, assertUsable);
+    }
+    const path = resolve(expandHome(listed ?? answer, this.home));
     try {
       await assertUsable(path);
       return path;

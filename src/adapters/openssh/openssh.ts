@@ -191,6 +191,13 @@ const failures: readonly (readonly [RegExp, ConnectionFailure, ...string[]])[] =
     "or check sshLoginUser and sshLoginKey in the cluster definition, or add --ssh-login-key FILE",
   ],
   [
+    // A connection through another program has no address, and that program's own error is not shown.
+    /Connection closed by UNKNOWN port/,
+    "hung-up",
+    "check that you can log in to the jump host with ssh: it gets keys only from your agent and from ~/.ssh, not from sshLoginKey",
+    "if you can, it may reject connections above its MaxStartups: try a lower --concurrency",
+  ],
+  [
     /Connection (closed|reset) by|kex_exchange_identification|banner exchange/,
     "hung-up",
     "sshd rejects connections above its MaxStartups: try a lower --concurrency",

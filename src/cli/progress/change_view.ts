@@ -3,6 +3,7 @@
 import type { JsonDocument } from "../../json_document.ts";
 import type { ChangeObserver, StartingStage } from "../../operations/carry_out.ts";
 import type { PlanDocument } from "../../operations/change.ts";
+import type { Prompter } from "../../ports.ts";
 import type { NodeOutcome, ProgressEvent } from "../../runs/run_events.ts";
 import { safe } from "../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
@@ -20,6 +21,8 @@ export class ChangeView implements RunView, ChangeObserver {
   readonly #definition: string;
   #view: RunView;
   #isWatching = false;
+  /** While a question is open, events wait here. */
+  #held: ProgressEvent[] | undefined;
 
   /** @param nodeNames that hakube logs in to */
   constructor(
@@ -54,8 +57,31 @@ export class ChangeView implements RunView, ChangeObserver {
   }
 
   show(event: ProgressEvent): void {
+    if (this.#held !== undefined) return void this.#held.push(event);
     const isEnd = event.kind === "run-ended";
     this.#view.show(isEnd ? { ...event, outcome: this.#pasteable(event.outcome) } : event);
+  }
+
+  /** Makes room for the questions of a login. Otherwise, the progress of other nodes would be drawn over them. */
+  around(prompter: Prompter): Prompter {
+    return {
+      ...prompter,
+      text: (question, options) => this.#holdDuring(() => prompter.text(question, options)),
+      secret: (question) => this.#holdDuring(() => prompter.secret(question)),
+    };
+  }
+
+  async #holdDuring(ask: () => Promise<string>): Promise<string> {
+    const held: ProgressEvent[] = [];
+    this.#held = held;
+    this.#view.pause();
+    try {
+      return await ask();
+    } finally {
+      this.#held = undefined;
+      if (this.#isWatching) this.#view.resume();
+      for (const event of held) this.show(event);
+    }
   }
 
   /** Prints a line above the progress. */

@@ -65,6 +65,7 @@ export function printChosenKeys(
   definition: ClusterDefinition,
   questions: KeyQuestions,
   home: string,
+  { sshLoginKey }: LoginFlags,
   { directories, terminal }: CommandContext,
 ): void {
   const nodes = allNodes(definition);
@@ -80,6 +81,9 @@ export function printChosenKeys(
       "",
       `To keep this SSH key${scope}, set it in ${definitionFile}, and render again:`,
       `  ${key}: ${JSON.stringify(shown)}`,
+      ...sshLoginKey
+        ? ["Also remove --ssh-login-key or HAKUBE_SSH_LOGIN_KEY, which take its place."]
+        : [],
     ]));
   }
 }

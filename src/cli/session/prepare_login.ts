@@ -50,8 +50,9 @@ export type PrepareLogin = (
 export async function shareLogins(
   options: LoginOptions,
   context: CommandContext,
+  prompter: Prompter = context.ports.prompter,
 ): Promise<PrepareLogin> {
-  const ports = { ...context.ports, prompter: askInTurn(context.ports.prompter) };
+  const ports = { ...context.ports, prompter: askInTurn(prompter) };
   const passwords = await readPasswords(options, ports);
   const home = homeDirectory(context);
   const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
@@ -71,7 +72,7 @@ export async function shareLogins(
     const loginKey = await findLoginKeys(nodes, options, context);
     context.atEnd(
       "chosen keys",
-      () => printChosenKeys(plan.definition, keyQuestions, home, context),
+      () => printChosenKeys(plan.definition, keyQuestions, home, options, context),
     );
     if (options.sshTransport === "openssh") {
       return await OpenSshConnector.prepare(nodes, { ...common, loginKey });

@@ -86,7 +86,7 @@ export async function runChange(
   // Disposed first, because closing connections can take a while.
   using view = new ChangeView(names, definition, options, context);
   const interrupts = new InterruptHandler(context, view, definition);
-  logins ??= await shareLogins(options, context);
+  logins ??= await shareLogins(options, context, view.around(ports.prompter));
   const login = { path, operation, options, scripts, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
 

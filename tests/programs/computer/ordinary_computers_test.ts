@@ -85,3 +85,9 @@ Deno.test("render gets a free lock that takes a second, and no lock that is held
   assert.deepEqual([code, stdout], [4, "rendered\n"], stderr);
   assert.match(stderr, /another hakube process is using assets/);
 });
+
+Deno.test("a damaged SSL_CERT_FILE is not called a bug", async () => {
+  const { stderr } = await onComputer(`${companyServer}; head -n 3 ca.pem >cut.pem
+    SSL_CERT_FILE=cut.pem "$@" --ca ./ca.pem`);
+  assert.match(stderr, /error: cannot download .*hint: .*SSL_CERT_FILE/s);
+});

@@ -63,7 +63,10 @@ for (const transport of ["ssh2", "openssh"]) {
       for (const [last, exitCode] of [[".ssh/cloud.pem", 0], ["", 5], ["\x03", 130]] as const) {
         await using hakube = start(site);
         for (
-          const [problem, answer] of [["id_rsa does not", "~/typo"], ["typo does not", "2"], [
+          const [problem, answer] of [["id_rsa does not", "~/typo"], ["typo does not", "9"], [
+            "no key number 9",
+            "other",
+          ], [
             "cannot log in",
             last,
           ]] as const
