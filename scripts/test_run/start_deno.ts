@@ -17,12 +17,17 @@ export async function runDenoTest(
   // A pipe would stay open if a failed test leaves a process behind.
   const shell = log === undefined ? ['exec "$@"', "sh"] : ['exec "$@" >"$0" 2>&1', log];
   const { success } = await new Deno.Command("sh", {
-    args: ["-c", ...shell, Deno.execPath(), "test", ...all.values(), ...files],
+    args: ["-c", ...shell, Deno.execPath(), "test", ...files, ...all.values()],
     cwd: repositoryRoot,
     stdin: "null",
   }).spawn().status;
   const path = all.get("junit-path")?.replace("--junit-path=", "") ?? report;
-  return { success, results: readReport(await Deno.readTextFile(path).catch(() => "")) };
+  const results = readReport(await Deno.readTextFile(path).catch(() => ""));
+  // The report also lists the tests that a filter has left out as ignored.
+  return {
+    success,
+    results: all.has("filter") ? results.map((one) => ({ ...one, ignored: 0 })) : results,
+  };
 }
 
 /** An option replaces the default of the same name, as `--check` replaces `--no-check`. */

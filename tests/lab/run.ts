@@ -68,6 +68,9 @@ async function runCommand(
       ? await list(tests.map(({ id }) => id))
       : await run([{ ...suite, tests }], options);
   }
+  if (options.list && command !== "prove" && command !== "resume") {
+    throw new LabUsageError("--list needs a suite, prove or resume");
+  }
   const file = resolve(Deno.env.get("INIT_CWD") ?? ".", names[0] ?? "");
   switch ([command, ...names.map(() => "FILE")].join(" ")) {
     case "prove":
@@ -91,6 +94,7 @@ async function runCommand(
     case "check":
       return check(publishedResults);
     case "check FILE":
+      if (!existsSync(file)) throw new LabUsageError(`there are no results in ${file}`);
       return check(file);
     default:
       throw new LabUsageError(`expected one of these commands\n${usage}`);

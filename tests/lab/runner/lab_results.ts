@@ -39,7 +39,9 @@ export class ResultsError extends Error {}
 
 /** @returns the oldest result first; none if the file does not exist @throws ResultsError */
 export function readResults(path: string): LabResult[] {
-  const lines = existsSync(path) ? Deno.readTextFileSync(path).split("\n") : [];
+  if (!existsSync(path)) return [];
+  if (Deno.statSync(path).isDirectory) throw new ResultsError(`${path} is a directory`);
+  const lines = Deno.readTextFileSync(path).split("\n");
   return lines.flatMap((line, index) => {
     if (line.trim() === "") return [];
     const { data } = resultSchema.safeParse(parseJson(new TextEncoder().encode(line)));

@@ -27,6 +27,9 @@ async function runInCron(home: string, script: string, hakube: string): Promise<
 Deno.test("the backup script finds hakube from cron, and encrypts the snapshot", async () => {
   const home = await Deno.makeTempDir();
   try {
+    await runProgram(["sh", "-c", "age-keygen -o age.key; age-keygen -y age.key >backup.pub"], {
+      cwd: home,
+    });
     const script = await findScript("backup.md", "umask 077");
     const hakube = 'if [ "$1" = etcd ]; then echo secret >"$4"; else echo assets >"$3"; fi';
     const { code, stderr } = await runInCron(home, script, hakube);
@@ -35,10 +38,10 @@ Deno.test("the backup script finds hakube from cron, and encrypts the snapshot",
       name
     );
     assert.match(names.join(), /^[\d-]{10}\.db\.age$/);
-    assert.match(
-      await Deno.readTextFile(`${home}/backup/etcd/${names[0]}`),
-      /^age-encryption\.org/,
-    );
+    const opened = await runProgram(["age", "-d", "-i", "age.key", `backup/etcd/${names[0]}`], {
+      cwd: home,
+    });
+    assert.equal(opened.stdout, "secret\n");
   } finally {
     await Deno.remove(home, { recursive: true });
   }

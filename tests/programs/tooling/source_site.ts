@@ -129,6 +129,8 @@ export class SourceSite implements AsyncDisposable {
       return new Response(null, { status: 401 });
     }
     const path = pathname.replace(/^\/private/, "");
+    // hakube follows no redirect from HTTPS to HTTP.
+    if (isPrivate) return this.#file(new Request(new URL(path, url)));
     return Response.redirect(`http://127.0.0.1:${this.#storage.addr.port}${path}`);
   }
 
