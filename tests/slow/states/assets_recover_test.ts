@@ -166,7 +166,8 @@ Deno.test("assets recover keeps a copy of the keys that it replaces", async () =
 
 Deno.test("assets recover writes nothing if masters disagree, are damaged, or are not those of the definition", async () => {
   const { cluster, nodes, run, paths } = await install();
-  const other = await install();
+  // Simulated clusters with the same definition have the same keys.
+  const other = await install({ sshLoginUser: "other" });
   nodes.loseAssets();
   const own = new Map(nodes.files);
   const otherSecret = (text: string): string =>
