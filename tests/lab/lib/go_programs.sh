@@ -30,7 +30,7 @@ each_program() {
     programs) "$do" versitygw github.com/versity/versitygw@v$versitygw ./cmd/versitygw '' ;; # an S3 server, which only tests need
     conformance) conformance_programs "$do" ;;
     cilium) cilium_programs "$do" ;;
-    scale) "$do" kubemark k8s.io/kubernetes@v$kubernetes ./cmd/kubemark "$(version_flags "$kubernetes")" ;;
+    scale) "$do" kubemark "k8s.io/kubernetes@v$kubernetes" ./cmd/kubemark "$(version_flags "$kubernetes")" ;;
   esac
 }
 
@@ -52,11 +52,11 @@ cni_plugin() {
 # conformance_programs FUNCTION: Kubernetes' own tests, and the programs in their images
 conformance_programs() {
   local module=k8s.io/kubernetes@v$kubernetes
-  "$1" e2e.test $module ./test/e2e "$(version_flags "$kubernetes")"
-  "$1" ginkgo $module github.com/onsi/ginkgo/v2/ginkgo ''
-  "$1" agnhost $module ./test/images/agnhost ''
-  "$1" nonewprivs $module ./test/images/nonewprivs ''
-  "$1" sample-apiserver $module k8s.io/sample-apiserver ''
+  "$1" e2e.test "$module" ./test/e2e "$(version_flags "$kubernetes")"
+  "$1" ginkgo "$module" github.com/onsi/ginkgo/v2/ginkgo ''
+  "$1" agnhost "$module" ./test/images/agnhost ''
+  "$1" nonewprivs "$module" ./test/images/nonewprivs ''
+  "$1" sample-apiserver "$module" k8s.io/sample-apiserver ''
 }
 
 # kubernetes_release FUNCTION DIRECTORY/ VERSION
