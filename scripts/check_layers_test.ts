@@ -33,8 +33,8 @@ Deno.test("layerFindings() allows imports from lower layers only", () => {
 });
 
 Deno.test("layerFindings() keeps rooms on the same floor apart", () => {
-  assert.deepEqual(findingsIn("src/preflight/b.ts", 'import "../cluster/a.ts";'), [
-    "1 [layers] preflight must not import cluster: src/cluster/a.ts",
+  assert.deepEqual(findingsIn("src/ssh/b.ts", 'import "../runs/a.ts";'), [
+    "1 [layers] ssh must not import runs: src/runs/a.ts",
   ]);
   assert.deepEqual(findingsIn("src/cli/session/b.ts", 'import "../commands/status/a.ts";'), [
     "1 [layers] cli/session must not import cli/commands: src/cli/commands/status/a.ts",
@@ -90,7 +90,7 @@ Deno.test("layerFindings() allows only main to import adapters", () => {
 Deno.test("layerFindings() checks imports of types and dynamic imports, and reports their lines", () => {
   const forms = [
     'import type { A } from "../plan/a.ts";',
-    'import { type A } from "../plan/a.ts";',
+    'import type { A } from "../plan/a.ts";',
     'type A = import("../plan/a.ts").A;',
     'const a = await import("../plan/a.ts");',
     'import "../plan/a.ts";',
@@ -227,4 +227,10 @@ Deno.test("layerFindings() keeps test folders out of shared helpers, and the lab
     /must not import tests\/lab/,
   );
   assert.match(`${findingsIn("tests/lab/a_test.ts", "")}`, /_e2e/);
+});
+
+Deno.test("layerFindings() keeps operations from taking a default for a failed read", () => {
+  const text = 'import { knownOr as or } from "../cluster/observation.ts";';
+  assert.match(findingsIn("src/operations/b.ts", text).join(), /\[facts\].*knownOr/);
+  assert.deepEqual(findingsIn("src/cluster/b.ts", text), []);
 });

@@ -12,6 +12,7 @@ export interface FileInfo {
   readonly mode: number;
   /** In bytes. */
   readonly size: number;
+  readonly modifiedAt?: Date | undefined;
   /** Whether the group is the owner's own: many systems give each user a group with the same number. */
   readonly hasPrivateGroup?: boolean;
 }

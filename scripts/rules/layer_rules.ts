@@ -42,7 +42,8 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
     runs: ["src/runs/"],
     download: ["src/download/"],
   },
-  { preflight: ["src/preflight/"], cluster: ["src/cluster/"] },
+  { preflight: ["src/preflight/"] },
+  { cluster: ["src/cluster/"] },
   { snapshots: ["src/snapshots/"] },
   { importers: ["src/importers/"], pack: ["src/pack/"] },
   { operations: ["src/operations/"] },
@@ -115,6 +116,7 @@ function moduleFindings({ path, room, syntax }: Module): Finding[] {
     ...nameFindings(room, syntax, report),
     ...exportFindings(syntax, report),
     ...path.startsWith(parsersHome) ? [] : parserFindings(syntax, report),
+    ...path.startsWith("src/operations/") ? factFindings(syntax, report) : [],
   ];
 }
 
@@ -195,6 +197,15 @@ function parserFindings({ imports, names }: ModuleSyntax, report: Report): Findi
     .map(({ name, line }) =>
       report(line, "parsers", `only ${parsersHome} uses ${name}: call its readers`)
     );
+}
+
+/** An operation that takes a failed read for an empty answer makes a change that it would otherwise refuse. */
+function factFindings({ imports }: ModuleSyntax, report: Report): Finding[] {
+  return imports.flatMap(({ values, line }) =>
+    values.filter((value) => ["knownOr", "markedAsDown"].includes(value)).map((value) =>
+      report(line, "facts", `an operation must not use ${value}(): use required() or unlessDown()`)
+    )
+  );
 }
 
 function exportFindings({ defaultExport, reExport }: ModuleSyntax, report: Report): Finding[] {

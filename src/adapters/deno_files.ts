@@ -100,7 +100,13 @@ function stat(path: string): FileInfo {
     ? "symlink"
     : "other";
   const hasPrivateGroup = info.uid !== null && info.uid === info.gid;
-  return { kind, mode: (info.mode ?? 0) & 0o7777, size: info.size, hasPrivateGroup };
+  return {
+    kind,
+    mode: (info.mode ?? 0) & 0o7777,
+    size: info.size,
+    modifiedAt: info.mtime ?? undefined,
+    hasPrivateGroup,
+  };
 }
 
 /** Runs synchronous work. If it throws, the promise rejects. */

@@ -4,6 +4,7 @@ import { AssetsError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
 import { directoryMode, fileConcurrency } from "./asset_inventory.ts";
+import { seenChangesPath } from "./seen_changes.ts";
 
 export interface TreeFile {
   /** Relative to the assets directory. */
@@ -13,7 +14,7 @@ export interface TreeFile {
   readonly mode: number;
 }
 
-/** Lists everything in an assets directory except for directories, the lock and temporary files of killed processes. */
+/** Lists everything in an assets directory except for directories, the files about this one copy, and temporary files of killed processes. */
 export async function* walkTree(
   files: Pick<Files, "list" | "stat">,
   directory: string,
@@ -21,7 +22,9 @@ export async function* walkTree(
 ): AsyncGenerator<{ readonly path: string; readonly isFile: boolean; readonly mode: number }> {
   for (const name of await files.list(join(directory, parent))) {
     const path = parent === "" ? name : `${parent}/${name}`;
-    if (path === assetPaths.lock || name.startsWith(temporaryNamePrefix)) continue;
+    if (
+      path === assetPaths.lock || path === seenChangesPath || name.startsWith(temporaryNamePrefix)
+    ) continue;
     const info = await files.stat(join(directory, path));
     if (info?.kind === "directory") yield* walkTree(files, directory, path);
     else yield { path, isFile: info?.kind === "file", mode: (info?.mode ?? 0) & 0o777 };

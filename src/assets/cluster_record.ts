@@ -60,6 +60,8 @@ const clusterRecordSchema = z.looseObject({
   repairs: z.array(z.string()).optional(),
   /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
   hasHadAddons: z.literal(true).optional(),
+  /** The user has let hakube add rules to the firewalls, so `hakube apply` keeps them complete. */
+  opensFirewall: z.literal(true).optional(),
   /** The step with which `hakube assets recover` continues. */
   recovery: z.enum(recoverySteps).optional(),
   /** SHA-256 of the Kubernetes CAs at each recovery. They identify snapshots that have the ID of the lost assets. */
@@ -278,6 +280,18 @@ export async function recordAddons(
     ports,
     directory,
     ({ hasHadAddons }) => hasHadAddons ? undefined : { hasHadAddons: true },
+  );
+}
+
+/** Records that hakube may add rules to the firewalls of the nodes. */
+export async function recordOpenFirewall(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+): Promise<void> {
+  await amendRecord(
+    ports,
+    directory,
+    ({ opensFirewall }) => opensFirewall ? undefined : { opensFirewall: true },
   );
 }
 

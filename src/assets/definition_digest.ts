@@ -51,6 +51,26 @@ export function definitionDigest(definition: ClusterDefinition): string {
   });
 }
 
+/** People differ in these keys, and no node notices that. */
+const personalKey = /^(ssh.*|\$schema|definitionVersion|recipients|ignorePreflight)$/;
+
+/**
+ * Short checksums of each key at the top of the definition, of each add-on, and of the files that they name. They tell
+ * people what differs between two definitions.
+ */
+export function partDigests(definition: ClusterDefinition): Record<string, string> {
+  const { addons, ...keys } = definition.input;
+  const parts = [
+    ...Object.entries(keys).filter(([key]) => !personalKey.test(key)),
+    ...(addons ?? []).map((addon) => [`addons.${addon.name}`, addon] as const),
+    ...Object.entries(fileTexts(definition)),
+  ].filter(([, value]) => value !== undefined);
+  const byPart = Map.groupBy(parts, ([key]) => /^addons\.[^.]+|^[^.]+/.exec(key)?.[0] ?? key);
+  return Object.fromEntries(
+    [...byPart].map(([part, values]) => [part, jsonDigest(values).slice(0, 12)]),
+  );
+}
+
 function requiredValues(
   { masters, workers, masterLoadBalancerAddress }: ClusterDefinition,
 ): DefinitionInput {

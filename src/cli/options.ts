@@ -210,6 +210,38 @@ export function allowOldSecretsOption(): Option<"--allow-old-secrets"> {
   );
 }
 
+/** The option `--allow-old-files`. */
+export function allowOldFilesOption(): Option<"--allow-old-files"> {
+  return new Option(
+    "--allow-old-files",
+    "use your files, even if that undoes a newer change of the cluster",
+  );
+}
+
+/** The option `--render`. */
+export function renderOption(): Option<"--render"> {
+  return new Option(
+    "--render",
+    "if the definition has changed, render it first, even without a terminal",
+  );
+}
+
+/** The option `--allow-outside-files`, for a command with `--render`. */
+export function allowOutsideFilesOption(): Option<"--allow-outside-files"> {
+  return new Option(
+    "--allow-outside-files",
+    "when rendering, allow hooks and secrets that are not in the definition's directory",
+  );
+}
+
+/** The option `--open-firewall`. */
+export function openFirewallOption(): Option<"--open-firewall"> {
+  return new Option(
+    "--open-firewall",
+    "add missing rules to ufw or firewalld on the nodes; every later apply does so too",
+  );
+}
+
 /** The option `--ignore-preflight`. */
 export function ignorePreflightOption(): Option<"--ignore-preflight <checks>"> {
   return new Option(

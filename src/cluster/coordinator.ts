@@ -1,7 +1,7 @@
-import { PreconditionError } from "../errors.ts";
 import type { LiveCluster } from "./live_cluster.ts";
 import { observe } from "./observe.ts";
 import { isApiReady } from "./facts/facts.ts";
+import { UnreadableError } from "./required_facts.ts";
 
 /** Names of the masters whose own API server is ready. */
 export async function findReadyMasters(cluster: LiveCluster): Promise<string[]> {
@@ -18,7 +18,7 @@ export async function findCoordinator(cluster: LiveCluster): Promise<string> {
   const name = ready.find((name) => cluster.runs.nodes.get(name)?.facts.run === null) ?? ready[0];
   if (name !== undefined) return name;
   const { clusterName } = cluster.plan.definition;
-  throw new PreconditionError(`no API server of "${clusterName}" is ready`, [
+  throw new UnreadableError(`no API server of "${clusterName}" is ready`, [
     "to see what is wrong: hakube status DEFINITION",
   ]);
 }

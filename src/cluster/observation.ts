@@ -14,7 +14,15 @@ import type { StateAnswer, StateRequest } from "./facts/state_protocol.ts";
 export type Fact<Value> =
   | { readonly kind: "known"; readonly value: Value }
   | { readonly kind: "absent" }
-  | { readonly kind: "unreadable" };
+  | Unreadable;
+
+export interface Unreadable {
+  readonly kind: "unreadable";
+  /** The `title` of its reader. */
+  readonly title?: string;
+  /** Whether hakube has seen that the control plane is broken, so that nobody could read the fact. */
+  readonly isDown?: boolean;
+}
 
 export const absent: Fact<never> = { kind: "absent" };
 
@@ -25,7 +33,10 @@ export function parsed<Value>(value: Value | undefined): Fact<Value> {
   return value === undefined ? unreadable : { kind: "known", value };
 }
 
-/** Returns the value of a fact, or `otherwise`. Use it only where an absent and an unreadable fact mean the same. */
+/**
+ * Returns the value of a fact, or `otherwise`. It is for reports, which name unreadable facts in another place.
+ * Operations must use `required_facts.ts`, and `deno task static` checks that.
+ */
 export function knownOr<Value, Other>(fact: Fact<Value>, otherwise: Other): Value | Other {
   return fact.kind === "known" ? fact.value : otherwise;
 }
@@ -57,6 +68,8 @@ interface Reading<Result> {
 /** How to read a fact about the whole cluster. Only masters are asked, because a worker may be compromised. */
 export interface ClusterFactReader<Value> extends Reading<Fact<Value>> {
   readonly from: "cluster";
+  /** Names the fact in messages, for example `the list of nodes`. */
+  readonly title: string;
   /** Whether no other master has to be asked. Default: the first value is enough. */
   isEnough?(value: Value, plan: ClusterPlan): boolean;
   /** Picks one of the values that several masters have returned. Default: the first, in the definition's order. */

@@ -1,32 +1,24 @@
-import type { z } from "zod";
 import { mapLimit } from "../concurrency.ts";
 import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import type { SshConnection } from "../ports.ts";
-import type { AnswerTypes, RequestSession } from "../runs/request_session.ts";
+import type { Clock, SshConnection } from "../ports.ts";
 import type { LiveCluster } from "./live_cluster.ts";
+import { NodeSession, type SessionSettings } from "./node_session.ts";
 import {
   absent,
   type ClusterFactReader,
   type Fact,
   type FactReader,
   type FactReaders,
-  type NodeQuestions,
   type Observation,
   parsed,
 } from "./observation.ts";
-import { askStatus } from "./facts/facts.ts";
-import {
-  openStateSession,
-  type StateAnswer,
-  stateAnswers,
-  type StateRequest,
-} from "./facts/state_protocol.ts";
+import { askStatus, isApiReady } from "./facts/facts.ts";
+import { isUnreadable, markedAsDown, UnansweredError } from "./required_facts.ts";
 
 /** How an observation reaches the nodes. */
-export interface NodeAccess {
-  readonly plan: ClusterPlan;
+export interface NodeAccess extends SessionSettings {
+  readonly clock: Clock;
   /** The nodes that may be asked. */
   readonly nodes: readonly NodeDefinition[];
   /** Logs in to a node, or uses an open connection. @throws ConnectionError */
@@ -34,8 +26,6 @@ export interface NodeAccess {
     node: NodeDefinition,
     use: (connection: SshConnection) => Promise<void>,
   ) => Promise<void>;
-  /** Text of `lib/sessions/state.sh`. */
-  readonly program: string;
   /** How many workers are read at a time. All masters are read at once. */
   readonly concurrency: number;
 }
@@ -64,12 +54,15 @@ export async function observeNodes<Readers extends FactReaders>(
  * @param nodes to ask. Default: all that hakube has logged in to, and that belong to this cluster
  */
 export async function observe<Readers extends FactReaders>(
-  { plan, runs, concurrency, nodesOfOtherClusters }: LiveCluster,
+  cluster: LiveCluster,
   readers: Readers,
-  nodes: readonly NodeDefinition[] = allNodes(plan.definition),
+  nodes: readonly NodeDefinition[] = allNodes(cluster.plan.definition),
 ): Promise<Observation<Readers>> {
+  const { plan, runs, concurrency, nodesOfOtherClusters, ports: { clock } } = cluster;
   const seen = await observeNodes({
     plan,
+    clock,
+    hasJoined: ({ nodeName }) => runs.nodes.get(nodeName)?.facts.joined ?? false,
     concurrency,
     nodes: nodes.filter(({ nodeName }) => !nodesOfOtherClusters.has(nodeName)),
     program: await runs.scripts.program("state"),
@@ -78,8 +71,27 @@ export async function observe<Readers extends FactReaders>(
       if (connected !== undefined) await use(connected.connection);
     },
   }, readers);
-  return { ...seen, failures: new Map([...seen.failures, ...runs.failures]) };
+  const all = { ...seen, failures: new Map([...seen.failures, ...runs.failures]) };
+  const hasAnswers = cluster.masters.some(({ node }) => !seen.failures.has(node.nodeName));
+  const mayBeDown = hasAnswers && Object.values(all).some(isUnreadable);
+  return mayBeDown && await isControlPlaneDown(cluster) ? markedAsDown(all) : all;
 }
+
+/** Looks for a second sign of an outage, because a failed read alone does not prove one. */
+async function isControlPlaneDown(cluster: LiveCluster): Promise<boolean> {
+  const usable = cluster.masters.filter(({ facts }) =>
+    facts.initialised === "yes" && facts.endedCertificates.length === 0
+  );
+  if (usable.length === 0) return true;
+  const { isApiReady: ready } = await observe(cluster, { isApiReady });
+  return ready.size > 0 && !ready.values().some(Boolean);
+}
+
+/** A read that has failed is repeated once, after this pause. */
+const pauseSeconds = 1;
+
+/** A read that has taken longer has run into a time limit, and would only do so again. */
+const maxSecondsToRepeat = 15;
 
 class Observer {
   readonly failures = new Map<string, ConnectionError>();
@@ -109,14 +121,37 @@ class Observer {
     try {
       await this.access.withConnection(node, async (connection) => {
         this.#missingMasters.delete(node);
-        await using session = new NodeSession(node, connection, this.access);
-        if (node.role === "master") return await this.#readMaster(session);
-        await this.#read(session, this.readers.filter(({ from }) => from === "nodes"));
+        await this.#readNode(node, connection);
       });
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
       this.failures.set(node.nodeName, error);
     }
+  }
+
+  async #readNode(node: NodeDefinition, connection: SshConnection): Promise<void> {
+    const { clock } = this.access;
+    const start = clock.monotonicSeconds();
+    const mayRepeat = (): boolean => clock.monotonicSeconds() - start < maxSecondsToRepeat;
+    try {
+      await using session = new NodeSession(node, connection, this.access);
+      if (node.role === "master") await this.#readMaster(session);
+      else await this.#read(session, this.#stillUnread(node));
+    } catch (error) {
+      if (!(error instanceof UnansweredError && mayRepeat())) throw error;
+    }
+    if (this.#stillUnread(node).length === 0 || !mayRepeat()) return;
+    await clock.sleep(pauseSeconds);
+    await using session = new NodeSession(node, connection, this.access);
+    await this.#read(session, this.#stillUnread(node));
+  }
+
+  /** The facts that this node could tell, and that are missing so far. */
+  #stillUnread({ nodeName, role }: NodeDefinition): FactReader[] {
+    return [...this.#results].filter(([{ from }, results]) => {
+      if (role === "worker" && from !== "nodes") return false;
+      return from === "cluster" ? results.values().every(isUnreadable) : !results.has(nodeName);
+    }).map(([reader]) => reader);
   }
 
   /**
@@ -186,58 +221,7 @@ class Observer {
       fact.kind === "known" ? [[node, fact.value] as const] : []
     );
     if (values.length === 0 && facts.some(([, { kind }]) => kind === "absent")) return absent;
-    return parsed(reader.choose ? reader.choose(values) : values[0]?.[1]);
-  }
-}
-
-/** Starts the state program on a node with the first request, and remembers its answers. */
-class NodeSession implements NodeQuestions, AsyncDisposable {
-  readonly plan: ClusterPlan;
-  readonly #schemas: Record<string, z.ZodType> = {};
-  readonly #answers = new Map<string, unknown>();
-  #session: RequestSession<AnswerTypes> | undefined;
-
-  constructor(
-    readonly node: NodeDefinition,
-    private readonly connection: SshConnection,
-    private readonly access: NodeAccess,
-  ) {
-    this.plan = access.plan;
-  }
-
-  hasAsked(request: string): boolean {
-    return request in this.#schemas;
-  }
-
-  readonly ask = async <Request extends StateRequest>(
-    request: Request,
-    ...args: string[]
-  ): Promise<StateAnswer<Request>> => {
-    const schema: z.ZodType = stateAnswers[request];
-    return await this.askFor(schema, request, ...args) as StateAnswer<Request>;
-  };
-
-  readonly askFor = async <Answer>(
-    schema: z.ZodType<Answer>,
-    request: string,
-    ...args: string[]
-  ): Promise<Answer> => {
-    const line = [request, ...args].join(" ");
-    if (!this.#answers.has(line)) {
-      this.#schemas[request] = schema;
-      const { connection, access: { program }, node: { nodeName } } = this;
-      this.#session ??= await openStateSession<AnswerTypes>(
-        connection,
-        program,
-        nodeName,
-        this.#schemas,
-      );
-      this.#answers.set(line, await this.#session.ask(request, ...args));
-    }
-    return this.#answers.get(line) as Answer;
-  };
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#session?.[Symbol.asyncDispose]();
+    const value = reader.choose ? reader.choose(values) : values[0]?.[1];
+    return value === undefined ? { kind: "unreadable", title: reader.title } : parsed(value);
   }
 }

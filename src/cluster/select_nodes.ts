@@ -4,8 +4,10 @@ import { didYouMean } from "../definition/suggest.ts";
 import { UsageError } from "../errors.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { LiveCluster } from "./live_cluster.ts";
-import { knownOr, type Observation } from "./observation.ts";
+import { withoutGone } from "./lost_workers.ts";
+import type { Observation } from "./observation.ts";
 import type { kubernetesNodes } from "./facts/facts.ts";
+import { unlessDown } from "./required_facts.ts";
 
 /** Returns the named nodes, or all, in the definition's order. @throws UsageError for an unknown name */
 export function selectNodes(
@@ -31,11 +33,12 @@ export function selectNode(plan: ClusterPlan, name: string): NodeDefinition {
 
 /** The nodes of the definition, except machines on which nothing is installed yet. An unreachable one may be installed. */
 export function installedNodes(
-  { plan, runs }: LiveCluster,
+  cluster: LiveCluster,
   seen: Observation<{ kubernetesNodes: typeof kubernetesNodes }>,
 ): NodeDefinition[] {
-  const listed = new Set(knownOr(seen.kubernetesNodes, []).map(({ name }) => name));
-  return allNodes(plan.definition).filter(({ nodeName }) =>
+  const { plan, runs } = cluster;
+  const listed = new Set((unlessDown(seen.kubernetesNodes) ?? []).map(({ name }) => name));
+  return withoutGone(cluster, allNodes(plan.definition)).filter(({ nodeName }) =>
     seen.failures.has(nodeName) || listed.has(nodeName) ||
     Boolean(runs.nodes.get(nodeName)?.facts.kubeletVersion)
   );

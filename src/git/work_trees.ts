@@ -1,9 +1,9 @@
 /** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
 
-import { basename, dirname, join, resolve } from "node:path";
-import { HakubeError } from "../errors.ts";
+import { basename, dirname, join } from "node:path";
 import type { Files } from "../ports.ts";
 import { type IgnoreRules, parseIgnoreRules } from "./ignore_rules.ts";
+import { ifReadable, readGitText, repositoryAt } from "./repository.ts";
 import { trackedPaths } from "./tracked_paths.ts";
 
 /** `git add -A` takes a file that is `tracked` or `untracked`. `outside`: it is in no work tree. */
@@ -75,13 +75,10 @@ export class WorkTrees {
   }
 
   async #top(path: string): Promise<GitDirectory | undefined> {
-    const info = await ifReadable(this.files.stat(join(path, ".git")));
-    if (info === undefined) return undefined;
-    // In a submodule and in an additional work tree, this is a file that names the directory.
-    const link = info.kind === "file" ? await this.#text(join(path, ".git")) : ".git";
-    const own = resolve(path, link.replace(/^gitdir: /, "").trim());
-    const common = resolve(own, (await this.#text(join(own, "commondir"))).trim());
-    const config = await this.#text(join(common, "config"));
+    const repository = await repositoryAt(this.files, path);
+    if (repository === undefined) return undefined;
+    const { own, common } = repository;
+    const config = await readGitText(this.files, join(common, "config"));
     const index = await ifReadable(this.files.read(join(own, "index"))) ?? new Uint8Array();
     const paths = trackedPaths(index, /objectformat *= *sha256/i.test(config) ? 32 : 20);
     const rules = [
@@ -103,8 +100,8 @@ export class WorkTrees {
     const directory = join(this.environment("XDG_CONFIG_HOME") || join(home, ".config"), "git");
     const texts = [
       config,
-      await this.#text(join(home, ".gitconfig")),
-      await this.#text(join(directory, "config")),
+      await readGitText(this.files, join(home, ".gitconfig")),
+      await readGitText(this.files, join(directory, "config")),
     ];
     const named = /^[ \t]*excludesfile *= *"?([^"\r\n]+)/im.exec(texts.join("\n"))?.[1];
     return await this.#rules(
@@ -114,11 +111,7 @@ export class WorkTrees {
   }
 
   async #rules(file: string, depth: number): Promise<GitDirectory["rules"]> {
-    return [{ ignores: parseIgnoreRules(await this.#text(file)), depth }];
-  }
-
-  async #text(path: string): Promise<string> {
-    return new TextDecoder().decode(await ifReadable(this.files.read(path)));
+    return [{ ignores: parseIgnoreRules(await readGitText(this.files, file)), depth }];
   }
 }
 
@@ -127,12 +120,4 @@ function isIgnored(parent: GitDirectory, names: readonly string[], isDirectory: 
   if (parent.isIgnored || names.at(-1) === ".git") return true;
   return parent.rules.map(({ ignores, depth }) => ignores(names.slice(depth), isDirectory))
     .findLast((verdict) => verdict !== undefined) ?? false;
-}
-
-/** Git also goes on without the files that it may not read. */
-function ifReadable<Value>(reading: Promise<Value>): Promise<Value | undefined> {
-  return reading.catch((error: unknown) => {
-    if (error instanceof HakubeError) return undefined;
-    throw error;
-  });
 }

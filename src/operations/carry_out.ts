@@ -4,6 +4,7 @@ import { AssetsError, InterruptedError } from "../errors.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
 import type { Change, PlanDocument, Stage } from "./change.ts";
+import { type CheckedChange, waitUntilAllowed } from "./check_work.ts";
 import { onlyPlanned } from "./planned_scripts.ts";
 import { anyMaster, OperationSequence } from "./sequence.ts";
 import { procedureOf } from "./stage_runs.ts";
@@ -33,10 +34,10 @@ export interface ChangeObserver {
 
 /**
  * Runs the stages of a change in their order, and starts nothing new after a failure.
- * @param isFresh whether the operation has just checked what the first stage needs
+ * @param isFresh whether hakube has just checked what the first stage needs
  */
 export async function carryOut(
-  change: Change,
+  change: CheckedChange,
   cluster: LiveCluster,
   observer: ChangeObserver,
   isFresh: boolean,
@@ -53,7 +54,7 @@ export async function carryOut(
       if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
       await assertSameAssets(cluster);
       observer.startStage({ title: stage.title, nodes: nodesOf(stage) }, index + 1, stages.length);
-      if ((index > 0 || !isFresh) && stage.check) await refreshFacts(cluster).then(stage.check);
+      if (index > 0 || !isFresh) await checkAgain(stage, cluster);
       const document = await stage.document?.();
       if (document !== undefined && document.kind !== change.document.kind) {
         observer.showDocument(document);
@@ -79,6 +80,12 @@ export async function carryOut(
     return { outcomes: total.outcomes, finished: index, error };
   }
   return await verifyChange(change, total);
+}
+
+/** Earlier stages have changed the cluster, or the user has taken a while to answer. */
+async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
+  const current = stage.check && await refreshFacts(cluster).then(stage.check);
+  await waitUntilAllowed(current ?? stage, cluster);
 }
 
 /** Ends a change whose stages have all succeeded. */

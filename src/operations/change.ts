@@ -4,6 +4,8 @@
  */
 
 import type { LiveCluster, LoadedCluster, WorkContext } from "../cluster/live_cluster.ts";
+import type { Observation } from "../cluster/observation.ts";
+import type { Work } from "../cluster/rules/rule.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
@@ -52,12 +54,16 @@ export interface Change {
   readonly heading?: string | undefined;
   /** Empty: there is nothing to do. */
   readonly stages: readonly Stage[];
+  /** What the plan was made from. The runner checks the rules against it, and reads only the facts that it lacks. */
+  readonly observed?: Observation | undefined;
+  /** Without stages, the plan says that this work is not needed. A cluster that would refuse it cannot confirm that. */
+  readonly ifIdle?: StageWork;
   /** What the user should know before, one line each. */
   readonly notes?: readonly string[];
   /** Notes with commands. As in the hints of errors, `DEFINITION` stands for the user's own arguments. */
   readonly hints?: readonly string[];
-  /** No stage runs unless it has passed. */
-  readonly preflight?: PreflightReport | undefined;
+  /** Slow checks of machines and servers, which are only worth their time if the rules allow the plan. */
+  readonly checkMachines?: () => Promise<PreflightReport | void>;
   /** Nodes that the stages leave out, although they may need the change. Then it is no success. */
   readonly leftOut?: readonly NodeOutcome[];
   readonly confirmation: Confirmation;
@@ -84,6 +90,10 @@ export type Confirmation =
 /** One part of a change. It starts only after all earlier ones have succeeded. */
 export interface Stage {
   readonly title: string;
+  /** The runner holds the rules against it: before it shows the plan, and again when the stage starts. */
+  readonly work: StageWork;
+  /** Names of the nodes that it installs, removes or repairs. Their present state says nothing about later stages. */
+  readonly repairs?: readonly string[];
   /** One line each, for the plan. */
   readonly details: readonly string[];
   /** More lines, which `--verbose` shows instead. */
@@ -102,10 +112,23 @@ export interface Stage {
   readonly plan?: ClusterPlan;
   /** Printed at its start if the change is of another operation, such as `apply`. */
   readonly document?: (() => PlanDocument | Promise<PlanDocument>) | undefined;
-  /** Checks again what earlier stages may have changed. It can refuse, but never add work. */
-  readonly check?: () => Promise<void>;
+  /**
+   * Checks again what only its operation knows, because earlier stages may have changed that. It can refuse, but never add
+   * a run.
+   * @returns its work as it is by then, if that depends on the state of the cluster
+   */
+  readonly check?: () => Promise<ObservedWork | void>;
   /** What to run after it has failed, if the same command would not notice that. */
   readonly retry?: string;
+}
+
+/** What a stage does to the cluster, or why no rule applies to it. */
+export type StageWork = Work | readonly [Work, ...Work[]] | { readonly exemptBecause: string };
+
+/** Work, and what hakube has just read of the cluster. */
+export interface ObservedWork {
+  readonly work: StageWork;
+  readonly observed?: Observation | undefined;
 }
 
 /** A node joins, leaves, or gets an argument of `kubectl taint`. */

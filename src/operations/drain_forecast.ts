@@ -1,9 +1,7 @@
 import { z } from "zod";
 import { type DrainRisk, drainRiskSchema, findDrainRisks } from "../cluster/drains/drain_risks.ts";
-import { parseWorkloads, type Workloads } from "../cluster/drains/workloads.ts";
+import { queryWorkloads } from "../cluster/drains/query_workloads.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
-import { type ClusterFactReader, knownOr, parsed } from "../cluster/observation.ts";
-import { observe } from "../cluster/observe.ts";
 import { linesIf } from "../text.ts";
 import type { Change } from "./change.ts";
 import { procedureOf } from "./stage_runs.ts";
@@ -43,16 +41,6 @@ export async function withDrainForecast(
     document: { ...document, ...forecast },
     notes: [...notes, ...describeRisks(risks, force)],
   };
-}
-
-const workloads: ClusterFactReader<Workloads> = {
-  from: "cluster",
-  request: "workloads",
-  read: async ({ ask }) => parsed(parseWorkloads(await ask("workloads"))),
-};
-
-async function queryWorkloads(cluster: LiveCluster): Promise<Workloads | undefined> {
-  return knownOr((await observe(cluster, { workloads })).workloads, undefined);
 }
 
 /** The lines of a plan. @param force whether pods that cannot be evicted are deleted */

@@ -1,9 +1,9 @@
 import { oldAddresses } from "../assets/cluster_settings.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
-import { knownOr } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { nodesWithOldMasters } from "../cluster/old_masters.ts";
 import { kubernetesNodes } from "../cluster/facts/facts.ts";
+import { unlessDown } from "../cluster/required_facts.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { Stage } from "./change.ts";
@@ -28,7 +28,9 @@ export async function loadBalancerStages(
   if (changes || type === "external") return [];
   const seen = await observe(cluster, { kubernetesNodes });
   // Without the API, all nodes keep their lists, as one that is off does.
-  const running = knownOr(seen.kubernetesNodes, []).filter(({ ready }) => ready !== "Unknown");
+  const running = (unlessDown(seen.kubernetesNodes) ?? []).filter(({ ready }) =>
+    ready !== "Unknown"
+  );
   const nodes = nodesWithOldMasters(definition, running, definition.masters)
     .filter(({ nodeName }) => !except.includes(nodeName));
   if (nodes.length === 0) return [];
@@ -36,6 +38,7 @@ export async function loadBalancerStages(
   const names = namesOf(nodes);
   return [{
     title: "update the list of masters on the other nodes",
+    work: { exemptBecause: "it belongs to the replacement of a master, while the cluster is weak" },
     details: [...names, ...type === "local" ? [describeRestart("hakube-api-proxy", names)] : []],
     plan,
     // keepalived on a joining master would claim the virtual IP if another master did not know it.

@@ -3,18 +3,13 @@ import { z } from "zod";
 import { sha256 } from "../assets/digest.ts";
 import { findCoordinator } from "../cluster/coordinator.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
-import { knownOr } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { assertClusterInstalled, blameUnreachable } from "../cluster/preconditions.ts";
-import { assertNotBlocked, factsOfRules } from "../cluster/rules/rules.ts";
+import { required } from "../cluster/required_facts.ts";
 import { installedNodes, selectNodes } from "../cluster/select_nodes.ts";
 import type { KubernetesNode } from "../cluster/facts/cluster_state.ts";
 import { kubernetesNodes } from "../cluster/facts/facts.ts";
-import {
-  type ClusterDefinition,
-  namesOf,
-  type NodeDefinition,
-} from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { linesIf } from "../text.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
 import { ask, type Change, type Operation } from "./change.ts";
@@ -72,10 +67,9 @@ async function planIdle(
   request: RebootRequest,
 ): Promise<RebootPlan> {
   const planNow = async (): Promise<RebootPlan> => {
-    const seen = await observe(cluster, { ...factsOfRules("restart"), kubernetesNodes });
+    const seen = await observe(cluster, { kubernetesNodes });
     const installed = installedNodes(cluster, seen).filter((node) => nodes.includes(node));
-    assertNotBlocked(cluster, seen, { kind: "restart", nodes: namesOf(installed) });
-    const listed = new Map(knownOr(seen.kubernetesNodes, []).map((node) => [node.name, node]));
+    const listed = new Map(required(seen.kubernetesNodes).map((node) => [node.name, node]));
     const boots = installed.map((node) => ({ node, inCluster: listed.get(node.nodeName) }));
     return planReboot(boots, request, cluster.ports.clock.now());
   };
@@ -168,6 +162,7 @@ export function rebootChange(
       : `These nodes of "${clusterName}" reboot in this order:`,
     stages: [{
       title: "reboot",
+      work: { kind: "restart", nodes: [...masters, ...workers.flat()] },
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
       runs: rebootRuns(plan, coordinator, request),
     }],

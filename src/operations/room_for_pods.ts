@@ -2,6 +2,7 @@ import type { LiveCluster } from "../cluster/live_cluster.ts";
 import { observe } from "../cluster/observe.ts";
 import type { KubernetesNode } from "../cluster/facts/cluster_state.ts";
 import { kubernetesNodes } from "../cluster/facts/facts.ts";
+import { required } from "../cluster/required_facts.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
 import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../plan/taints.ts";
@@ -18,9 +19,7 @@ export async function checkRoomForPods(change: Change, cluster: LiveCluster): Pr
   const effects = change.stages.flatMap(({ effects = [] }) => effects);
   if (effects.every(({ kind }) => kind === "join")) return change;
   const { kubernetesNodes: listed } = await observe(cluster, { kubernetesNodes });
-  const notes = listed.kind === "known"
-    ? judgeEffects(cluster.plan.definition, listed.value, effects)
-    : ["hakube cannot list the nodes, so it does not know whether one will still accept pods"];
+  const notes = judgeEffects(cluster.plan.definition, required(listed), effects);
   return { ...change, notes: [...change.notes ?? [], ...notes] };
 }
 

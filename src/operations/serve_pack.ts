@@ -93,6 +93,7 @@ function uploadStage(
   };
   return {
     title: `upload ${cluster.plan.definition.pack?.file} to the masters`,
+    work: { exemptBecause: "it only adds files, which a repair may need" },
     details,
     runs: [],
     before: async () => void await mapLimit(mirrors, cluster.concurrency, upload),
@@ -127,5 +128,10 @@ function startStages(mirrors: readonly Mirror[]): Stage[] {
     .map(({ master }) => master.node.nodeName);
   if (nodes.length === 0) return [];
   const runs = [{ operation: "start_mirror", nodes }] as const;
-  return [{ title: "start the mirrors", details: nodes, runs }];
+  return [{
+    title: "start the mirrors",
+    work: { exemptBecause: "it stops nothing, and a repair may need the mirrors" },
+    details: nodes,
+    runs,
+  }];
 }

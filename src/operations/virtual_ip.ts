@@ -1,9 +1,9 @@
 import { oldAddresses } from "../assets/cluster_settings.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
-import { knownOr } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import type { EtcdMember } from "../cluster/facts/etcd_members.ts";
 import { etcd } from "../cluster/facts/facts.ts";
+import { unlessDown } from "../cluster/required_facts.ts";
 import {
   allNodes,
   type ClusterDefinition,
@@ -52,7 +52,7 @@ export async function planAddressRelease(
   const reached: NodeDefinition[] = [];
   const notes: string[] = [];
   const seen = await observe(cluster, { etcd });
-  for (const member of knownOr(seen.etcd, [])) {
+  for (const member of unlessDown(seen.etcd) ?? []) {
     const defined = definition.masters.find((master) => peerUrl(master) === member.peerUrl);
     const node = defined ?? formerMaster(definition, member);
     if (node === undefined) continue;
@@ -119,6 +119,7 @@ function releaseStage({ plan, runs }: LiveCluster, nodes: readonly NodeDefinitio
   const names = namesOf(nodes);
   return {
     title: "stop keepalived on masters that are not in the definition",
+    work: { exemptBecause: "it prevents two machines from having the virtual IP" },
     details: nodes.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`),
     plan: planCluster({ ...definition, masters: [...definition.masters, ...nodes] }),
     runs: oneByOne({ operation: "release_address", nodes: names, isLast: true }),

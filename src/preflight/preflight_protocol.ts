@@ -10,6 +10,12 @@ import { cleanLine } from "../safe_text.ts";
 
 /** A single line, because a second one could look like a message of hakube. */
 const shortText = z.string().max(200).transform(cleanLine);
+
+/** The active firewall of a node, and what it accepts. */
+export const firewallAnswer = z.object({
+  firewall: z.enum(["", "ufw", "firewalld"]),
+  rules: z.array(shortText).max(2000),
+});
 const count = z.number().int().min(0).max(1e15).nullable();
 
 const machineFacts = z.object({
@@ -163,10 +169,7 @@ export const answers = {
   /** VRRP groups in the network: an ID and the address of a member. */
   routers: z.object({ found: z.array(z.string().regex(/^\d{1,3} [\d.]{7,15}$/)).max(100) }),
   /** The active firewall, and what it accepts. */
-  accepted: z.object({
-    firewall: z.enum(["", "ufw", "firewalld"]),
-    rules: z.array(shortText).max(2000),
-  }),
+  accepted: firewallAnswer,
   forget: z.object({ forget: z.literal(true) }),
   /** `error`: why a rule could not be added; usually empty. */
   firewall: z.object({ commands: z.array(firewallCommand).max(100), error: shortText }),

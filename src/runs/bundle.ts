@@ -193,7 +193,7 @@ async function secretBytes(
 }
 
 /** Writes a login from one of the user's files for the program that needs it. */
-function userLoginText(
+export function userLoginText(
   { definition }: ClusterPlan,
   source: Extract<SecretSource, { readonly credentialsFile: string }>,
   credentials: Credentials,

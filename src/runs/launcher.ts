@@ -78,6 +78,15 @@ export class LauncherSession<Facts extends RunFacts = NodeFacts> {
     return description.safeParse(parseJson(line ?? "")).data?.text;
   }
 
+  /**
+   * Stores the history of changes on the node. Another request may follow.
+   * @returns its answer; undefined if it has ended
+   */
+  async remember(history: string): Promise<string | undefined> {
+    await this.#channel.write(new TextEncoder().encode(`remember ${history}\n`));
+    return await withTimeout(this.#reader.line(), this.#nodeName);
+  }
+
   /** Uploads a bundle and starts its script. The run continues when we disconnect. */
   async start(runId: string, bundle: Bundle, startedBy: string): Promise<LauncherAnswer> {
     const request = startRequest({
@@ -223,6 +232,8 @@ const nodeFacts = z.object({
   sharedKeys: z.string().max(20_000).regex(/^([a-z-]+:[0-9a-f]{64} )*$/).default(""),
   /** See `secret_history.ts`. */
   secretHistory: z.string().max(20_000).default(""),
+  /** On masters: see `change_history.ts`. */
+  changes: z.string().max(30_000).default(""),
   /** Paths of expired certificates of etcd and the control plane. */
   endedCertificates: z.array(z.string().regex(/^[A-Za-z0-9./_-]{1,200}$/)).max(100),
   kubeadmVersion: version,

@@ -128,6 +128,12 @@ export class ScriptRuns implements AsyncDisposable {
     await node?.close();
   }
 
+  /** From here on, a node counts as unreachable. */
+  async giveUp(nodeName: string, failure: ConnectionError): Promise<void> {
+    await this.disconnect(nodeName);
+    this.#shared.failures.set(nodeName, failure);
+  }
+
   /** Uses the same connections, but gives operations the values of another plan. */
   withPlan(plan: ClusterPlan): ScriptRuns {
     return new ScriptRuns({ ...this.#options, plan }, this.#shared);

@@ -8,6 +8,7 @@ import { unlessAborted } from "../deadline.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
 import { clientUrl } from "../plan/etcd_environment.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
+import type { Clock } from "../ports.ts";
 import {
   assertCertificatesValid,
   type ConnectedNode,
@@ -43,12 +44,14 @@ async function listMembers(
   plan: ClusterPlan,
   masters: readonly Master[],
   programs: Programs,
+  clock: Clock,
 ): Promise<readonly EtcdMember[] | undefined> {
   const seen = await observeNodes({
     plan,
     nodes: masters.map(({ node }) => node),
     program: await programs.program("state"),
     concurrency: 1,
+    clock,
     async withConnection(node, use) {
       const master = masters.find((one) => one.node === node);
       if (master !== undefined) await use(master.connection);
@@ -66,10 +69,11 @@ export async function findSnapshotSource(
   plan: ClusterPlan,
   nodes: Masters,
   programs: Programs,
+  clock: Clock,
 ): Promise<Master> {
   const [failure] = nodes.failures.values();
   if (nodes.connected.length === 0 && failure !== undefined) throw failure;
-  const members = await listMembers(plan, nodes.connected, programs);
+  const members = await listMembers(plan, nodes.connected, programs, clock);
   const findMaster = (url: string) => nodes.connected.find(({ node }) => url === clientUrl(node));
   const member = pickSnapshotSource(members ?? [], ({ clientUrl }) => !!findMaster(clientUrl));
   const source = findMaster(member?.clientUrl ?? "");
@@ -121,7 +125,12 @@ export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<
   const { masters, runs: { failures, scripts }, ports: { files } } = cluster;
   const target = { path, replace: false };
   await assertPathFree(files, target);
-  const source = await findSnapshotSource(cluster.plan, { connected: masters, failures }, scripts);
+  const source = await findSnapshotSource(
+    cluster.plan,
+    { connected: masters, failures },
+    scripts,
+    cluster.ports.clock,
+  );
   await makeIgnoredDirectory(files, dirname(path));
   await takeSnapshot(source, target, cluster, scripts);
 }

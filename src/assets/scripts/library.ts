@@ -50,13 +50,25 @@ export const programParts = {
     "sessions/state/in_effect.sh",
     ...["facts", "run", "main"].map((name) => `launcher/${name}.sh`),
   ],
-  preflight: ["json", "facts", "host", "disk", "sources", "reach", "firewall", "main"]
+  preflight: [
+    "json",
+    "facts",
+    "host",
+    "disk",
+    "sources",
+    "reach",
+    "firewall",
+    "firewall_changes",
+    "main",
+  ]
     .map((name) => `preflight/${name}.sh`),
   state: [
     "sessions/shared_keys.sh",
     ..."etcd master cluster certificates versions settings in_effect adoption recovery workloads"
       .split(" ")
       .map((name) => `sessions/state/${name}.sh`),
+    "preflight/json.sh",
+    "preflight/firewall.sh",
     "sessions/state.sh",
   ],
   addons: ["shared/etcd_client.sh", "shared/addon_objects.sh", "sessions/addons.sh"],

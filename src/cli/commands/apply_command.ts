@@ -4,10 +4,14 @@
 
 import type { CommandContext, Program } from "../cli_context.ts";
 import {
+  allowOldFilesOption,
   allowOldSecretsOption,
+  allowOutsideFilesOption,
   ignorePreflightOption,
+  openFirewallOption,
   operationCommand,
   parseCount,
+  renderOption,
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
@@ -16,7 +20,7 @@ const description =
   "Change the running cluster to match the definition. hakube shows what differs, and asks once. " +
   "Then it does what is needed: it repairs services and files, installs missing nodes, " +
   "changes settings of Kubernetes, and upgrades versions. It also changes the pod network " +
-  "and taints, runs changed boot scripts, renews certificates after half of their life, and " +
+  "and taints, runs changed boot scripts, sends new logins, renews certificates after half of their life, and " +
   "applies add-ons.\n\n" +
   "If you have edited the definition since the last hakube render, apply renders it for " +
   "you, and shows the changed scripts first. Without a terminal, or with --yes, it does " +
@@ -28,11 +32,10 @@ export function addApplyCommand(program: Program, context: CommandContext): void
   operationCommand(program, "apply")
     .summary("change the cluster to match the definition")
     .description(description)
-    .option("--render", "if the definition has changed, render it first, even without a terminal")
-    .option(
-      "--allow-outside-files",
-      "when rendering, allow hooks and secrets that are not in the definition's directory",
-    )
+    .addOption(renderOption())
+    .addOption(allowOutsideFilesOption())
+    .addOption(allowOldFilesOption())
+    .addOption(openFirewallOption())
     .addOption(ignorePreflightOption())
     .addOption(allowOldSecretsOption())
     .option("--remove-nodes", "remove nodes from the cluster that are not in the definition")
@@ -57,6 +60,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
           removesNodes: options.removeNodes ?? false,
           removesSettings: options.removeSettings ?? false,
           removesAddons: options.removeAddons ?? false,
+          opensFirewall: options.openFirewall ?? false,
           undoesEdits: options.undoEdits ?? false,
           maxUnavailable: options.maxUnavailable,
           drainSeconds: options.drainTimeout,

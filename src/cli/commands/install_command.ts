@@ -1,5 +1,13 @@
 import type { CommandContext, Program } from "../cli_context.ts";
-import { allowOldSecretsOption, ignorePreflightOption, operationCommand } from "../options.ts";
+import {
+  allowOldFilesOption,
+  allowOldSecretsOption,
+  allowOutsideFilesOption,
+  ignorePreflightOption,
+  openFirewallOption,
+  operationCommand,
+  renderOption,
+} from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
@@ -15,9 +23,12 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
         "--accept-new-host-keys.",
     )
     .argument("[nodes...]", "names of nodes (default: all)")
+    .addOption(renderOption())
+    .addOption(allowOutsideFilesOption())
+    .addOption(allowOldFilesOption())
     .addOption(ignorePreflightOption())
     .addOption(allowOldSecretsOption())
-    .option("--open-firewall", "add missing rules to ufw or firewalld on the nodes")
+    .addOption(openFirewallOption())
     .option("--allow-partial", "install only some masters of a new cluster")
     .addHelpText("after", example("hakube install", "hakube install worker1"))
     .action((path, names, options, command) =>
@@ -30,6 +41,6 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
           opensFirewall: options.openFirewall ?? false,
           ignored: parseIgnoredChecks(options.ignorePreflight),
         });
-      })
+      }, { offersRender: true })
     );
 }

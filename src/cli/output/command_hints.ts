@@ -8,7 +8,8 @@ const install = "to install a cluster: hakube render && hakube install; to add n
 const reset = "to remove nodes, or to destroy the cluster: hakube reset";
 const status = "to check the cluster: hakube status";
 const shell = "to open a shell on a node: hakube ssh NODE";
-const changes = "to see what render would change: hakube diff";
+const changes =
+  "to see what would change in the cluster: hakube apply --dry-run; in the assets: hakube diff";
 
 /** Commands of other tools, and what to use here. */
 const otherCommands: Readonly<Record<string, string>> = {

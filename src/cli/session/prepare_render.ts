@@ -1,7 +1,9 @@
 import { join } from "node:path";
+import { definitionDigest } from "../../assets/definition_digest.ts";
 import { previewRender, type RenderPreview } from "../../assets/preview_render.ts";
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
+import { readSeenChanges, writeSeenChanges } from "../../assets/seen_changes.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { safe } from "../../safe_text.ts";
@@ -50,10 +52,16 @@ export async function prepareRender(
     plan,
     preview: () => previewRender(plan, renderScript, assetsDir, ports),
     write: async (options) => {
+      const seen = await readSeenChanges(ports.files, assetsDir);
       const report = await renderAssets(plan, renderScript, assetsDir, ports, {
         ...options,
         outsideFiles,
       });
+      // The assets that were just replaced may have come from a colleague, whose change this copy has therefore seen.
+      const isInstalled = await ports.files.stat(join(assetsDir, assetPaths.cluster)) !== undefined;
+      if (seen && isInstalled && seen.definitions[0] !== definitionDigest(definition)) {
+        await writeSeenChanges(ports.files, assetsDir, seen);
+      }
       const isFirst = !overwriteSecrets &&
         report.written.some(({ path, change }) =>
           path === assetPaths.kubernetesCAKey && change === "new"

@@ -2,6 +2,7 @@ import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { JsonDocument } from "../../json_document.ts";
 import { allScripts, type Change, type Stage } from "../../operations/change.ts";
+import type { CheckedChange } from "../../operations/check_work.ts";
 import { describeOperations } from "../../operations/planned_scripts.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
@@ -17,7 +18,7 @@ import type { PendingRender } from "./pending_render.ts";
 
 /** A change, and what comes with it on this machine. */
 export interface ShownPlan {
-  readonly change: Change;
+  readonly change: CheckedChange;
   readonly plan: ClusterPlan;
   /** From `clusterArguments`. */
   readonly definition: string;

@@ -55,13 +55,14 @@ export async function observeReached<Readers extends FactReaders>(
   nodes: readonly NodeDefinition[],
   readers: Readers,
   { connect, concurrency }: ReachedNodes,
-  { files }: Pick<Ports, "files">,
+  { files, clock }: Pick<Ports, "files" | "clock">,
   readMore?: (node: NodeDefinition, connection: SshConnection) => Promise<void>,
 ): Promise<Observation<Readers>> {
   return await observeNodes({
     plan,
     nodes,
     concurrency,
+    clock,
     program: await readStateScript(files),
     async withConnection(node, use) {
       await using connection = await connect(node);

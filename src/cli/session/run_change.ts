@@ -12,11 +12,12 @@ import {
   type LiveCluster,
   type LoadedCluster,
 } from "../../cluster/live_cluster.ts";
+import { assertCurrentFiles, rememberChange } from "../../cluster/old_files/check_old_files.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
+import { type CheckedChange, planCheckedChange } from "../../operations/check_work.ts";
 import { linesIf } from "../../text.ts";
 import { carryOut } from "../../operations/carry_out.ts";
-import { ask, type Change, type Operation } from "../../operations/change.ts";
-import { checkRoomForPods } from "../../operations/room_for_pods.ts";
+import { ask, type Operation } from "../../operations/change.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
@@ -45,6 +46,7 @@ export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & Reci
   readonly render?: true | undefined;
   readonly allowEdited?: true | undefined;
   readonly allowOldSecrets?: true | undefined;
+  readonly allowOldFiles?: true | undefined;
 };
 
 /** What only some commands need. */
@@ -90,7 +92,7 @@ export async function runChange(
   const login = { path, operation, options, scripts, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
 
-  const change = await checkRoomForPods(await operation.plan(cluster), cluster);
+  const change = await planWithCurrentFiles(cluster, login, context);
   const outsideFiles = operation.runsBootScripts && change.stages.length > 0
     ? await findOutsideFiles(plan.definition, path, context)
     : [];
@@ -103,7 +105,23 @@ export async function runChange(
   await render?.write();
   await context.secrets.seal();
   await change.correctRecord?.();
+  if (operation.changesSettings) await rememberChange(cluster, change.stages.length > 0);
   return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
+}
+
+/**
+ * Old files are refused before the operation makes its plan. Its own errors would lead further astray, for example by
+ * offering to remove a colleague's settings.
+ */
+async function planWithCurrentFiles(
+  cluster: LiveCluster,
+  { operation, path, options }: ClusterLogin & { readonly options: ChangeOptions },
+  { terminal }: CommandContext,
+): Promise<CheckedChange> {
+  if (operation.changesSettings && !options.allowOldFiles) {
+    for (const warning of await assertCurrentFiles(cluster, path)) warn(terminal, warning);
+  }
+  return await planCheckedChange(operation, cluster);
 }
 
 /** Before the first installation, it is normal that there are no assets. */
@@ -157,7 +175,7 @@ async function load(
 
 /** Shows the progress of the stages, handles Ctrl-C, and prints the summary. @returns the exit code */
 async function watch(
-  change: Change,
+  change: CheckedChange,
   cluster: LiveCluster,
   { path, options, view, interrupts }: ClusterLogin,
   { terminal, ports }: CommandContext,

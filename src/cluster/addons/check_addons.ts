@@ -1,4 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { UserSecrets } from "../../runs/bundle.ts";
 import { listNames } from "../../text.ts";
 import { note, problem, type StatusFinding } from "../cluster_status.ts";
 import { objectId, type ObjectName, objectTitle } from "./addon_objects.ts";
@@ -11,9 +12,10 @@ export function checkAddons(
   definition: ClusterDefinition,
   installed: InstalledAddons | undefined,
   edits: readonly EditedObject[] = [],
+  secretFiles?: UserSecrets["addonFiles"],
 ): StatusFinding[] {
   if (installed === undefined) return [problem("addons-unknown", "cannot read the add-ons")];
-  const differences = compareAddons(definition, installed).map((difference) => {
+  const differences = compareAddons(definition, installed, secretFiles).map((difference) => {
     const [rule, text] = [`addon-${difference.kind}`, describeAddonDifference(difference)];
     if (difference.kind === "not-ready") {
       // The user has said that this add-on need not become ready.

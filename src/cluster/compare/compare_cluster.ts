@@ -6,17 +6,19 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { findInherited } from "../../assets/earlier_releases/inherited.ts";
 import { givenTaints } from "../../assets/recorded_taints.ts";
-import { valueAt } from "../../definition/json_path.ts";
-import { coreDNSPatch } from "../../plan/core_dns.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import type { UserSecrets } from "../../runs/bundle.ts";
 import { knownOr } from "../observation.ts";
 import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ObservedState } from "../facts/facts.ts";
+import { compareDns } from "./compare_dns.ts";
+import { compareFirewalls } from "./compare_firewalls.ts";
 import { compareNetwork } from "./compare_network.ts";
 import { compareNode } from "./compare_node.ts";
 import { compareSettings } from "./compare_settings.ts";
 import { compareTaints } from "./compare_taints.ts";
+import { uncomparedSecrets } from "./compare_user_secrets.ts";
 import type { Difference } from "./difference.ts";
 import { keepInherited } from "./keep_inherited.ts";
 
@@ -28,6 +30,7 @@ export async function compareCluster(
   plan: ClusterPlan,
   observed: ObservedState,
   assets: Pick<UnverifiedAssets, "read" | "manifest" | "clusterRecord"> | undefined,
+  userSecrets: UserSecrets,
 ): Promise<Difference[]> {
   const nodes = new Map(
     [...observed.nodes].filter(([, { files }]) => files.has(nodePaths.kubeletKubeconfig)),
@@ -35,7 +38,9 @@ export async function compareCluster(
   const onNodes: Difference[] = [];
   for (const nodePlan of plan.nodes) {
     const found = nodes.get(nodePlan.node.nodeName);
-    if (found !== undefined) onNodes.push(...await compareNode(plan, nodePlan, found, assets));
+    if (found !== undefined) {
+      onNodes.push(...await compareNode(plan, nodePlan, found, assets, userSecrets));
+    }
   }
   const inherited = assets && await findInherited(plan.definition, assets);
   const differences = [
@@ -56,18 +61,11 @@ export async function compareCluster(
         message: `${nodePaths.kubeletKubeconfig} is missing, so it has to join again`,
         repair: "install",
       })),
+    ...compareFirewalls(plan.definition, observed.nodes, assets?.clusterRecord),
     ...onNodes,
+    ...uncomparedSecrets(userSecrets),
   ];
   return keepInherited(differences, { plan, observed, assets, inherited });
-}
-
-/** kubeadm replaces the Deployment in each upgrade. Other rules than hakube's are those of the user, and stay. */
-function compareDns({ definition }: ClusterPlan, { stored }: ObservedState): Difference[] {
-  const dnsPod = knownOr(stored, undefined)?.dnsPod;
-  if (dnsPod === undefined || coreDNSPatch(definition) === undefined) return [];
-  if (valueAt(dnsPod, ["topologySpreadConstraints"]) !== undefined) return [];
-  const message = "CoreDNS lacks the rules that spread its pods over nodes";
-  return [{ rule: "dns-rules", message, repair: "dns", isNote: true }];
 }
 
 /** Finds load balancers on nodes that do not know all masters of the cluster, or know former ones. */

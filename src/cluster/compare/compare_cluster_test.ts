@@ -50,7 +50,9 @@ function observeFirstRelease(plan: ClusterPlan, flags: Record<string, string> = 
 
 async function findingsOfFirstRelease(overrides: Partial<ClusterDefinition> = {}) {
   const plan = planWith(overrides);
-  return checkDifferences(await compareCluster(plan, observeFirstRelease(plan), undefined));
+  return checkDifferences(
+    await compareCluster(plan, observeFirstRelease(plan), undefined, { credentials: new Map() }),
+  );
 }
 
 function withArguments(flags: Record<string, string>): ClusterPlan {
@@ -138,6 +140,7 @@ Deno.test("compareCluster() finds load balancers on nodes with an old list of ma
       plan,
       { ...observe(plan), kubernetesNodes },
       undefined,
+      { credentials: new Map() },
     );
     return differences.map(({ node, rule }) => `${node} ${rule}`);
   };

@@ -1,6 +1,7 @@
 import type { LiveCluster } from "../live_cluster.ts";
 import type { Observation } from "../observation.ts";
 import { observe } from "../observe.ts";
+import { isUnreadable, markedAsDown, unlessDown } from "../required_facts.ts";
 import { factsOfRules } from "../rules/rules.ts";
 import { etcd, inEffect, masters, unfinishedUpgrade } from "../facts/facts.ts";
 import { compareCluster } from "./compare_cluster.ts";
@@ -21,8 +22,27 @@ export interface ComparedCluster {
   readonly differences: readonly Difference[];
 }
 
-/** Reads all connected nodes once, and compares them with the definition. */
+/**
+ * Reads all connected nodes once, and compares them with the definition. A worker that does not answer is left out from
+ * then on, like one that is off.
+ * @throws if a master does not answer, or if a fact is unreadable although the masters seem to work
+ */
 export async function compareLiveCluster(cluster: LiveCluster): Promise<ComparedCluster> {
-  const observed = await observe(cluster, facts);
-  return { observed, differences: await compareCluster(cluster.plan, observed, cluster.assets) };
+  const { plan, assets, runs, userSecrets } = cluster;
+  const seen = await observe(cluster, facts);
+  for (const [name, failure] of seen.failures) {
+    if (runs.nodes.get(name)?.node.role === "master") throw failure;
+    await runs.giveUp(name, failure);
+  }
+  const differences = await compareCluster(plan, seen, assets, userSecrets);
+  // The damage may be in the files with which a master reads the cluster.
+  const areAllDamaged = cluster.masters.every(({ node: { nodeName }, facts }) =>
+    facts.unfinished ||
+    differences.some(({ node, repair }) =>
+      node === nodeName && ["start", "boot-script", "install"].includes(repair)
+    )
+  );
+  const observed = areAllDamaged ? markedAsDown(seen) : seen;
+  for (const fact of Object.values<unknown>(observed).filter(isUnreadable)) unlessDown(fact);
+  return { observed, differences };
 }

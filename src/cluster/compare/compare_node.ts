@@ -2,11 +2,13 @@ import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { type ClusterPlan, type NodePlan, scriptPath } from "../../plan/plan.ts";
+import type { UserSecrets } from "../../runs/bundle.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import { compareEtcd } from "./compare_etcd.ts";
 import { compareFiles, compareSecrets } from "./compare_files.ts";
 import { compareHost, compareHostFiles } from "./compare_host.ts";
 import { compareServices } from "./compare_services.ts";
+import { compareUserSecrets } from "./compare_user_secrets.ts";
 import type { Difference } from "./difference.ts";
 
 /**
@@ -14,11 +16,13 @@ import type { Difference } from "./difference.ts";
  * assets. Otherwise they come from another definition or another hakube, and the new script has to run anyway.
  */
 export async function compareNode(
-  { definition }: ClusterPlan,
+  plan: ClusterPlan,
   nodePlan: NodePlan,
   found: NodeInEffect,
   assets: Pick<UnverifiedAssets, "read"> | undefined,
+  userSecrets: UserSecrets,
 ): Promise<Difference[]> {
+  const { definition } = plan;
   const { nodeName } = nodePlan.node;
   const bytes = await assets?.read(scriptPath(definition, nodeName));
   const script = bytes && new TextDecoder().decode(bytes);
@@ -35,6 +39,7 @@ export async function compareNode(
     differences.push(
       ...compareFiles(definition, nodePlan, found, script),
       ...await compareSecrets(nodePlan, found, script, assets),
+      ...await compareUserSecrets(plan, nodePlan, found, { script, assets, userSecrets }),
       ...found.sysctls.map(([key, value]): Difference => ({
         rule: "kernel-setting",
         message: `its kernel setting ${key} was changed to ${value}`,

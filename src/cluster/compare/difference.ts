@@ -22,7 +22,7 @@ export type Difference =
   & (
     | { readonly repair: "start"; readonly unit: string }
     | { readonly repair: "boot-script" | "changed-script" | "install" | "etcd" | "dns" }
-    | { readonly repair: "network" | "none" }
+    | { readonly repair: "network" | "firewall" | "none" }
     | {
       readonly repair: "taints"; /** As an argument of `kubectl taint`. */
       readonly taint: string;

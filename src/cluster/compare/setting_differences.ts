@@ -81,7 +81,7 @@ export const uncheckedRule = "settings-unchecked";
 
 /** A request has failed, so hakube knows nothing about these settings. */
 export function unchecked(message: string, node?: string): Difference {
-  return { rule: uncheckedRule, node, message, repair: "none", isNote: true };
+  return { rule: uncheckedRule, node, message, repair: "none" };
 }
 
 /** Limits a text from a node. */

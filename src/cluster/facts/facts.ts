@@ -62,6 +62,7 @@ export const isApiReady: NodeFactReader<boolean> = {
 /** The members of etcd. A member without quorum may have an old list, so only a healthy etcd is believed at once. */
 export const etcd: ClusterFactReader<readonly EtcdMember[]> = {
   from: "cluster",
+  title: "the members of etcd",
   request: "etcd",
   read: async ({ ask }) => parsed(parseEtcdMembers(await ask("etcd"))),
   inStatus: ({ etcd }) => parsed(parseEtcdMembers(etcd)),
@@ -78,26 +79,31 @@ function listed<Item>(items: readonly Item[]): Fact<readonly Item[]> {
 /** The nodes that the API lists. */
 export const kubernetesNodes: ClusterFactReader<readonly KubernetesNode[]> = {
   from: "cluster",
+  title: "the list of nodes",
   request: "versions",
   read: async ({ ask }) => listed(parseNodes((await ask("versions")).nodes)),
   inStatus: ({ cluster }) => listed(parseNodes(cluster.nodes)),
 };
 
 function onlyInStatus<Value>(
+  title: string,
   inStatus: (answer: StateAnswer<"status">) => Fact<Value>,
 ): ClusterFactReader<Value> {
   const read = async (questions: NodeQuestions) => inStatus(await askStatus(questions));
-  return { from: "cluster", request: "status", read, inStatus };
+  return { from: "cluster", title, request: "status", read, inStatus };
 }
 
 /** The pods in `kube-system`. */
-export const pods: ClusterFactReader<readonly SystemPod[]> = onlyInStatus(({ cluster }) =>
-  listed(parsePods(cluster.pods))
+export const pods: ClusterFactReader<readonly SystemPod[]> = onlyInStatus(
+  "the list of pods",
+  ({ cluster }) => listed(parsePods(cluster.pods)),
 );
 
 /** The names of admission webhooks that do not answer, so that the API server refuses new pods. */
-export const failedWebhooks: ClusterFactReader<readonly string[]> = onlyInStatus(({ cluster }) =>
-  cluster.nodes === "" ? unreadable : parsed(parseFailedWebhooks(cluster.podRefusals))
+export const failedWebhooks: ClusterFactReader<readonly string[]> = onlyInStatus(
+  "the state of the webhooks",
+  ({ cluster }) =>
+    cluster.nodes === "" ? unreadable : parsed(parseFailedWebhooks(cluster.podRefusals)),
 );
 
 /** The services, files and settings of each node. */
@@ -106,13 +112,18 @@ export const nodes: NodeFactReader<NodeInEffect> = {
   request: "in_effect",
   async read({ ask, plan, node }) {
     const paths = observedPaths(plan, node.nodeName);
-    return parseNodeInEffect(await ask("in_effect", ...paths));
+    const answer = await ask("in_effect", ...paths);
+    return {
+      ...parseNodeInEffect(answer),
+      ...answer.hasFirewall && { firewall: await ask("accepted", node.privateIP) },
+    };
   },
 };
 
 /** The settings in the ConfigMaps of the cluster. */
 export const stored: ClusterFactReader<StoredState> = {
   from: "cluster",
+  title: "kubeadm's ConfigMaps",
   request: "stored",
   read: async ({ ask }) => parsed(parseStoredState(await ask("stored"))),
 };
@@ -120,6 +131,7 @@ export const stored: ClusterFactReader<StoredState> = {
 /** The target version of a `kubeadm upgrade apply` that did not finish. */
 export const unfinishedUpgrade: ClusterFactReader<string> = {
   from: "cluster",
+  title: "the progress of the last upgrade",
   request: "stored",
   async read({ ask }) {
     const { upgrading, objects } = await ask("stored");
@@ -132,6 +144,7 @@ export const unfinishedUpgrade: ClusterFactReader<string> = {
 /** The pod network. It is absent unless the definition or the cluster has settings for it. */
 export const network: ClusterFactReader<NetworkInEffect> = {
   from: "cluster",
+  title: "the pod network",
   request: "stored",
   async read({ ask, plan: { definition } }) {
     const provider = findNetworkProvider(definition);

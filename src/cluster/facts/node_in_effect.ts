@@ -31,6 +31,8 @@ export interface NodeInEffect {
   readonly wrongKeys: readonly string[];
   /** The entries of `host` that the last boot script has set, each with its present state. */
   readonly host: readonly HostEntry[];
+  /** What its ufw or firewalld accepts; absent if neither is turned on. */
+  readonly firewall?: StateAnswer<"accepted">;
   /** The text of `etcd.env`; empty on a worker. */
   readonly etcd: string;
   /** Empty texts on a worker. */

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { gunzipText } from "../../formats/gunzip_text.ts";
 import type { SshConnection } from "../../ports.ts";
+import { firewallAnswer } from "../../preflight/preflight_protocol.ts";
 import type { RemoteScript } from "../../runs/remote_script.ts";
 import { type AnswerTypes, RequestSession } from "../../runs/request_session.ts";
 
@@ -111,6 +112,8 @@ export const stateAnswers = {
     keepalived: masterOutput,
     /** The same for the scripts of hakube's services, one per line. */
     services: shortOutput,
+    /** Empty unless ufw or firewalld may be turned on. */
+    hasFirewall: shortOutput.optional(),
     /** See `wrong_keys`. */
     wrongKeys: masterOutput,
     /** See `host_entries`. The library of an earlier release leaves it out. */
@@ -118,8 +121,9 @@ export const stateAnswers = {
     /** `/etc/etcd/etcd.env`. */
     etcd: masterOutput,
   }),
+  accepted: firewallAnswer,
   stored: z.object({
-    /** A list in JSON: kubeadm's ConfigMaps, and the workloads of CoreDNS and kube-proxy. */
+    /** A list in JSON: kubeadm's ConfigMaps, the workloads of CoreDNS and kube-proxy, and the endpoints of CoreDNS. */
     objects: output,
     /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
     upgrading: output,

@@ -16,6 +16,8 @@ export interface StoredState {
   readonly kubeProxyServer: string | undefined;
   /** The `spec` of the pods of CoreDNS; undefined if the cluster has another DNS server. */
   readonly dnsPod: unknown;
+  /** The node of each ready pod of CoreDNS. */
+  readonly dnsHosts: readonly string[];
   /** The settings of the pod network, as JSON; empty if it has none. */
   readonly network: string;
 }
@@ -30,18 +32,33 @@ const storedObject = z.object({
 /** Any other error does not say whether the object exists. */
 const missingObject = z.object({ kind: z.literal("Status"), reason: z.literal("NotFound") });
 
+const dnsEndpoints = z.object({
+  kind: z.literal("EndpointSliceList"),
+  items: z.array(z.object({
+    endpoints: z.array(z.object({
+      nodeName: z.string().optional(),
+      conditions: z.object({ ready: z.boolean().optional() }).optional(),
+    })).nullish(),
+  })),
+});
+
 const objectList = z.object({
-  items: z.array(z.union([storedObject, missingObject])).nonempty()
-    .transform((items) => items.filter((item) => "metadata" in item)),
+  items: z.array(z.union([storedObject, missingObject, dnsEndpoints])).nonempty(),
 });
 
 /** @returns undefined when the API server did not answer */
 export function parseStoredState({ objects }: StateAnswer<"stored">): StoredState | undefined {
   const items = objectList.safeParse(parseJson(objects)).data?.items;
   if (items === undefined) return undefined;
-  const byName = new Map(items.map((item) => [`${item.kind}/${item.metadata.name}`, item]));
+  const byName = new Map(
+    items.filter((item) => "metadata" in item).map((
+      item,
+    ) => [`${item.kind}/${item.metadata.name}`, item]),
+  );
   const text = (name: string, key: string): string =>
     byName.get(`ConfigMap/${name}`)?.data[key] ?? "";
+  // With two address families, a second slice lists the same pods.
+  const endpoints = items.find((item) => "items" in item)?.items[0]?.endpoints ?? [];
   return {
     cluster: text("kubeadm-config", "ClusterConfiguration"),
     kubelet: text("kubelet-config", "kubelet"),
@@ -51,6 +68,9 @@ export function parseStoredState({ objects }: StateAnswer<"stored">): StoredStat
     kubeProxyServer: /^ *server: https:\/\/(\S+)$/m.exec(text("kube-proxy", "kubeconfig.conf"))
       ?.[1],
     network: text(settingsConfigMap, "settings"),
+    dnsHosts: endpoints.filter(({ conditions }) => conditions?.ready).flatMap(({ nodeName }) =>
+      nodeName ?? []
+    ),
     dnsPod: byName.get("Deployment/coredns")?.spec?.template.spec,
   };
 }

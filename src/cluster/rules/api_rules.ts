@@ -13,11 +13,12 @@ import { type Finding, findingIf, type Rule, rule, type Work } from "./rule.ts";
 function masterRule(
   id: string,
   find: (masters: MasterStates, definition: ClusterDefinition) => Finding[],
+  blocks: Rule["blocks"] = [],
 ): Rule {
   return rule({
     id,
     reads: { masters },
-    blocks: [],
+    blocks,
     find: ({ masters }, { plan }) => masters.size === 0 ? [] : find(masters, plan.definition),
   });
 }
@@ -27,7 +28,9 @@ export const apiRules: readonly Rule[] = [
   rule({
     id: "api-not-ready",
     reads: { masters, kubernetesNodes },
-    blocks: ["restart", "new-keys"],
+    blocks: ["restart", "new-keys", "renew", "stop", "adopt"],
+    // If no API server works, a renewal has none to harm, and may be the cure.
+    allowsUnread: ({ isDown = false }, { kind }) => isDown && kind === "renew",
     repair: "to repair an API server whose files or settings differ: hakube apply DEFINITION; " +
       "to restart only its master: hakube reboot DEFINITION NODE",
     find({ masters, kubernetesNodes }, { plan }) {
@@ -51,7 +54,7 @@ export const apiRules: readonly Rule[] = [
     return findingIf(failing.length > 0, {
       message: `no API server answers through the load balancer ${address}${from}`,
     });
-  }),
+  }, ["stop"]),
   masterRule("load-balancer-stranger", (masters, definition) => {
     const known = new Set(masters.values().map(({ ownFingerprint }) => ownFingerprint));
     // The certificates of unreachable masters are unknown.
@@ -107,7 +110,9 @@ function findSilentApiServers(
     const state = best === 0 ? "does not answer" : `is not ready (/readyz: ${best})`;
     const blocks = ({ kind, nodes, mayRepair = [] }: Work): boolean => {
       // A master that misses a new key could not read data from it, and would return errors.
-      if (kind === "new-keys") return nodes.includes(node);
+      if (["new-keys", "stop", "adopt"].includes(kind)) return nodes.includes(node);
+      // A renewal takes the broken masters first, and goes on only when their API servers are ready.
+      if (kind === "renew" && nodes.some((name) => !ready.includes(name))) return false;
       if (nodes.includes(node) && [...mayRepair, ...interrupted].includes(node)) return false;
       // Restarting only the broken masters is harmless, and may repair them.
       const restartsReady = ready.some((name) => nodes.includes(name));

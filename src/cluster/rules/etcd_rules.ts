@@ -44,7 +44,7 @@ export const etcdRules: readonly Rule[] = [
   rule({
     id: "etcd-silent",
     reads: { etcd, masters },
-    blocks: ["compare", "restart"],
+    blocks: ["compare", "restart", "remove", "stop", "defrag"],
     repair: startMembers,
     find: ({ etcd, masters }) =>
       findingIf(etcd.kind !== "known" && masters.size > 0, {
@@ -52,7 +52,7 @@ export const etcdRules: readonly Rule[] = [
       }),
   }),
   memberRule(
-    { id: "etcd-no-quorum", blocks: ["compare", "restart"] },
+    { id: "etcd-no-quorum", blocks: ["compare", "restart", "remove", "stop", "defrag"] },
     ({ quorum }) =>
       findingIf(quorum.state === "lost", {
         message:
@@ -64,13 +64,13 @@ export const etcdRules: readonly Rule[] = [
       }),
   ),
   memberRule(
-    { id: "etcd-no-leader", blocks: ["compare", "restart"] },
+    { id: "etcd-no-leader", blocks: ["compare", "restart", "remove", "stop", "defrag"] },
     ({ quorum }) =>
       findingIf(quorum.state === "no leader", {
         message: `${quorumProblem(quorum)}. Until they have one, the Kubernetes API does not work`,
       }),
   ),
-  memberRule({ id: "etcd-slow", blocks: ["restart"] }, (etcd) => [
+  memberRule({ id: "etcd-slow", blocks: ["restart", "remove", "stop", "defrag"] }, (etcd) => [
     ...findingIf(etcd.quorum.state === "slow", {
       message: `${
         quorumProblem(etcd.quorum)
@@ -78,20 +78,25 @@ export const etcdRules: readonly Rule[] = [
     }),
     ...findSlowMachines(etcd),
   ]),
-  memberRule({ id: "no-tolerance", blocks: ["restart"], repair: startMembers }, findNoTolerance),
   memberRule(
-    { id: "etcd-full", blocks: ["compare", "restart", "new-keys"] },
+    { id: "no-tolerance", blocks: ["restart", "stop"], repair: startMembers },
+    findNoTolerance,
+  ),
+  memberRule(
+    { id: "etcd-full", blocks: ["compare", "restart", "new-keys", "renew", "remove", "stop"] },
     ({ members }) => findingIf(isFull(members), { message: fullMessage }),
   ),
   memberRule({ id: "etcd-space", blocks: [] }, findLittleSpace),
-  memberRule({ id: "etcd-ghost", blocks: [] }, ({ members, plan }) => {
+  memberRule({ id: "etcd-ghost", blocks: ["new-keys", "defrag"] }, ({ members, plan }) => {
     const urls = plan.definition.masters.map(peerUrl);
-    return members.filter((member) => !urls.includes(member.peerUrl)).map((member) =>
-      describeGhost(member, plan)
-    );
+    return members.filter((member) => !urls.includes(member.peerUrl)).map((member) => // A member that has never started has no name, and no API server that could miss a key.
+    ({
+      ...describeGhost(member, plan),
+      blocks: ({ kind }) => kind === "defrag" || member.name !== "",
+    }));
   }),
   memberRule(
-    { id: "etcd-missing", blocks: ["restart"] },
+    { id: "etcd-missing", blocks: ["restart", "stop"] },
     ({ members, plan }) =>
       plan.definition.masters
         .filter((master) => !members.some((member) => member.peerUrl === peerUrl(master)))
@@ -99,13 +104,14 @@ export const etcdRules: readonly Rule[] = [
   ),
   // Without quorum, all members are unhealthy and report that as an error. Other rules say it once.
   memberRule(
-    { id: "etcd-unhealthy", blocks: [] },
+    { id: "etcd-unhealthy", blocks: ["stop", "defrag"] },
     ({ members, quorum }) =>
       members.filter(({ isHealthy }) => !isHealthy && quorum.state === "ok").map((member) => ({
         node: labelOf(member),
         message: isSlow(member)
           ? "its etcd member is slow: it did not answer a read within 3 seconds"
           : "its etcd member is unhealthy",
+        blocks: () => true,
       })),
   ),
   memberRule(
@@ -150,10 +156,10 @@ function describeGhost({ name, id, peerUrl, isHealthy }: EtcdMember, plan: Clust
 function findNoTolerance({ members, quorum, plan: { definition } }: Etcd): Finding[] {
   const { voters, healthy, needed, tolerated, state } = quorum;
   if (state !== "ok" || tolerated > 0) return [];
-  const blocks = ({ nodes }: Work): boolean =>
+  const blocks = ({ kind, nodes }: Work): boolean =>
     definition.masters.some((master) =>
       nodes.includes(master.nodeName) &&
-      quorumViolation("restart", peerUrl(master), members) !== undefined
+      quorumViolation(kind === "stop" ? kind : "restart", peerUrl(master), members) !== undefined
     );
   // This is normal with one or two masters. With more, a member is missing.
   const isNote = definition.masters.length < 3;

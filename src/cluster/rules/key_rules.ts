@@ -13,7 +13,7 @@ export const keyRules: readonly Rule[] = [
   rule({
     id: "certificate",
     reads: { masters },
-    blocks: ["restart"],
+    blocks: ["restart", "stop"],
     find: ({ masters }, { plan, now }) =>
       [...Map.groupBy(certificateStatuses(masters, now), ({ node }) => node).values()]
         .flatMap((certificates) => [
@@ -47,6 +47,12 @@ export const keyRules: readonly Rule[] = [
           message: `the assets have another ${key} than ${masters.join(", ")}; ` +
             newKeysHint(plan.definition.recipients),
         })),
+  }),
+  rule({
+    id: "signing-key",
+    reads: {},
+    blocks: [],
+    find: (_, { endingKeys = [] }) => endingKeys.map((message) => ({ message, isNote: true })),
   }),
   // Scripts may need the kubeconfigs that an earlier hakube made for login users, so hakube keeps them.
   rule({

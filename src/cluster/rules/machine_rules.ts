@@ -2,6 +2,8 @@ import { namesOf } from "../../definition/cluster_definition.ts";
 import { etcd, masters } from "../facts/facts.ts";
 import { type MasterStates, mastersWhere } from "../facts/master_state.ts";
 import type { MirrorStatus, SnapshotStatus } from "../cluster_status.ts";
+import { lostWorkerHint } from "../lost_workers.ts";
+import { readAgainHint, UnansweredError } from "../required_facts.ts";
 import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
 import { isExampleRecipient } from "../../definition/example_recipients.ts";
 
@@ -12,11 +14,15 @@ export const machineRules: readonly Rule[] = [
   rule({
     id: "unreachable",
     reads: { etcd },
-    blocks: ["restart", "new-keys"],
+    blocks: ["restart", "new-keys", "stop", "defrag"],
+    isLasting: true,
     repair: switchOn,
     find: ({ failures, etcd }, { plan }) =>
       namesOf(plan.definition.masters).flatMap((node) => {
         const message = failures.get(node)?.message;
+        if (failures.get(node) instanceof UnansweredError) {
+          return [{ node, message: `${message}`, repair: readAgainHint }];
+        }
         // A master whose member is healthy is not lost. It may have another address than an old definition says.
         const isDown = etcd.kind === "known" &&
           !etcd.value.some(({ name, isHealthy }) => name === node && isHealthy);
@@ -31,18 +37,24 @@ export const machineRules: readonly Rule[] = [
     id: "worker-unchecked",
     reads: {},
     blocks: ["restart", "new-keys"],
-    repair: `${switchOn}; to remove a worker that is lost: hakube reset DEFINITION NODE`,
+    isLasting: true,
     find: ({ failures }, { plan }) =>
       namesOf(plan.definition.workers).flatMap((node) => {
         const reason = failures.get(node)?.message;
         const message = `its services and settings are not checked: ${reason}`;
-        return findingIf(reason !== undefined, { node, message, isNote: true });
+        const isNote = !(failures.get(node) instanceof UnansweredError);
+        return findingIf(reason !== undefined, {
+          node,
+          message,
+          isNote,
+          repair: lostWorkerHint(node),
+        });
       }),
   }),
   rule({
     id: "restore-pending",
     reads: { masters },
-    blocks: [],
+    blocks: ["stop"],
     find: ({ masters }) =>
       mastersWhere(masters, ({ restorePending }) => restorePending).map((node) => (
         { node, message: "was stopped by hakube drill, and will start again automatically" }

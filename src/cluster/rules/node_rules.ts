@@ -38,7 +38,7 @@ export const nodeRules: readonly Rule[] = [
   rule({
     id: "api-silent",
     reads: { kubernetesNodes, masters },
-    blocks: ["compare", "restart", "new-keys"],
+    blocks: ["compare", "restart", "new-keys", "remove", "adopt"],
     find: ({ kubernetesNodes, masters }) =>
       findingIf(kubernetesNodes.kind !== "known" && masters.size > 0, {
         message:
@@ -60,12 +60,19 @@ export const nodeRules: readonly Rule[] = [
   rule({
     id: "node-extra",
     reads: { kubernetesNodes },
-    blocks: [],
+    blocks: ["remove-cas"],
     find: ({ kubernetesNodes }, { plan }) =>
       undefinedNodes(plan.definition, knownOr(kubernetesNodes, []))
-        .map(({ name }) => ({
+        .map(({ name, ready }) => ({
           node: name,
           message: "is in the cluster, but not in the definition",
+          blocks: () => true,
+          // A colleague may have added a node that works, so no hint removes it.
+          repair: ready === "True"
+            ? "your files may be old; get the definition that has all nodes, and render it"
+            : `add ${name} to the definition, or remove it from the cluster: hakube reset DEFINITION ${
+              quoteForShell(name)
+            }`,
         })),
   }),
   nodeRule({ id: "node-silent", blocks: ["restart"], repair: repairNode }, (node, definition) => {
@@ -88,6 +95,10 @@ export const nodeRules: readonly Rule[] = [
     id: "node-address",
     reads: { kubernetesNodes },
     blocks: ["boot-script"],
+    isLasting: true,
+    // Boot scripts repair what the masters need to list the nodes. The data of etcd shows whether a master has moved.
+    allowsUnread: ({ isDown = false }, { nodes }, { definition }) =>
+      isDown || new Set(nodes).isDisjointFrom(new Set(namesOf(definition.workers))),
     find: ({ kubernetesNodes }, { plan }) =>
       findOtherAddresses(plan.definition, knownOr(kubernetesNodes, [])),
   }),

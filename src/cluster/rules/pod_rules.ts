@@ -16,6 +16,7 @@ import { parseJson } from "../../formats/read_json.ts";
 /** The pods that the pod network runs on each node. They are absent if the network is the user's own. */
 const networkPods: ClusterFactReader<readonly SystemPod[]> = {
   from: "cluster",
+  title: "the pods of the pod network",
   request: "network_pods",
   async read({ askFor, plan }) {
     const provider = findNetworkProvider(plan.definition);

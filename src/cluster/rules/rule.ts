@@ -1,7 +1,8 @@
 import type { AcceptedKeys } from "../../assets/accepted_keys.ts";
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
+import type { Manifest } from "../../assets/manifest.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import type { FactReaders, Observation } from "../observation.ts";
+import type { FactReaders, Observation, Unreadable } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 
 /**
@@ -10,8 +11,24 @@ import type { MirrorStatus } from "../cluster_status.ts";
  * - `restart`: it restarts programs on nodes, one node after another
  * - `new-keys`: it gives nodes keys that none of them may miss
  * - `boot-script`: it runs the boot script on nodes that are in the cluster
+ * - `remove-cas`: it removes old CAs, which locks out each node that has missed the new ones
+ * - `renew`: it restarts masters with new certificates, and those that are broken first
+ * - `remove`: it takes nodes out of the cluster
+ * - `stop`: it stops each master for a while
+ * - `defrag`: it pauses each member of etcd
+ * - `adopt`: it takes over masters whose etcd hakube cannot read yet
  */
-export type WorkKind = "compare" | "restart" | "new-keys" | "boot-script";
+export type WorkKind =
+  | "compare"
+  | "restart"
+  | "new-keys"
+  | "boot-script"
+  | "remove-cas"
+  | "renew"
+  | "remove"
+  | "stop"
+  | "defrag"
+  | "adopt";
 
 /** What a stage will do, as far as the rules care. */
 export interface Work {
@@ -20,6 +37,10 @@ export interface Work {
   readonly nodes: readonly string[];
   /** Names of the nodes that may be broken only because this work has not been done yet. */
   readonly mayRepair?: readonly string[];
+  /** More reasons against it, which only its operation knows. A refusal lists them with those of the rules. */
+  readonly objections?: readonly string[];
+  /** What the user can do instead, if it is refused. */
+  readonly alternative?: string;
 }
 
 /** What a rule has found. */
@@ -41,7 +62,10 @@ export interface Background {
   readonly plan: ClusterPlan;
   readonly now: Date;
   readonly keys?: readonly AcceptedKeys[] | undefined;
-  readonly record?: Pick<ClusterRecord, "repairs"> | undefined;
+  readonly record?: Pick<ClusterRecord, "repairs" | "recovery"> | undefined;
+  readonly manifest?: Manifest | undefined;
+  /** One sentence for each signing key of a repository that ends before long. */
+  readonly endingKeys?: readonly string[];
   readonly mirrors?: readonly MirrorStatus[] | undefined;
 }
 
@@ -53,6 +77,10 @@ export interface Rule<Readers extends FactReaders = FactReaders> {
   readonly reads: Readers;
   /** The kinds of work that must not start while it finds something. */
   readonly blocks: readonly WorkKind[];
+  /** No stage can repair what it finds. So it also refuses a plan that starts with repairs. */
+  readonly isLasting?: boolean;
+  /** Whether this work may start although a fact of the rule is unreadable. By default, it may not. */
+  readonly allowsUnread?: (fact: Unreadable, work: Work, plan: ClusterPlan) => boolean;
   /** What repairs it, as the hint of a refusal. It is absent if the messages say that. */
   readonly repair?: string;
   find(seen: Observation<Readers>, background: Background): Finding[];

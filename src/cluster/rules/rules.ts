@@ -1,16 +1,16 @@
 /**
- * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. An
- * operation names the work in its plan, and refuses only for the findings that block this work. The scripts check again on
- * the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
+ * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. Each
+ * stage of a plan names its work, and the runner refuses only for the findings that block this work. The scripts check
+ * again on the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
  */
 
 import { ConnectionError, PreconditionError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import type { Clock } from "../../ports.ts";
 import type { FactReaders, Observation } from "../observation.ts";
 import type { StatusFinding } from "../cluster_status.ts";
+import { describeUnreadable, isUnreadable, readAgainHint } from "../required_facts.ts";
 import { apiRules } from "./api_rules.ts";
 import { etcdRules } from "./etcd_rules.ts";
+import { fileRules } from "./file_rules.ts";
 import { keyRules } from "./key_rules.ts";
 import { machineRules } from "./machine_rules.ts";
 import { nodeRules } from "./node_rules.ts";
@@ -26,6 +26,7 @@ export const rules: readonly Rule[] = [
   ...podRules,
   ...versionRules,
   ...keyRules,
+  ...fileRules,
 ];
 
 function blocking(kinds: readonly WorkKind[]): Rule[] {
@@ -36,6 +37,11 @@ function blocking(kinds: readonly WorkKind[]): Rule[] {
 export function factsOfRules(...kinds: WorkKind[]): Record<never, never> {
   const needed = kinds.length === 0 ? rules : blocking(kinds);
   return Object.assign({}, ...needed.map(({ reads }) => reads));
+}
+
+/** Whether this kind of work can be blocked by something that no stage repairs. */
+export function hasLastingRules(kind: WorkKind): boolean {
+  return blocking([kind]).some(({ isLasting }) => isLasting);
 }
 
 function find(rule: Rule, seen: Observation, background: Background): Finding[] {
@@ -56,59 +62,99 @@ export function findAll(seen: Observation, background: Background): StatusFindin
 /** A finding that blocks work. */
 export interface Obstacle {
   readonly id: string;
+  readonly isLasting: boolean;
   readonly repair: string | undefined;
   readonly node: string | undefined;
   /** One line for people, with the name of the node. */
   readonly text: string;
 }
 
-/** Finds what blocks this work. The observation must have {@link factsOfRules} of its kind. */
+/**
+ * Finds what blocks this work: the findings of its rules, and the facts that they could not read.
+ * @param seen must have {@link factsOfRules} of its kind
+ */
 export function findObstacles(seen: Observation, background: Background, work: Work): Obstacle[] {
   const changed = new Set(work.nodes);
   const found = blocking([work.kind]).flatMap((rule) =>
     find(rule, seen, background)
       .filter(({ node, blocks }) => blocks?.(work) ?? (node === undefined || changed.has(node)))
-      .map(({ node, message, repair = rule.repair }) => (
-        { id: rule.id, repair, node, text: node === undefined ? message : `${node}: ${message}` }
-      ))
+      .map(({ node, message, repair = rule.repair }) => ({
+        id: rule.id,
+        isLasting: rule.isLasting ?? false,
+        repair,
+        node,
+        text: node === undefined ? message : `${node}: ${message}`,
+      }))
   );
   // If etcd is full, the API servers may not answer either, so nothing else is certain.
   const full = found.filter(({ id }) => id === "etcd-full");
-  return full.length > 0 ? full : found;
+  return full.length > 0 ? full : [...found, ...findUnread(seen, background, work)];
+}
+
+function findUnread(seen: Observation, { plan }: Background, work: Work): Obstacle[] {
+  const facts: Readonly<Record<string, unknown>> = seen;
+  const texts = blocking([work.kind]).flatMap(({ reads, allowsUnread }) =>
+    Object.keys(reads).flatMap((name) => {
+      const fact = facts[name];
+      if (fact instanceof Map) return fact.size === 0 ? ["no master has reported its state"] : [];
+      return isUnreadable(fact) && !allowsUnread?.(fact, work, plan)
+        ? [describeUnreadable(fact)]
+        : [];
+    })
+  );
+  return [...new Set(texts)].map((text) => ({
+    id: "unreadable",
+    isLasting: false,
+    repair: readAgainHint,
+    node: undefined,
+    text,
+  }));
 }
 
 /**
- * Refuses work that a finding blocks.
- * @param others more reasons against the work, which only its operation knows
- * @throws PreconditionError with all reasons. ConnectionError if one of them is an unreachable node, because that may
- *   be the cause of all others, so the same command can work later
+ * Makes the error for work that must not start.
+ * @returns undefined if nothing speaks against it. It is a ConnectionError if one reason is an unreachable node, because
+ *   that may be the cause of all others, so the same command can work later
  */
-export function assertNotBlocked(
-  { plan, ports }: {
-    readonly plan: ClusterPlan;
-    readonly ports: { readonly clock: Pick<Clock, "now"> };
-  },
-  seen: Observation,
-  work: Work,
-  others: readonly string[] = [],
-): void {
-  const obstacles = findObstacles(seen, { plan, now: ports.clock.now() }, work);
-  if (obstacles.length + others.length === 0) return;
-  const name = `"${plan.definition.clusterName}"`;
+export function refusalOf(
+  { kind, objections = [], alternative }: Work,
+  obstacles: readonly Obstacle[],
+  { failures }: Observation,
+  clusterName: string,
+): PreconditionError | ConnectionError | undefined {
+  if (obstacles.length + objections.length === 0) return undefined;
+  const name = `"${clusterName}"`;
   const message = {
     "compare": `${name} cannot be changed in its current state`,
     "restart": `nodes of ${name} cannot restart now`,
     "new-keys":
       `nodes of ${name} cannot get new keys now, because a node that misses them would stop working`,
     "boot-script": `nodes of ${name} cannot run their boot scripts now`,
-  }[work.kind];
+    "remove-cas": `removing the old CAs would lock out nodes of ${name}`,
+    "renew": `masters of ${name} cannot restart with new certificates now`,
+    "remove": `nodes of ${name} cannot be removed now`,
+    "stop": `cannot stop a master of ${name} now`,
+    "defrag": `etcd of ${name} cannot be defragmented now`,
+    "adopt": `${name} cannot be taken over in its current state`,
+  }[kind];
   const hints = [
+    ...describeObstacles(obstacles, objections),
+    ...alternative === undefined ? [] : [alternative],
+  ];
+  const [failure] = obstacles.flatMap(({ node = "" }) => failures.get(node) ?? []);
+  if (failure === undefined) return new PreconditionError(message, hints);
+  return new ConnectionError(failure.failure, message, hints, { cause: failure });
+}
+
+/** The hints of a refusal: first all reasons, and then what repairs them. */
+function describeObstacles(
+  obstacles: readonly Obstacle[],
+  objections: readonly string[],
+): string[] {
+  return [
     ...obstacles.map(({ text }) => text),
-    ...others,
+    ...objections,
     ...new Set(obstacles.flatMap(({ repair }) => repair ?? [])),
     ...obstacles.length > 0 ? ["to see all findings: hakube status DEFINITION"] : [],
   ];
-  const [failure] = obstacles.flatMap(({ node = "" }) => seen.failures.get(node) ?? []);
-  if (failure === undefined) throw new PreconditionError(message, hints);
-  throw new ConnectionError(failure.failure, message, hints, { cause: failure });
 }

@@ -8,7 +8,7 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import { parsed } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 import type { Background, Work } from "./rule.ts";
-import { assertNotBlocked, findAll, findObstacles } from "./rules.ts";
+import { findAll, findObstacles, refusalOf } from "./rules.ts";
 import { lineOf } from "../../../tests/support/fakes/api_lists.ts";
 
 /** `tests/slow/states/damaged_states_test.ts` tries whole commands. These tests are about work on only some of the nodes. */
@@ -100,13 +100,13 @@ Deno.test("findObstacles() finds only what endangers this restart", async (t) =>
   }
 });
 
-Deno.test("assertNotBlocked() says whether the same command can work later", () => {
-  const cluster = { plan, ports: { clock: { now: () => now } } };
+Deno.test("refusalOf() says whether the same command can work later", () => {
   const off = new ConnectionError("unreachable", "no answer");
-  const check = (seen: ReturnType<typeof observed>) => () =>
-    assertNotBlocked(cluster, seen, { kind: "restart", nodes: all });
-  assert.throws(check({ ...observed(), failures: new Map([["w1", off]]) }), { kind: "connection" });
-  assert.throws(check(observed(notReady("w1"))), { kind: "check-failed" });
+  const work = { kind: "restart", nodes: all } as const;
+  const kindOf = (seen: ReturnType<typeof observed>) =>
+    refusalOf(work, findObstacles(seen, { plan, now }, work), seen, "lab")?.kind;
+  assert.equal(kindOf({ ...observed(), failures: new Map([["w1", off]]) }), "connection");
+  assert.equal(kindOf(observed(notReady("w1"))), "check-failed");
 });
 
 Deno.test("findObstacles() suggests to remove an unreachable master only if its member is down", () => {

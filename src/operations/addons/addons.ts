@@ -11,6 +11,7 @@ import {
 } from "../../cluster/addons/compare_addons.ts";
 import { type InstalledAddons, noInstalledAddons } from "../../cluster/addons/installed_addons.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { readAgainHint, UnreadableError } from "../../cluster/required_facts.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { addonHelm } from "../../plan/addons/addon_downloads.ts";
@@ -52,6 +53,8 @@ export interface AddonChoices {
   readonly removesAddons?: boolean;
   /** Objects that someone has edited get the fields of their add-on back. */
   readonly undoesEdits?: boolean;
+  /** The API works, and no earlier stage repairs anything. So there is no reason to plan without an answer. */
+  readonly mustRead?: boolean;
 }
 
 /** What a change does to the add-ons. */
@@ -103,12 +106,14 @@ export async function planAddons(
       node,
       await runs.scripts.program("addons"),
     );
-    const installed = await session.installed();
+    // A failed read gets a second chance.
+    const installed = await session.installed() ?? await session.installed();
     if (installed === undefined) continue;
     const bundle = (names: readonly string[]): Promise<Uint8Array> =>
       runs.bundle(node.nodeName, "addons", { names: names.join(" ") });
     return await planWith({ session, installed, bundle });
   }
+  if (choices.mustRead) throw new UnreadableError("the add-ons could not be read", [readAgainHint]);
   return await planWith();
 }
 
@@ -260,6 +265,7 @@ function addonsStage(
   const inputs = isKnown ? masterInputs(plan, definition.addons.map(({ name }) => name)) : {};
   return {
     title: "apply the add-ons",
+    work: { kind: "compare", nodes: [] },
     listsAll: true,
     runs: [{ operation: "addons", nodes: [anyMaster], parameters, inputs: () => inputs }],
   };

@@ -12,13 +12,15 @@ import {
 } from "../../assets/cluster_settings.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
 import { findDueRenewal } from "../../cluster/certificates/renewal_due.ts";
-import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
+import {
+  type ComparedCluster,
+  compareLiveCluster,
+} from "../../cluster/compare/compare_live_cluster.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertAllReachable } from "../../cluster/preconditions.ts";
-import { assertNotBlocked } from "../../cluster/rules/rules.ts";
-import { type Answers, answersTo, type ObservedState } from "../../cluster/facts/facts.ts";
+import { type Answers, answersTo } from "../../cluster/facts/facts.ts";
+import { required } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { containerdConfig } from "../../plan/containerd_config.ts";
@@ -82,7 +84,8 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
   const { plan, assets, ports } = cluster;
   const { definition } = plan;
   const nodes = allNodes(definition);
-  const { observed, notes: found } = await assertAdoptable(cluster);
+  const { notes: found, ...inEffect } = await assertAdoptable(cluster);
+  const { observed } = inEffect;
   const corrected = findCorrectedSettings(cluster, observed);
   const settings = corrected ?? assets.clusterRecord ?? {};
   // The boot scripts renew what only workers need.
@@ -101,6 +104,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
   const title = "run the boot script, which also replaces containerd's configuration";
   return {
     document,
+    observed,
     stages: [
       ...uploads,
       etcdStage(document.masters),
@@ -109,6 +113,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
         ? [
           settingsStage(cluster, {
             record: settings,
+            inEffect,
             differences: [],
             nodes,
             maxUnavailable: 1,
@@ -119,7 +124,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
     ],
     notes,
-    preflight: await quickPreflight(cluster, nodes, { ...request, pack }),
+    checkMachines: () => quickPreflight(cluster, nodes, { ...request, pack }),
     confirmation: ask("Take over this cluster?"),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
@@ -131,6 +136,8 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
 function etcdStage(masters: readonly string[]): Stage {
   return {
     title: "etcd becomes a service of the machine, with its data, one after another",
+    work: { kind: "adopt", nodes: masters },
+    repairs: masters,
     details: masters,
     runs: oneByOne({ operation: "adopt", nodes: masters, isLast: true }),
   };
@@ -142,9 +149,9 @@ function etcdStage(masters: readonly string[]): Stage {
  */
 async function assertAdoptable(
   cluster: LiveCluster,
-): Promise<{ readonly observed: ObservedState; readonly notes: readonly string[] }> {
+): Promise<ComparedCluster & { readonly notes: readonly string[] }> {
   const { plan, assets: { clusterRecord }, runs } = cluster;
-  const { clusterName, masters } = plan.definition;
+  const { clusterName } = plan.definition;
   assertAllReachable(runs.failures);
   assertSameAddress(clusterRecord ?? {}, plan);
   await refreshFacts(cluster);
@@ -158,19 +165,18 @@ async function assertAdoptable(
   const { obstacles, notes } = reviewAdoption({
     plan,
     applied,
-    nodes: knownOr(observed.kubernetesNodes, []),
+    nodes: required(observed.kubernetesNodes),
     settings: settingsOfMasters(plan, observed),
     machines: machines.answers,
   });
   assertSupported(clusterName, [...otherPackages(cluster), ...obstacles]);
-  assertNotBlocked(cluster, observed, { kind: "new-keys", nodes: namesOf(masters) });
   assertNothingIsLost(cluster, inEffect, {
     // The user has not chosen hakube's defaults, so they must not replace a value that a person has set.
     isLost: ({ isManual, isEdit, setting }) =>
       isManual === true || (isEdit === true && setting !== undefined),
     removal: "to remove them, delete them in the places above",
   });
-  return { observed, notes };
+  return { ...inEffect, notes };
 }
 
 /** Asks workers too. Their answers can stop the change, but never get into the definition. */

@@ -1,15 +1,11 @@
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { parsed } from "../../cluster/observation.ts";
-import { assertNotBlocked, findObstacles } from "../../cluster/rules/rules.ts";
+import { findObstacles } from "../../cluster/rules/rules.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import { assertPoliciesCanChange } from "../settings/check_policies.ts";
-import { assertNothingIsLost, assertSettingsCanChange } from "../settings/check_settings.ts";
-import { targetVersions } from "../upgrade/installed_versions.ts";
-import { interruptedMasters, versionViolations } from "../upgrade/plan_upgrade.ts";
-import { type Differences, workingVersions } from "./differences.ts";
-import { changesCluster, namesIn, type Task } from "./order_tasks.ts";
+import { assertNothingIsLost } from "../settings/check_settings.ts";
+import type { Differences } from "./differences.ts";
+import { changesCluster, type Task } from "./order_tasks.ts";
 
 /** What the checks of `hakube apply` look at. */
 export interface PlannedTasks extends ComparedCluster {
@@ -21,70 +17,19 @@ export interface PlannedTasks extends ComparedCluster {
 }
 
 /**
- * Refuses the tasks that a finding blocks. It checks the cluster without the nodes that it loses or gets first, and the
- * stages check the rest when they start.
+ * Refuses tasks that would lose settings, or that the kubelets cannot follow. The health of the cluster is not checked
+ * here: each stage names its work, and the runner holds the rules against it.
  * @param removesSettings whether settings that a person has added may be lost
  */
 export function assertTasksCanRun(planned: PlannedTasks, removesSettings: boolean): void {
-  const { cluster, tasks, wanted } = planned;
-  const { definition } = cluster.plan;
-  const { missing, needsRepairs, damaged, changesNetwork } = wanted;
-  const leftOut = [...missing, ...namesIn(tasks.slice(0, 1), "remove")];
-  const observed = withoutNodes(planned, leftOut);
-  const staying = namesOf(planned.present).filter((name) => !leftOut.includes(name));
-  const scripts = [...namesIn(tasks, "fix"), ...namesIn(tasks, "update")];
-  assertNotBlocked(cluster, observed, { kind: "boot-script", nodes: scripts });
-
-  const hasMaster = namesOf(definition.masters).some((name) => !leftOut.includes(name));
-  const changesAll = tasks.some(changesCluster);
-  // New nodes may be the cure for a cluster that is not healthy. Restored data has old settings until its repair.
-  const isNeeded = !needsRepairs && (missing.length === 0 || hasMaster && changesAll);
-  // The first stages repair these nodes. What a worker reports must not turn off the checks for the masters.
-  const started = planned.differences.filter(({ repair }) => repair === "start");
-  const repaired = new Set([...damaged, ...started.map(({ node }) => node)]);
-  const unrepaired = (names: readonly string[]): string[] =>
-    names.filter((name) => !repaired.has(name));
-  const repairsMaster = namesOf(definition.masters).some((name) => repaired.has(name));
-  // A broken pod network makes nodes NotReady.
-  const mustBeHealthy = isNeeded && !repairsMaster && (changesAll || !changesNetwork);
-  if (mustBeHealthy && changesAll) {
-    const versions = workingVersions(cluster, observed, leftOut);
-    const target = targetVersions(definition);
-    assertSettingsCanChange(cluster, { ...planned, observed }, unrepaired(staying), {
-      interrupted: interruptedMasters(versions, target),
-      violations: versionViolations(versions, target),
-    });
-  }
-  if (isNeeded && !removesSettings) assertNothingIsLost(cluster, planned);
-  if (mustBeHealthy && !changesAll) {
-    assertNotBlocked(cluster, observed, { kind: "compare", nodes: staying });
-    const nodes = unrepaired(tasks.some(({ kind }) => kind === "renew") ? staying : scripts);
-    if (nodes.length > 0) assertNotBlocked(cluster, observed, { kind: "restart", nodes });
-  }
-  if (wanted.changesSettings) assertPoliciesCanChange(definition, observed);
+  const { cluster, wanted, observed } = planned;
+  if (!removesSettings && !isRebuilding(planned)) assertNothingIsLost(cluster, planned);
+  if (wanted.changesSettings) assertPoliciesCanChange(cluster.plan.definition, observed);
 }
 
-/** What hakube would see without these nodes and their etcd members. */
-function withoutNodes(
-  { cluster, observed }: PlannedTasks,
-  names: readonly string[],
-): ComparedCluster["observed"] {
-  const { etcd, masters } = observed;
-  const urls = cluster.plan.definition.masters.filter(({ nodeName }) => names.includes(nodeName))
-    .map(peerUrl);
-  return {
-    ...observed,
-    masters: new Map([...masters].filter(([name]) => !names.includes(name))),
-    etcd: etcd.kind !== "known" ? etcd : parsed(
-      etcd.value.filter(({ name, peerUrl }) => !names.includes(name) && !urls.includes(peerUrl)),
-    ),
-  };
-}
-
-/** @throws PreconditionError if a plan without stages would call a node right that its boot script cannot make right */
-export function assertNothingToDo({ cluster, observed }: PlannedTasks): void {
-  const nodes = namesOf(allNodes(cluster.plan.definition));
-  assertNotBlocked(cluster, observed, { kind: "boot-script", nodes });
+/** A setting that someone has added must not keep a cluster from getting its nodes or its data back. */
+function isRebuilding({ tasks, wanted: { needsRepairs, missing } }: PlannedTasks): boolean {
+  return needsRepairs || missing.length > 0 && !tasks.some(changesCluster);
 }
 
 /** More would hide the plan. `hakube status` lists all. */

@@ -14,7 +14,7 @@ import { findDueRenewal } from "../../cluster/certificates/renewal_due.ts";
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { affectedNodes, type Difference, inSettings } from "../../cluster/compare/difference.ts";
-import { knownOr } from "../../cluster/observation.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { certificateStatuses } from "../../cluster/rules/key_rules.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
@@ -55,6 +55,7 @@ export interface Differences {
   readonly changesApiFiles: boolean;
   readonly changesNetwork: boolean;
   readonly changesTaints: boolean;
+  readonly spreadsDns?: boolean;
   readonly upgrade: UpgradePlan;
   /** Whether that upgrade changes only the key `etcd`. */
   readonly onlyTunesEtcd?: boolean;
@@ -98,7 +99,7 @@ export async function findDifferences(
     missing: names,
     replaced: namesOf(missing.filter((node) => isReplaced(node, observed)).map(({ node }) => node)),
     startsServices: own.some(({ repair }) => repair === "start"),
-    ...orderBootScripts(cluster, own, changed, isEmpty(upgrade) && !changesAddress),
+    ...orderBootScripts(own, changed, isEmpty(upgrade) && !changesAddress),
     otherScripts,
     extra: extraNodes(definition, observed),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
@@ -108,6 +109,7 @@ export async function findDifferences(
     changesApiFiles: usesOtherApiServerFiles(settings, plan),
     changesNetwork: own.some(({ repair }) => repair === "network"),
     changesTaints: own.some(({ repair }) => repair === "taints"),
+    spreadsDns: own.some(({ repair }) => repair === "dns"),
     upgrade,
     onlyTunesEtcd: onlyTunesEtcd(upgrade, versions, targetVersions(definition)),
     ...await findRenewals(cluster, observed),
@@ -117,7 +119,7 @@ export async function findDifferences(
 type Observed = ComparedCluster["observed"];
 
 /** The versions of the nodes that are in the cluster, and answer. @param missing names of the nodes to leave out */
-export function workingVersions(
+function workingVersions(
   cluster: LiveCluster,
   observed: Observed,
   missing: readonly string[],
@@ -153,10 +155,10 @@ function extraNodes(
   definition: ClusterDefinition,
   { kubernetesNodes, etcd }: Observed,
 ): ExtraNode[] {
-  return undefinedNodes(definition, knownOr(kubernetesNodes, []))
+  return undefinedNodes(definition, unlessDown(kubernetesNodes) ?? [])
     .map(({ name, ready }) => ({
       name,
-      isMaster: knownOr(etcd, []).some((member) => member.name === name),
+      isMaster: (unlessDown(etcd) ?? []).some((member) => member.name === name),
       isReady: ready === "True",
     }));
 }
@@ -173,7 +175,6 @@ function withEtcdStarted(node: NodeVersions): NodeVersions {
  * @param canRunFirst a boot script refuses other versions, and needs the new address of the API
  */
 function orderBootScripts(
-  { masters }: LiveCluster,
   differences: readonly Difference[],
   changed: readonly string[],
   canRunFirst: boolean,
@@ -182,11 +183,7 @@ function orderBootScripts(
   // A list of masters changes together with the masters.
   const urgent = broken.filter(({ rule }) => rule !== "old-masters");
   const damaged = canRunFirst ? affectedNodes(urgent) : [];
-  // The steps for the whole cluster run after every boot script.
-  const forDns = differences.some(({ repair }) => repair === "dns") && changed.length === 0
-    ? masters.filter((master) => !isMissing(master)).slice(0, 1).map(({ node }) => node.nodeName)
-    : [];
-  const later = new Set([...changed, ...affectedNodes(broken), ...forDns]).difference(
+  const later = new Set([...changed, ...affectedNodes(broken)]).difference(
     new Set(damaged),
   );
   return { damaged, changedScripts: [...later] };
@@ -200,7 +197,7 @@ function isReplaced(
   { node, facts }: ConnectedNode,
   { kubernetesNodes, etcd }: Observed,
 ): boolean {
-  const isKnown = knownOr(kubernetesNodes, []).some(({ name }) => name === node.nodeName) ||
-    knownOr(etcd, []).some((member) => member.peerUrl === peerUrl(node));
+  const isKnown = (unlessDown(kubernetesNodes) ?? []).some(({ name }) => name === node.nodeName) ||
+    (unlessDown(etcd) ?? []).some((member) => member.peerUrl === peerUrl(node));
   return isKnown && !facts.joined && !facts.etcdData;
 }

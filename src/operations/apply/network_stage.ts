@@ -3,7 +3,8 @@ import { describeDifference } from "../../cluster/compare/difference.ts";
 import { findCoordinator } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { NetworkInEffect } from "../../cluster/facts/network_in_effect.ts";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { ifPresent } from "../../cluster/required_facts.ts";
+import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
 import { networkRevision } from "../../plan/network/network_files.ts";
@@ -16,11 +17,15 @@ export async function networkStage(
   { differences, observed: { network } }: ComparedCluster,
 ): Promise<Stage> {
   const { definition } = cluster.plan;
-  if (network.kind === "known") assertNetworkCanChange(definition, network.value);
+  const running = ifPresent(network);
+  if (running !== undefined) assertNetworkCanChange(definition, running);
   const master = await findCoordinator(cluster);
   const revision = networkRevision(definition);
   return {
     title: `pod network, on ${master} first; a change that harms a node is undone`,
+    work: { kind: "compare", nodes: [] },
+    // A broken pod network makes all nodes NotReady.
+    repairs: namesOf(allNodes(definition)),
     details: [
       ...differences.filter(({ repair }) => repair === "network").map(describeDifference),
       ...describeRollout(definition),

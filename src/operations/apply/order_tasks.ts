@@ -8,14 +8,22 @@ export type Task =
 
 type NodeTask = "remove" | "install" | "fix" | "update" | "renew-workers";
 
-type ClusterTask = "start" | "repair" | "settings" | "network" | "taints" | "upgrade" | "renew";
+type ClusterTask =
+  | "start"
+  | "repair"
+  | "settings"
+  | "network"
+  | "taints"
+  | "dns"
+  | "upgrade"
+  | "renew";
 
 /**
  * Decides what `hakube apply` does, and in which order.
  * @param removesNodes whether nodes that are not in the definition leave the cluster
  */
 export function orderTasks(differences: Differences, removesNodes: boolean): Task[] {
-  const { missing, replaced, changedScripts } = differences;
+  const { missing, replaced, changedScripts, spreadsDns = false } = differences;
   const upgrades = changesVersions(differences);
   // New nodes must not be newer than the masters, and use the new address and files of the API. Otherwise they come
   // first, because a lost master weakens etcd.
@@ -46,6 +54,8 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
     ...onlyIf("taints", differences.changesTaints),
     ...(installsLast ? install : []),
     ...forNodes("update", changedScripts),
+    // Each stage with boot scripts ends with the steps for CoreDNS.
+    ...onlyIf("dns", spreadsDns && changedScripts.length + missing.length === 0),
     ...forNodes("remove", names(leaving.filter((node) => !blocks(node)))),
     ...(renewsEarly ? [] : renew),
     ...forNodes("renew-workers", renew.length > 0 ? [] : differences.dueWorkers),

@@ -1,10 +1,6 @@
-import { knownOr, type Observation } from "../../cluster/observation.ts";
-import { quorumViolation } from "../../cluster/quorum.ts";
-import { etcd, masters as masterStates } from "../../cluster/facts/facts.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
+import { formatEndpoint } from "../../definition/endpoint.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Clock } from "../../ports.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
@@ -24,15 +20,12 @@ export function downSeconds(maxSeconds: number): number {
   return maxSeconds + 5;
 }
 
-/** The facts that decide whether a master may be stopped. */
-export const drillFacts = { masters: masterStates, etcd };
-
 export interface DrillOptions {
   readonly definition: ClusterDefinition;
   readonly runs: ScriptRuns;
   readonly clock: Clock;
-  /** Reads the cluster again. */
-  readonly observe: () => Promise<Observation<typeof drillFacts>>;
+  /** @throws if the cluster cannot afford to lose a master, even after a while */
+  readonly waitUntilMayStop: () => Promise<unknown>;
   /** Text of `lib/sessions/availability_probe.sh`. */
   readonly probeProgram: string;
   /** How long writes to the API may fail. */
@@ -50,43 +43,15 @@ export class Drill {
   }
 
   /**
-   * Waits until a master may be stopped. An API server that is busy, or a load balancer that has not yet noticed that a
-   * master is back, needs a moment.
-   * @returns why not
-   */
-  async waitUntilPossible(seconds: number): Promise<string[]> {
-    const { clock } = this.#options;
-    const end = clock.monotonicSeconds() + seconds;
-    let violations = await this.#violations();
-    while (violations.length > 0 && clock.monotonicSeconds() < end) {
-      await clock.sleep(2);
-      violations = await this.#violations();
-    }
-    return violations;
-  }
-
-  async #violations(): Promise<string[]> {
-    return drillViolations(this.#options.definition, await this.#options.observe());
-  }
-
-  /**
    * Stops all masters, one after another, until one does not come back. {@link reports} is valid even if this throws.
    * @throws PreconditionError when a master may not be stopped; ConnectionError
    */
   async run(sequence: OperationSequence): Promise<void> {
     for (const node of this.#options.definition.masters) {
       if (sequence.failed !== undefined) return;
-      await this.#assertMayStop(node);
+      await this.#options.waitUntilMayStop();
       sequence.add(await this.#stopMaster(node));
     }
-  }
-
-  async #assertMayStop({ nodeName }: NodeDefinition): Promise<void> {
-    const violations = await this.waitUntilPossible(60);
-    if (violations.length === 0) return;
-    throw new PreconditionError(`cannot stop "${nodeName}": ${violations.join("; ")}`, [
-      "no master is stopped now; to see what is wrong: hakube status DEFINITION",
-    ]);
   }
 
   async #stopMaster(node: NodeDefinition): Promise<NodeOutcome> {
@@ -152,50 +117,4 @@ export class Drill {
     if (connected !== undefined) return connected;
     throw failures.get(nodeName) ?? new ConnectionError("lost", `not connected to "${nodeName}"`);
   }
-}
-
-/** @throws PreconditionError when there are violations */
-export function assertDrillPossible(violations: readonly string[]): void {
-  if (violations.length === 0) return;
-  throw new PreconditionError(`cannot stop a master now: ${violations.join("; ")}`, [
-    "nothing was stopped; to see what is wrong: hakube status DEFINITION",
-  ]);
-}
-
-/**
- * Checks whether a cluster can lose a master now.
- * @returns why not, one sentence each
- */
-export function drillViolations(
-  { masters, masterLoadBalancerAddress }: ClusterDefinition,
-  seen: Observation<typeof drillFacts>,
-): string[] {
-  if (masters.length < 3) return ["a drill needs at least three masters"];
-  const violations: string[] = [];
-  const members = knownOr(seen.etcd, undefined);
-  for (const node of masters) {
-    const { nodeName } = node;
-    const master = seen.masters.get(nodeName);
-    if (master === undefined) {
-      violations.push(seen.failures.get(nodeName)?.message ?? `not connected to "${nodeName}"`);
-      continue;
-    }
-    if (master.restorePending) {
-      violations.push(`"${nodeName}" is still stopped by an earlier drill`);
-    }
-    if (master.readyz.get(apiServerAddress(node)) !== 200) {
-      violations.push(`the API server of "${nodeName}" is not ready`);
-    }
-    if (master.readyz.get(formatEndpoint(masterLoadBalancerAddress)) !== 200) {
-      violations.push(`"${nodeName}" gets no answer through the load balancer`);
-    }
-    const violation = members === undefined
-      ? "etcd does not answer on any master"
-      : quorumViolation("stop", peerUrl(node), members);
-    if (violation !== undefined) violations.push(violation);
-    for (const { name, id } of members?.filter(({ isHealthy }) => !isHealthy) ?? []) {
-      violations.push(`the etcd member "${name || id}" is unhealthy`);
-    }
-  }
-  return [...new Set(violations)];
 }

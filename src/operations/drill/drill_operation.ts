@@ -2,15 +2,15 @@
 
 import { z } from "zod";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { observe } from "../../cluster/observe.ts";
-import { blameUnreachable } from "../../cluster/preconditions.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { ask, type Operation } from "../change.ts";
+import { waitUntilAllowed } from "../check_work.ts";
 import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
-import { assertDrillPossible, downSeconds, Drill, drillFacts } from "./drill.ts";
+import { downSeconds, Drill } from "./drill.ts";
 import { createDrillReport, type DrillReport, drillReportSchema } from "./drill_report.ts";
 
 export const drillPlanDocument = jsonDocument("DrillPlan", {
@@ -46,26 +46,28 @@ export function drillMasters(request: DrillRequest): Operation {
     async plan(cluster) {
       const { plan: { definition }, runs, ports: { clock } } = cluster;
       const { maxSeconds } = request;
+      const work: Work = { kind: "stop", nodes: namesOf(definition.masters) };
       const drill = new Drill({
         definition,
         runs,
         clock,
-        observe: () => observe(cluster, drillFacts),
+        waitUntilMayStop: () => waitUntilAllowed({ work }, cluster),
         probeProgram: await runs.scripts.program("availability_probe"),
         maxSeconds,
       });
-      const assertPossible = async () => assertDrillPossible(await drill.waitUntilPossible(20));
-      await blameUnreachable(cluster, definition.masters, assertPossible);
+      // A load balancer may not have noticed yet that a master is back from the last drill.
+      const observed = await waitUntilAllowed({ work }, cluster, 20);
       const document = drillPlan(definition, maxSeconds);
       const { masters, downSeconds } = document;
       const run = (sequence: OperationSequence) => runDrill(drill, sequence, cluster, request);
       const scripts = scriptsOf(["drill"], { holdSeconds: downSeconds });
       return {
         document,
+        observed,
         heading: `hakube will stop etcd and the API server on ${
           masters.join(", ")
         }, one master after another.`,
-        stages: [{ title: "drill", details: [], runs: { nodes: masters, scripts, run } }],
+        stages: [{ title: "drill", work, details: [], runs: { nodes: masters, scripts, run } }],
         notes: [
           `Each stays down for ${downSeconds} s, while a test client writes to the API through the load balancer.`,
           "A stopped master starts again by itself within three minutes, even if hakube is interrupted.",

@@ -1,62 +1,65 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
+import { findObstacles } from "../../cluster/rules/rules.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
-import { drillViolations } from "./drill.ts";
 
 const plan = planCluster(resolvedDefinition());
 const { definition } = plan;
 const dead = new ConnectionError("unreachable", '"m2" does not answer');
 
-Deno.test("drillViolations() allows a drill of a healthy cluster", () => {
-  assert.deepEqual(drillViolations(definition, observedMasters(plan)), []);
+function obstacles(seen: ReturnType<typeof observedMasters>): string[] {
+  const work = { kind: "stop", nodes: namesOf(definition.masters) } as const;
+  return findObstacles(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work).map((
+    { text },
+  ) => text);
+}
+
+Deno.test("the rules allow a drill of a healthy cluster", () => {
+  assert.deepEqual(obstacles(observedMasters(plan)), []);
 });
 
-Deno.test("drillViolations() requires three masters", () => {
-  for (const count of [1, 2]) {
-    const few = { ...definition, masters: definition.masters.slice(0, count) };
-    assert.equal(drillViolations(few, observedMasters(planCluster(few))).length, 1);
-  }
-});
-
-Deno.test("drillViolations() reports an unreachable master", () => {
+Deno.test("the rules refuse a drill with an unreachable master", () => {
   const observations = observedMasters(
     plan,
     (answer, name) => name === "m2" ? undefined : answer,
     dead,
   );
-  assert.deepEqual(drillViolations(definition, observations), [dead.message]);
+  assert.deepEqual(obstacles(observations), [`m2: ${dead.message}`]);
 });
 
-Deno.test("drillViolations() reports a master that an earlier drill has stopped", () => {
+Deno.test("the rules refuse a drill with a master that an earlier drill has stopped", () => {
   const observations = observedMasters(plan, (answer, name) => {
     const master = { ...answer.master, restore: name === "m1" ? "active\n" : "inactive\n" };
     return { ...answer, master };
   });
-  assert.deepEqual(drillViolations(definition, observations), [
-    '"m1" is still stopped by an earlier drill',
+  assert.deepEqual(obstacles(observations), [
+    "m1: was stopped by hakube drill, and will start again automatically",
   ]);
 });
 
-Deno.test("drillViolations() reports an unhealthy etcd member, with the numbers", () => {
+Deno.test("the rules refuse a drill with an unhealthy etcd member, with the numbers", () => {
   const observations = observedMasters(plan, (answer) => {
     const health = JSON.parse(answer.etcd.health);
     health[2].health = false;
     return { ...answer, etcd: { ...answer.etcd, health: JSON.stringify(health) } };
   });
-  const violations = drillViolations(definition, observations);
-  assert.ok(violations.includes('the etcd member "m2" is unhealthy'));
-  assert.ok(violations.some((text) => /1 of 3 members would be healthy, 2 are needed/.test(text)));
+  const violations = obstacles(observations);
+  assert.ok(
+    violations.includes("m2: its etcd member is slow: it did not answer a read within 3 seconds"),
+  );
+  assert.ok(violations.some((text) => /2 of 3 members are healthy, 2 are needed/.test(text)));
 });
 
-Deno.test("drillViolations() reports an API server or load balancer that is not ready", () => {
+Deno.test("the rules refuse a drill with an API server or load balancer that is not ready", () => {
   for (
     const [host, expected] of [
-      ["10.88.0.11:6443", ['the API server of "m1" is not ready']],
+      ["10.88.0.11:6443", ["m1: its API server is not ready (/readyz: 500)"]],
       [
         "10.88.0.9:6443",
-        ["m0", "m1", "m2"].map((name) => `"${name}" gets no answer through the load balancer`),
+        ["no API server answers through the load balancer 10.88.0.9:6443"],
       ],
     ] as const
   ) {
@@ -64,6 +67,6 @@ Deno.test("drillViolations() reports an API server or load balancer that is not 
       const apiServers = answer.master.apiServers.replace(`${host} 200`, `${host} 500`);
       return { ...answer, master: { ...answer.master, apiServers } };
     });
-    assert.deepEqual(drillViolations(definition, observations), expected);
+    assert.deepEqual(obstacles(observations), expected);
   }
 });

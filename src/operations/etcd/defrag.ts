@@ -1,16 +1,16 @@
 import { z } from "zod";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
-import { computeQuorum, type Member, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
+import type { Member } from "../../cluster/quorum.ts";
 import { isFull } from "../../cluster/facts/etcd_members.ts";
 import { etcd } from "../../cluster/facts/facts.ts";
+import { required } from "../../cluster/required_facts.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { PreconditionError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { waitUntilAllowed } from "../check_work.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { oneByOne } from "../stage_runs.ts";
 
@@ -48,30 +48,15 @@ async function planNow(cluster: LiveCluster): Promise<DefragPlan> {
   const [failure] = cluster.runs.failures.values();
   if (failure !== undefined) throw failure;
   const seen = await observe(cluster, { etcd });
-  // Without members there is no quorum, so the plan is refused.
-  return planDefrag(cluster.plan.definition.masters, knownOr(seen.etcd, []));
+  return planDefrag(cluster.plan.definition.masters, required(seen.etcd));
 }
 
-/** @throws PreconditionError unless all members are healthy, because each one pauses in turn */
+/** Puts the members in order. The leader is last, because its pause affects all others. */
 export function planDefrag(
   masters: readonly NodeDefinition[],
   members: readonly Member[],
 ): DefragPlan {
   const owners = new Map(masters.map((master) => [peerUrl(master), master.nodeName]));
-  const other = members.find((member) => !member.isHealthy || !owners.has(member.peerUrl));
-  const problem = members.length === 0
-    ? "no master can list the members of etcd"
-    : quorumProblem(computeQuorum(members)) ??
-      (other &&
-        `the etcd member at ${other.peerUrl} is ${
-          other.isHealthy ? "not in the definition" : "not healthy"
-        }`);
-  if (problem !== undefined) {
-    throw new PreconditionError(
-      `etcd cannot be defragmented: ${problem}`,
-      quorumHints(members.length === 0 ? undefined : members),
-    );
-  }
   const rank = ({ status }: Member): number => Number(status?.isLeader ?? false);
   return {
     members: members.toSorted((one, other) => rank(one) - rank(other))
@@ -110,14 +95,17 @@ function defragChange(cluster: LiveCluster, plan: DefragPlan): Change {
     ],
     notes: ["while a member is defragmented, the API server on its master does not answer"],
     confirmation: ask("Defragment etcd?"),
-    verify: async () => void (after = await planNow(cluster)),
+    async verify() {
+      await waitUntilAllowed({ work: { kind: "defrag", nodes: first } }, cluster);
+      after = await planNow(cluster);
+    },
     nextSteps: () => [`size of etcd afterwards: ${sizes(after).join(", ")}`],
   };
 }
 
 function stage(title: string, task: string, nodes: readonly string[]): Stage {
   const runs = oneByOne({ operation: "defrag_etcd", nodes, parameters: { task } });
-  return { title, details: [], runs };
+  return { title, work: { kind: "defrag", nodes }, details: [], runs };
 }
 
 function sizes({ members }: DefragPlan): string[] {

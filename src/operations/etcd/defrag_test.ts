@@ -13,10 +13,3 @@ Deno.test("planDefrag() takes the leader last, and accepts a full etcd", () => {
   assert.deepEqual(plan.members.map(({ node }) => node), ["m1", "m2", "m0"]);
   assert.ok(plan.isFull);
 });
-
-Deno.test("planDefrag() refuses unless it can reach all members, and all are healthy", () => {
-  assert.throws(() => planDefrag(masters, guardedMembers("++-")), /10.0.0.2:2380 is not healthy/);
-  assert.throws(() => planDefrag(masters, guardedMembers("++++")), /is not in the definition/);
-  assert.throws(() => planDefrag(masters, guardedMembers("+--")), /etcd is slow/);
-  assert.throws(() => planDefrag(masters, []), /no master can list/);
-});

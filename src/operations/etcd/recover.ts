@@ -1,10 +1,10 @@
 import { dirname } from "node:path";
 import { z } from "zod";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { computeQuorum, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { selectNode } from "../../cluster/select_nodes.ts";
 import { receiveSnapshot } from "../../snapshots/receive_snapshot.ts";
 import { SnapshotSession } from "../../snapshots/snapshot_session.ts";
@@ -92,7 +92,7 @@ async function planRecovery(
   const claims = await planClaims(cluster, { command: "recover", source: master }, takeOver);
   const resumes = claims.resumed !== undefined && await isRestored(survivor, claims);
   // If no member answers at all, the quorum is lost too.
-  if (!resumes) assertQuorumLost(knownOr((await observe(cluster, { etcd })).etcd, []));
+  if (!resumes) assertQuorumLost(unlessDown((await observe(cluster, { etcd })).etcd) ?? []);
   const inputs = planRestore([survivor.node], claims.claim, "", false);
   return { survivor, claims, inputs, snapshot: resumes ? undefined : newSnapshotPath(cluster) };
 }
@@ -157,6 +157,7 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
     heading,
     stages: [{
       title: "rebuild etcd",
+      work: { exemptBecause: "it is the way out of a lost quorum" },
       details: [],
       runs: { nodes: Object.values(nodes).flat(), scripts: recoveryScripts(inputs), run },
     }],

@@ -140,6 +140,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
     heading,
     stages: [{
       title: "restore etcd",
+      work: { exemptBecause: "a restore has to work while neither etcd nor the API answers" },
       details: [],
       runs: { nodes: namesOf(allNodes(definition)), scripts, run },
     }],

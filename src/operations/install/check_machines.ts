@@ -69,6 +69,7 @@ export function firewallStage(
   };
   return {
     title: "add missing rules to the firewalls",
+    work: { exemptBecause: "it lets the nodes reach each other, which may end an outage" },
     details: [],
     runs: [],
     async before() {

@@ -1,20 +1,19 @@
 /** This folder runs the boot scripts, and decides which master creates a new cluster. */
 
 import { assertSameApiServerFiles } from "../../assets/api_server_files.ts";
+import { recordOpenFirewall } from "../../assets/cluster_record.ts";
 import { assertSameAddress } from "../../assets/cluster_settings.ts";
 import { readKubernetesCA } from "../../assets/kubernetes_ca.ts";
 import { recordTaints } from "../../assets/recorded_taints.ts";
-import { factsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
-import { assertNotBlocked, factsOfRules } from "../../cluster/rules/rules.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { answersTo, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { parsePairs } from "../../cluster/facts/master_state.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import { noAddons, planAddons } from "../addons/addons.ts";
-import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { ask, type Change, type Operation, type Stage, type StageWork } from "../change.ts";
 import { nodesWithUncheckedRange, restorePodRanges } from "../etcd/pod_ranges.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
@@ -36,7 +35,6 @@ import {
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
-import { findSettledNodes } from "./settled_nodes.ts";
 import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
 
 export interface InstallRequest extends PreflightChoices {
@@ -92,6 +90,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...installPlanFields(plan, nodes, planned, assets.directory, leftOut),
       ...addons.fields,
     },
+    observed: planned.observed,
     heading: installHeading(plan.definition, bootstrap),
     stages: [
       ...(request.opensFirewall ? [firewallStage(cluster, nodes)] : []),
@@ -112,7 +111,10 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
       ...release.notes,
       ...addons.notes,
     ],
-    preflight: await quickPreflight(cluster, nodes, { ...request, pack: service.pack }),
+    checkMachines: () => quickPreflight(cluster, nodes, { ...request, pack: service.pack }),
+    // A new cluster has no record before its boot scripts have run.
+    ...request.opensFirewall &&
+      { verify: () => recordOpenFirewall(cluster.ports, assets.directory) },
     confirmation: ask("Run these scripts as root on these machines?"),
     nextSteps: () => isFirst ? firstSteps(assets.directory, plan.definition) : leftOutHint(leftOut),
   };
@@ -139,8 +141,11 @@ export function bootScriptStage(
   cluster: LiveCluster,
   title: string,
   nodes: readonly NodeDefinition[],
-  { planned, isLastForWorkers = false }: { planned?: Installation; isLastForWorkers?: boolean } =
-    {},
+  { planned, isLastForWorkers = false, work = bootScriptWork(cluster, nodes) }: {
+    planned?: Installation;
+    isLastForWorkers?: boolean;
+    work?: StageWork;
+  } = {},
 ): Stage {
   const { plan, assets: { directory } } = cluster;
   const known = planned ?? { inProgress: [], changed: [] };
@@ -162,16 +167,37 @@ export function bootScriptStage(
   };
   return {
     title,
+    work,
+    repairs: namesOf(nodes),
     details: describeScripts(plan, nodes, known, directory),
     effects: namesOf(nodes).map((node) => ({ kind: "join", node })),
     // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
-    ...(planned === undefined && { check: async () => void await current() }),
+    ...(planned === undefined &&
+      { check: async () => ({ work, observed: (await current()).observed }) }),
     document: async () => installPlanFields(plan, nodes, await current(), directory),
     runs: {
       nodes: [...new Set([...namesOf(nodes), ...restored])],
       scripts: scriptsOf([mayReturn && "allow_return", restored.length > 0 && "restore_pod_range"]),
       run,
     },
+  };
+}
+
+/** A machine that has not joined has nothing to lose, and may be the cure for a weak cluster. */
+function bootScriptWork(
+  { assets, runs }: LiveCluster,
+  nodes: readonly NodeDefinition[],
+): StageWork {
+  const joined = namesOf(nodes).filter((name) => runs.nodes.get(name)?.facts.joined);
+  if (assets.clusterRecord === undefined || joined.length === 0) {
+    return { exemptBecause: "none of these machines is in a cluster" };
+  }
+  const masters = namesOf(nodes.filter(({ role }) => role === "master"));
+  return {
+    kind: "boot-script",
+    nodes: joined,
+    ...masters.length > 0 && masters.length < nodes.length &&
+      { alternative: `to repair only the masters: hakube install DEFINITION ${masters.join(" ")}` },
   };
 }
 
@@ -188,14 +214,8 @@ async function planInstallation(
   });
   const { plan, assets: { clusterRecord } } = cluster;
   if (clusterRecord === undefined) return installation;
-  const joined = namesOf(nodes).filter((name) => cluster.runs.nodes.get(name)?.facts.joined);
-  if (joined.length > 0) {
-    const seen = await observe(cluster, { ...factsOfRules("boot-script"), kubernetesNodes });
-    assertNotBlocked(cluster, seen, { kind: "boot-script", nodes: joined });
-    installation.settledNodes = findSettledNodes(
-      factsOf(cluster.runs),
-      knownOr(seen.kubernetesNodes, []),
-    );
+  if (namesOf(nodes).some((name) => cluster.runs.nodes.get(name)?.facts.joined)) {
+    installation.observed = await observe(cluster, { kubernetesNodes });
   }
   if (clusterRecord.createdWith !== undefined) return installation;
   // After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd.

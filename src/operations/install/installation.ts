@@ -2,7 +2,10 @@ import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { versionsOf } from "../../assets/versions.ts";
-import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { kubernetesNodes } from "../../cluster/facts/facts.ts";
+import { factsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
+import type { Observation } from "../../cluster/observation.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { getNodePlan } from "../../plan/plan.ts";
@@ -11,6 +14,7 @@ import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
 import { type BootstrapPlan, type BootstrapRequest, planForNodes } from "./plan_bootstrap.ts";
+import { findSettledNodes } from "./settled_nodes.ts";
 
 export interface InstallationOptions
   extends
@@ -39,8 +43,9 @@ export class Installation {
   #recorded: Promise<void> | undefined;
   /** Whether the user stopped before the steps that run once per cluster, after all nodes are done. */
   clusterPhaseSkipped = false;
-  /** See `findSettledNodes`. */
-  settledNodes: ReadonlySet<string> = new Set();
+  /** What the API has said about the nodes, if some of them have joined before. */
+  observed: Observation<{ kubernetesNodes: typeof kubernetesNodes }> | undefined;
+  #settledNodes: ReadonlySet<string> = new Set();
 
   private constructor(options: InstallationOptions, bootstrap: BootstrapPlan, changed: string[]) {
     this.changed = changed;
@@ -107,6 +112,18 @@ export class Installation {
   async run(how: BootRuns = {}): Promise<NodeOutcome[]> {
     const { nodes, runs } = this.#options;
     const { returning } = this.bootstrap;
+    // Only workers can be settled. The rules do not let their scripts start after a failed read.
+    if (
+      this.observed &&
+      nodes.some(({ role, nodeName }) =>
+        role === "worker" && runs.nodes.get(nodeName)?.facts.joined
+      )
+    ) {
+      this.#settledNodes = findSettledNodes(
+        factsOf(runs),
+        unlessDown(this.observed.kubernetesNodes) ?? [],
+      );
+    }
     if (returning !== undefined) {
       const { master, names } = returning;
       const allowed = await runs.run(master, "allow_return", { nodes: names.join(" ") });
@@ -154,7 +171,7 @@ export class Installation {
       code: () => runs.scripts.boot(nodeName),
       secrets,
       // A master also joins again if it has lost its control plane.
-      mayJoin: phase === "node" && (node.role === "master" || !this.settledNodes.has(nodeName)),
+      mayJoin: phase === "node" && (node.role === "master" || !this.#settledNodes.has(nodeName)),
       // A compromised worker must not decide whether the cluster exists.
       onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
     });

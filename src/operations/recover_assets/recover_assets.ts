@@ -7,12 +7,11 @@ import { z } from "zod";
 import { NewSecrets } from "../../assets/new_secrets.ts";
 import { etcd, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
-import { assertNotBlocked, factsOfRules } from "../../cluster/rules/rules.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import { HakubeError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { assetPaths } from "../../plan/plan.ts";
@@ -69,10 +68,19 @@ async function planRecovery(
   if (cluster.masters.length === 0 && failure !== undefined) throw failure;
   const replacesCAs = !keysOnly && assets.clusterRecord?.recovery !== undefined;
   if (!keysOnly) await refreshFacts(cluster);
-  const { masters = [], notes = [] } = replacesCAs ? await checkMasters(cluster) : {};
+  const { masters = [], objections = [], notes = [] } = replacesCAs
+    ? await findMembers(cluster)
+    : {};
+  const work: Work = {
+    kind: "new-keys",
+    nodes: masters,
+    objections,
+    alternative:
+      "to get assets with which you can repair the cluster: hakube assets recover DEFINITION --keys-only",
+  };
   const stages = [
     ...pending ? [writingStage(cluster, pending)] : [],
-    ...keysOnly ? [] : await recoveryStages(cluster, masters),
+    ...keysOnly ? [] : await recoveryStages(cluster, work),
   ];
   const rotations = await unfinishedRotations(cluster);
   const document: DocumentFields<typeof assetsRecoveryPlanDocument> = {
@@ -106,6 +114,7 @@ async function planRecovery(
 function writingStage({ assets }: LiveCluster, { sources, copy, write }: PendingAssets): Stage {
   return {
     title: `write ${assets.directory}`,
+    work: { exemptBecause: "it changes no node, and a repair needs these keys" },
     details: [
       `with the Kubernetes CA, and the keys for Secrets and service accounts, from ${
         quoteAll(sources)
@@ -122,16 +131,18 @@ function writingStage({ assets }: LiveCluster, { sources, copy, write }: Pending
 
 /**
  * A member of etcd that misses a stage would be locked out. Other masters of the definition get the new CAs when they join.
- * @returns the names of the masters that are members, and notes for the plan
+ * @returns the names of the masters that are members, reasons against the recovery, and notes for the plan
  */
-async function checkMasters(cluster: LiveCluster): Promise<{ masters: string[]; notes: string[] }> {
+async function findMembers(
+  cluster: LiveCluster,
+): Promise<Record<"masters" | "objections" | "notes", string[]>> {
   const { definition } = cluster.plan;
-  const seen = await observe(cluster, { ...factsOfRules("new-keys"), etcd, kubernetesNodes });
-  const members = knownOr(seen.etcd, []);
+  const seen = await observe(cluster, { etcd, kubernetesNodes });
+  const members = unlessDown(seen.etcd) ?? [];
   const masters = namesOf(
     definition.masters.filter((node) => members.some((one) => one.peerUrl === peerUrl(node))),
   );
-  const problems = members.flatMap((member) => {
+  const objections = members.flatMap((member) => {
     const node = definition.masters.find((one) => peerUrl(one) === member.peerUrl);
     return linesIf(
       [
@@ -141,18 +152,10 @@ async function checkMasters(cluster: LiveCluster): Promise<{ masters: string[]; 
       [!member.isHealthy, `the etcd member ${quote(member.name)} is not healthy`],
     );
   });
-  if (members.length === 0) problems.push("etcd does not list its members");
-  try {
-    assertNotBlocked(cluster, seen, { kind: "new-keys", nodes: masters }, problems);
-  } catch (error) {
-    const hint =
-      "to get assets with which you can repair the cluster: hakube assets recover DEFINITION --keys-only";
-    if (error instanceof HakubeError) error.hints = [...error.hints, hint];
-    throw error;
-  }
-  const others = undefinedNodes(definition, knownOr(seen.kubernetesNodes, [])).map(({ name }) =>
-    name
-  );
+  if (members.length === 0) objections.push("etcd does not list its members");
+  const others = undefinedNodes(definition, unlessDown(seen.kubernetesNodes) ?? []).map((
+    { name },
+  ) => name);
   const notes = linesIf(
     [
       true,
@@ -164,7 +167,7 @@ async function checkMasters(cluster: LiveCluster): Promise<{ masters: string[]; 
       `These nodes are not in the definition, so they keep the lost SSH keys: ${quoteAll(others)}`,
     ],
   );
-  return { masters, notes };
+  return { masters, objections, notes };
 }
 
 const rotatedKeys = {

@@ -3,6 +3,7 @@ import { NewSecrets } from "../../assets/new_secrets.ts";
 import { CAAssets } from "../../assets/rotate_cas.ts";
 import { SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { assetPaths, sshKeyPath } from "../../plan/plan.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import type { Stage } from "../change.ts";
@@ -12,12 +13,13 @@ import { oneByOne } from "../stage_runs.ts";
 
 /**
  * The stages that bring new assets to the nodes, without those that the record has as done.
- * @param masters names of those in the cluster
+ * @param work has the names of the masters in the cluster
  */
 export async function recoveryStages(
   cluster: LiveCluster,
-  masters: readonly string[],
+  work: Work,
 ): Promise<Stage[]> {
+  const masters = work.nodes;
   const next = cluster.assets.clusterRecord?.recovery;
   const left = next === undefined ? [] : recoverySteps.slice(recoverySteps.indexOf(next));
   const ifLeft = (step: RecoveryStep, stage: Stage): Stage[] => left.includes(step) ? [stage] : [];
@@ -25,6 +27,7 @@ export async function recoveryStages(
   return [
     ...ifLeft("snapshot", {
       title: "take a snapshot of etcd",
+      work,
       details: [snapshot],
       before: () => saveSnapshot(cluster, snapshot),
       runs: [],
@@ -33,17 +36,19 @@ export async function recoveryStages(
     ...await sshKeyStages(cluster),
     ...ifLeft("trust", {
       title: "make all masters trust new CAs for etcd and the front proxy",
+      work,
       details: [],
       runs: oneByOne({ operation: "trust_cas", nodes: masters, isLast: true }),
       after: () => recordStep(cluster, "certificates"),
     }),
     ...ifLeft("certificates", {
       title: "install certificates from the new CAs",
+      work,
       details: [],
       runs: oneByOne({ operation: "use_cas", nodes: masters, isLast: true }),
       after: () => recordStep(cluster, "old-cas"),
     }),
-    ...ifLeft("old-cas", removalStage(cluster, masters)),
+    ...ifLeft("old-cas", removalStage(cluster, work)),
   ];
 }
 
@@ -54,12 +59,14 @@ function recordStep(
   return amendRecord(ports, assets.directory, () => ({ recovery }));
 }
 
-function removalStage(cluster: LiveCluster, masters: readonly string[]): Stage {
+function removalStage(cluster: LiveCluster, work: Work): Stage {
+  const masters = work.nodes;
   const { plan, assets, assets: { directory }, ports } = cluster;
   const cas = plan.cas.filter(({ name }) => name !== "kubernetes");
   const replaced = new CAAssets({ plan: { ...plan, cas }, directory, ports });
   return {
     title: "remove the lost CAs",
+    work,
     details: [],
     async before() {
       if (await replaced.stage() === "used") await assets.change(() => replaced.advance());
@@ -100,6 +107,7 @@ async function sshKeyStages({ plan, assets, ports }: LiveCluster): Promise<Stage
   };
   return nodes.length === 0 ? [] : [{
     title: "replace the lost SSH keys",
+    work: { exemptBecause: "it changes only logins, and needs neither etcd nor the API" },
     details: nodes,
     runs: { nodes, scripts: scriptsOf(["ssh_key"], { removeOld: true }), run },
   }];

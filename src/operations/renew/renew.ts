@@ -10,9 +10,10 @@ import {
 } from "../../cluster/certificates/list_certificates.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
+import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
 import { blameUnreachable, confirmQuorumLoss } from "../../cluster/preconditions.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { etcd, isApiReady } from "../../cluster/facts/facts.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -20,7 +21,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { isLeafFile } from "../../plan/plan_secrets.ts";
-import { ask, type Operation, type Stage } from "../change.ts";
+import { ask, type Operation, type Stage, type StageWork } from "../change.ts";
 import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { runInOrder } from "../stage_runs.ts";
 import {
@@ -75,7 +76,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
       const renewal = await blameUnreachable(
         cluster,
         definition.masters,
-        () => planRenewal(cluster, selectNodes(cluster.plan, names), choices),
+        () => planRenewal(cluster, withoutGone(cluster, selectNodes(cluster.plan, names)), choices),
       );
       const { document, nodes } = renewal;
       // If the certificates have expired, all masters get the new CAs at once.
@@ -91,11 +92,13 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
           } days will be renewed:`,
         stages: [{
           title: "renew certificates",
+          work: renewal.work,
           details: describePlaces(renewal),
           before: () => renewAssets(cluster, nodes, force),
           runs: renewalRuns(cluster, nodes, renewal),
         }],
         notes: [describeRestarts(renewal)],
+        hints: lostWorkerHints(cluster),
         confirmation: ask("Renew these certificates?"),
       };
     },
@@ -122,9 +125,10 @@ export function renewalStage(
     title: hasMaster
       ? "renew all certificates, one master after another"
       : "renew the certificates of these workers, which are due or damaged",
+    work: { kind: hasMaster ? "restart" : "compare", nodes: namesOf(nodes) },
     details: hasMaster ? [] : namesOf(nodes),
     retry: "hakube certs renew --force DEFINITION",
-    check: async () => void await plan(),
+    check: plan,
     document: async () => (await plan()).document,
     before: () =>
       renewAssets(cluster, nodes.filter(({ nodeName }) => !startedAt.has(nodeName)), true),
@@ -147,6 +151,7 @@ interface Renewal extends RenewalOptions {
   /** In their order: masters first. */
   readonly nodes: readonly NodeDefinition[];
   readonly document: RenewalPlan;
+  readonly work: StageWork;
 }
 
 /** @throws PreconditionError if etcd would lose its quorum */
@@ -158,7 +163,7 @@ async function planRenewal(
   const { clusterName, masters } = cluster.plan.definition;
   const certificates = await observeCertificates(cluster);
   const seen = await observe(cluster, { etcd, isApiReady });
-  const etcdMembers = knownOr(seen.etcd, undefined);
+  const etcdMembers = unlessDown(seen.etcd);
   // API servers that work restart last, because new certificates may bring the others back.
   const rank = ({ nodeName }: NodeDefinition): number =>
     Number(seen.isApiReady.get(nodeName) ?? true);
@@ -181,7 +186,30 @@ async function planRenewal(
   const nodes = [...selected, ...named.filter(({ role }) => role === "worker")];
   const days = clusterRenewalDays(cluster.plan.definition);
   const document = renewalPlan({ clusterName, nodes, certificates, order, force, days });
-  return { nodes, order, force, forceQuorumLoss, document };
+  const work = renewalWork(namesOf(selected), document, certificates, forceQuorumLoss);
+  return { nodes, order, force, forceQuorumLoss, document, work };
+}
+
+/** @param masters names of those that the user has selected */
+function renewalWork(
+  masters: readonly string[],
+  { order, places }: RenewalPlan,
+  certificates: readonly ListedCertificate[],
+  forceQuorumLoss: boolean,
+): StageWork {
+  if (forceQuorumLoss) return { exemptBecause: "the user accepts an outage" };
+  const hasExpired = certificates.some(({ node = "", daysLeft = -1 }) =>
+    masters.includes(node) && daysLeft < 0
+  );
+  if (hasExpired || order === "together") {
+    return { exemptBecause: "only a renewal repairs expired or damaged certificates" };
+  }
+  // Without certificates in its answer, hakube cannot know that a master has nothing to renew.
+  const idle = places.filter((place) => place.certificates > 0 && place.renewed === 0);
+  return {
+    kind: "renew",
+    nodes: masters.filter((name) => !idle.some(({ node }) => node === name)),
+  };
 }
 
 /** Renews the certificates in the assets that expire soon, and with `force` all of these nodes. */

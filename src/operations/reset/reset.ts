@@ -5,7 +5,6 @@
 import { z } from "zod";
 import { removedNodes } from "../../assets/orphans.ts";
 import { factsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { observe } from "../../cluster/observe.ts";
 import {
   assertClusterInstalled,
@@ -15,6 +14,7 @@ import {
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { EtcdMember } from "../../cluster/facts/etcd_members.ts";
 import { etcd, isApiReady, kubernetesNodes } from "../../cluster/facts/facts.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { linesIf, quote } from "../../text.ts";
 import { didYouMean } from "../../definition/suggest.ts";
@@ -143,8 +143,8 @@ export async function planRemoval(
   { names, settings, uncleaned: message }: Removal,
 ): Promise<ResetPlan> {
   const seen = await observe(cluster, { etcd, isApiReady, kubernetesNodes });
-  const members = knownOr(seen.etcd, undefined);
-  const listed = knownOr(seen.kubernetesNodes, []);
+  const members = unlessDown(seen.etcd);
+  const listed = unlessDown(seen.kubernetesNodes) ?? [];
   assertKnownToCluster(names, cluster, listed, members);
   if (message === undefined) assertNotRunningElsewhere(names, cluster, listed);
   return planReset({
@@ -165,6 +165,15 @@ export async function planRemoval(
 export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Removal): Stage {
   return {
     title: "remove from the cluster",
+    work: plan.coordinator === undefined || removal.settings.forceQuorumLoss
+      ? {
+        exemptBecause: "the user accepts the loss of etcd, or the machines are not in this cluster",
+      }
+      : { kind: "remove", nodes: removal.names },
+    // Without a dead member, the other masters can afford a restart again.
+    repairs: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
+      ? [...removal.names, ...plan.coordinator === undefined ? [] : [plan.coordinator]]
+      : removal.names,
     details: describeReset(plan, removal.settings),
     runs: removalProcedure(plan, removal.settings),
     effects: plan.coordinator === undefined

@@ -1,14 +1,17 @@
 import { CAAssets } from "../../assets/rotate_cas.ts";
 import type { RotationStage } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
-import { type Answers, answersTo } from "../../cluster/facts/facts.ts";
+import { type Answers, answersTo, kubernetesNodes } from "../../cluster/facts/facts.ts";
+import { required } from "../../cluster/required_facts.ts";
+import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import type { Operation } from "../change.ts";
 import { renewalRuns } from "../renew/renew_certificates.ts";
 import type { Run } from "../stage_runs.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
-import { quoteAll } from "../../text.ts";
+import { linesIf, quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { parseControlPlaneFlags } from "../../cluster/facts/control_plane_flags.ts";
@@ -24,12 +27,26 @@ export function rotateCA(finish: boolean): Operation {
     name: "ca",
     open: (options) => new CAAssets(options),
     nodes: allNodes,
-    assertPossible: async (cluster) =>
-      assertSeparateSigningCA(
-        await observe(cluster, { answers: answersTo("masters", "settings") }),
-      ),
-    describe: async (cas, { plan }) =>
-      describe(await cas.stage(), finish, plan.definition.autoscaling !== undefined),
+    async assertPossible(cluster) {
+      const { answers, failures } = await observe(cluster, {
+        answers: answersTo("masters", "settings"),
+      });
+      // The rules refuse a node that is off, and say what to do about it.
+      assertSeparateSigningCA({
+        answers,
+        failures: new Map([...failures].filter(([name]) => cluster.runs.nodes.has(name))),
+      });
+    },
+    async describe(cas, cluster) {
+      const described = describe(
+        await cas.stage(),
+        finish,
+        cluster.plan.definition.autoscaling !== undefined,
+      );
+      return described.removesCAs
+        ? described
+        : { ...described, lines: [...described.lines, ...await noteOtherNodes(cluster)] };
+    },
     runs: renewAll,
     whyOldKeyStays: () =>
       Promise.resolve(
@@ -50,7 +67,7 @@ function describe(
   const removesOld = finish || stage === "only";
   return {
     action: stage === undefined ? "start" : removesOld ? "finish" : "continue",
-    workerEffect: removesOld ? "locks out" : "locks out later",
+    removesCAs: removesOld,
     lines: [
       ...(isNew
         ? ["New CAs for Kubernetes, etcd and the front proxy will issue all certificates again."]
@@ -71,11 +88,23 @@ function describe(
   };
 }
 
+/** A rotation reaches only the nodes in the definition. */
+async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
+  const listed = required((await observe(cluster, { kubernetesNodes })).kubernetesNodes);
+  const names = undefinedNodes(cluster.plan.definition, listed).map(({ name }) => name);
+  return linesIf([
+    names.length > 0,
+    `Before --finish, add these nodes of the cluster to the definition, or reset them: ${
+      quoteAll(names)
+    }`,
+  ]);
+}
+
 /** Renews the certificates on one master after another, then those of all kubelets. */
 function renewAll(cluster: LiveCluster, stage: RotationStage): Run[] {
   const { definition } = cluster.plan;
   const nodes = stage === "only" ? namesOf(definition.masters).slice(0, 1) : [];
-  return [...renewalRuns(cluster, allNodes(definition), renewal), {
+  return [...renewalRuns(cluster, withoutGone(cluster, allNodes(definition)), renewal), {
     operation: "remove_old_cas",
     nodes,
   }];

@@ -11,23 +11,20 @@ import type {
   SharedKeyOptions,
 } from "../../assets/rotate_shared_keys.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
-import { observe } from "../../cluster/observe.ts";
+import { withoutGone } from "../../cluster/lost_workers.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
-import { assertNotBlocked, factsOfRules } from "../../cluster/rules/rules.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
-import { etcd, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import {
   type ClusterDefinition,
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Change, type Operation, type StageWork } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
-import { checkUndefinedNodes, type WorkerEffect } from "./undefined_nodes.ts";
 
 export interface SharedKeyRotation {
   readonly key: Pick<SharedKeyAssets, "stage" | "advance" | "finish">;
@@ -95,8 +92,8 @@ export interface RotationDescription {
   readonly action: RotationPlan["action"];
   /** What the user should know before the rotation. */
   readonly lines: readonly string[];
-  /** Default: none, because workers do not have the key. */
-  readonly workerEffect?: WorkerEffect;
+  /** Whether it removes CAs, which workers need too. */
+  readonly removesCAs?: boolean;
 }
 
 /** The operation that replaces a shared key. */
@@ -121,17 +118,12 @@ async function planRotation<Key extends SharedKeyAssets>(
   const { plan, assets: { directory }, ports } = cluster;
   const { clusterName } = plan.definition;
   await refreshFacts(cluster);
-  const nodes = namesOf(rotation.nodes(plan.definition));
-  const seen = await observe(cluster, { ...factsOfRules("new-keys"), etcd, kubernetesNodes });
-  assertNotBlocked(cluster, seen, { kind: "new-keys", nodes });
+  const nodes = namesOf(withoutGone(cluster, rotation.nodes(plan.definition)));
   await rotation.assertPossible?.(cluster);
   const key = rotation.open({ plan, directory, ports });
-  const { action, lines, workerEffect = "none" } = await rotation.describe(key, cluster);
-  const state = { listed: knownOr(seen.kubernetesNodes, []), members: knownOr(seen.etcd, []) };
-  const [heading, ...notes] = [
-    ...lines,
-    ...checkUndefinedNodes(plan.definition, state, workerEffect),
-  ];
+  const { action, lines: [heading, ...notes], removesCAs } = await rotation.describe(key, cluster);
+  const newKeys: Work = { kind: "new-keys", nodes };
+  const work: StageWork = removesCAs ? [newKeys, { kind: "remove-cas", nodes }] : newKeys;
   const what = rotation.name === "ca" ? "CAs" : "key";
   const document: RotationPlan = {
     kind: "RotationPlan",
@@ -150,7 +142,7 @@ async function planRotation<Key extends SharedKeyAssets>(
   return {
     document,
     heading,
-    stages: [{ title: `replace the ${what}`, details: [], runs: { nodes, scripts, run } }],
+    stages: [{ title: `replace the ${what}`, work, details: [], runs: { nodes, scripts, run } }],
     notes: [...notes, "At the end, hakube takes a snapshot of etcd."],
     confirmation: ask(action === "finish" ? `Remove the old ${what}?` : `Replace the ${what}?`),
     nextSteps: () => nextSteps,

@@ -1,5 +1,6 @@
 import { type NewSshKey, SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
@@ -33,11 +34,14 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
   const keys = new SshKeyAssets(plan, assets.directory, ports);
   const started = await keys.started();
   const action = started.length === 0 ? "start" : "continue";
-  const names = namesOf(selectNodes(plan, namesOf(started)));
+  const names = namesOf(withoutGone(cluster, selectNodes(plan, namesOf(started))));
   await refreshFacts(cluster);
   const document = sshKeysPlan({ clusterName, action }, names, failures);
   const run = async (sequence: OperationSequence): Promise<void> => {
-    const outcomes = await rotateSshKeys(action === "start" ? await keys.start() : started, {
+    const all = action === "start" ? await keys.start() : started;
+    // The key of a worker that is gone would keep this rotation open for ever.
+    await keys.finish(all.filter(({ nodeName }) => !names.includes(nodeName)));
+    const outcomes = await rotateSshKeys(all.filter(({ nodeName }) => names.includes(nodeName)), {
       runs: sequence.runs,
       assets: {
         adopt: (proven) => assets.change(() => keys.adopt(proven)),
@@ -56,6 +60,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
     }${action === "start" ? "" : " that an earlier run did not finish"}.`,
     stages: [{
       title: "replace the SSH keys",
+      work: { exemptBecause: "it changes only logins, and needs neither etcd nor the API" },
       details: [],
       runs: { nodes: names, scripts: scriptsOf(["ssh_key"]), run },
     }],
@@ -63,6 +68,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
       "Copies of the assets will not be able to log in any more. Export the assets again afterwards.",
       ...document.unreachable.map(({ node, message }) => `${node} keeps its old key: ${message}`),
     ],
+    hints: lostWorkerHints(cluster),
     confirmation: ask("Replace these SSH keys?"),
   };
 }

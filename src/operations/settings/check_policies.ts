@@ -1,5 +1,5 @@
-import { knownOr } from "../../cluster/observation.ts";
 import type { ObservedState } from "../../cluster/facts/facts.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 
@@ -18,7 +18,7 @@ export function assertPoliciesCanChange(
   // A patch can set any policy.
   if (initConfiguration["patches"] ?? joinConfiguration["patches"]) return;
   const open = new Set(
-    knownOr(kubernetesNodes, []).flatMap((one) => one.isCordoned ? [] : one.name),
+    (unlessDown(kubernetesNodes) ?? []).flatMap((one) => one.isCordoned ? [] : one.name),
   );
   for (const [key, standard] of Object.entries(policies)) {
     const names = allNodes(definition).filter(({ nodeName, kubeletConfiguration: own }) => {

@@ -9,23 +9,26 @@ import {
   inSettings,
   type SettingDifference,
 } from "../../cluster/compare/difference.ts";
-import { knownOr } from "../../cluster/observation.ts";
 import { computeQuorum } from "../../cluster/quorum.ts";
 import { correctedSettings } from "../../cluster/compare/correct_record.ts";
 import { uncheckedRule } from "../../cluster/compare/setting_differences.ts";
-import { assertNotBlocked } from "../../cluster/rules/rules.ts";
 import { type ObservedState, readyMasters } from "../../cluster/facts/facts.ts";
 import type { StateAnswer } from "../../cluster/facts/state_protocol.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import type { StageWork } from "../change.ts";
+import { installedVersions, targetVersions } from "../upgrade/installed_versions.ts";
+import { interruptedMasters } from "../upgrade/plan_upgrade.ts";
 
 /** The settings of each master that has answered, together with those that the cluster stores. By the master's name. */
 export function settingsOfMasters(
   { definition }: ClusterPlan,
   { nodes, stored }: ObservedState,
 ): Map<string, StateAnswer<"settings">> {
-  const { cluster = "", kubelet = "", kubeProxy = "" } = knownOr(stored, undefined) ?? {};
+  const { cluster = "", kubelet = "", kubeProxy = "" } = unlessDown(stored) ?? {};
   return new Map(definition.masters.flatMap(({ nodeName }) => {
     const found = nodes.get(nodeName)?.controlPlane;
     return found ? [[nodeName, { ...found, cluster, kubelet, kubeProxy }] as const] : [];
@@ -48,33 +51,34 @@ export function findCorrectedSettings(
 }
 
 /**
- * @param nodes that have to be healthy, unless their own settings may be the reason why they are not
- * @param upgrade what is known about an upgrade that follows
- * @throws PreconditionError otherwise; ConnectionError if one of them is unreachable
+ * Says what a change of settings needs from the cluster.
+ * @param nodes that have to be healthy, unless their own settings or an interrupted upgrade may be why they are not
  */
-export function assertSettingsCanChange(
+export function settingsWork(
   cluster: LiveCluster,
   { observed, differences }: ComparedCluster,
   nodes: readonly string[],
-  upgrade?: { readonly interrupted: readonly string[]; readonly violations: readonly string[] },
-): void {
+): StageWork {
   const { plan, assets: { clusterRecord } } = cluster;
   const { definition } = plan;
   const excused = affectedNodes(inSettings(differences).filter(({ isOwn }) => isOwn));
   const masters = namesOf(definition.masters).filter((name) => nodes.includes(name));
-  const members = knownOr(observed.etcd, []);
+  const members = unlessDown(observed.etcd) ?? [];
   // If these are all masters, no API server may be left to report on the other nodes. But no setting costs etcd its quorum.
   const mayBeCause = readyMasters(definition, observed).length === 0 &&
     masters.some((name) => excused.includes(name));
-  if (mayBeCause && computeQuorum(members).state === "ok") return;
-  const mayRepair = [...excused, ...upgrade?.interrupted ?? []];
-  assertNotBlocked(cluster, observed, { kind: "restart", nodes, mayRepair }, upgrade?.violations);
-  if (startsEncryption(plan, clusterRecord) && members.length > masters.length) {
-    throw new PreconditionError(
-      `"${definition.clusterName}" has a master that is not in the definition, and that could not read encrypted Secrets`,
-      ["to find it: hakube status DEFINITION", "to remove it: hakube reset DEFINITION NODE"],
-    );
+  if (mayBeCause && computeQuorum(members).state === "ok") {
+    return { exemptBecause: "the wrong settings may be why no API server works" };
   }
+  const interrupted = interruptedMasters(
+    installedVersions(cluster, observed),
+    targetVersions(definition),
+  );
+  const restart: Work = { kind: "restart", nodes, mayRepair: [...excused, ...interrupted] };
+  // A master that misses the start of encryption could not read the Secrets.
+  return startsEncryption(plan, clusterRecord)
+    ? [restart, { kind: "new-keys", nodes: [] }]
+    : restart;
 }
 
 /** Which settings an operation would lose, and how the user gets rid of them. */

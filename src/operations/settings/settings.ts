@@ -17,7 +17,10 @@ import {
 import { formatSetting, isSameSetting, type SettingChange } from "../../assets/compare_setting.ts";
 import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
 import { parseEncryptionKeys } from "../../assets/encryption_keys.ts";
-import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
+import {
+  type ComparedCluster,
+  compareLiveCluster,
+} from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import {
   affectedNodes,
@@ -34,11 +37,7 @@ import type { Stage } from "../change.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { applySettings } from "./apply_settings.ts";
-import {
-  assertNothingIsLost,
-  assertSettingsCanChange,
-  startsEncryption,
-} from "./check_settings.ts";
+import { assertNothingIsLost, settingsWork, startsEncryption } from "./check_settings.ts";
 
 /** A setting that changes. */
 export const settingFields = {
@@ -65,6 +64,7 @@ export function describeChanges(
 export interface SettingsRequest {
   /** The settings that the cluster has. */
   readonly record: RecordedSettings;
+  readonly inEffect: ComparedCluster;
   /** What else is not in effect. */
   readonly differences: readonly SettingDifference[];
   /** The nodes that are in the cluster by then. */
@@ -88,13 +88,15 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     title: `settings, one master after another${
       hasWorkers ? ", then the kubelets" : ""
     }; a change that harms its first node is undone`,
+    work: settingsWork(cluster, request.inEffect, namesOf(nodes)),
+    repairs: affectedNodes(differences.filter(({ isOwn }) => isOwn)),
     details: describeSettings(plan, request),
     listsAll: true,
     plan: withOldNames(plan, oldAddresses(record, plan)),
     async check() {
       const inEffect = await compareLiveCluster(cluster);
-      assertSettingsCanChange(cluster, inEffect, namesOf(nodes));
       if (!request.removesSettings) assertNothingIsLost(cluster, inEffect);
+      return { ...inEffect, work: settingsWork(cluster, inEffect, namesOf(nodes)) };
     },
     runs: {
       nodes: namesOf(changed),

@@ -1,7 +1,7 @@
 import { sha256 } from "../../assets/digest.ts";
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { knownOr } from "../../cluster/observation.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
 import { installedNodes } from "../../cluster/select_nodes.ts";
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -55,14 +55,14 @@ export function installedVersions(
   observed: ComparedCluster["observed"],
 ): InstalledVersions {
   const { plan, runs } = cluster;
-  const listed = new Map(knownOr(observed.kubernetesNodes, []).map((node) => [node.name, node]));
+  const listed = new Map(unlessDown(observed.kubernetesNodes)?.map((node) => [node.name, node]));
   return {
-    unfinishedApply: knownOr(observed.unfinishedUpgrade, ""),
+    unfinishedApply: unlessDown(observed.unfinishedUpgrade) ?? "",
     nodes: installedNodes(cluster, observed).map((node): NodeVersions => {
       const { nodeName } = node;
       const facts = runs.nodes.get(nodeName)?.facts;
       const found = node.role === "master" ? observed.nodes.get(nodeName) : undefined;
-      const member = knownOr(observed.etcd, []).find((one) => one.peerUrl === peerUrl(node));
+      const member = unlessDown(observed.etcd)?.find((one) => one.peerUrl === peerUrl(node));
       const manifests = found?.controlPlane.controlPlane ?? "";
       return {
         node,

@@ -12,7 +12,7 @@ import {
 } from "../../cluster/compare/compare_live_cluster.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
-import { assertNotBlocked } from "../../cluster/rules/rules.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
@@ -95,13 +95,13 @@ async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Ch
   const plan = planUpgrade(versions, targetVersions(definition), limits.maxUnavailable);
   const confirmation = ask("Upgrade the cluster?");
   if (isEmpty(plan)) {
-    // A cluster that cannot be read has no old versions either.
-    assertNotBlocked(cluster, observed, { kind: "compare", nodes: namesOf(allNodes(definition)) });
     const expire = await hasExpiringCertificates(cluster);
     return {
       document: upgradeFields(definition.clusterName, plan, undefined, expire),
       heading: "all nodes already have the versions in the definition",
       stages: [],
+      observed,
+      ifIdle: { kind: "compare", nodes: [] },
       hints: linesIf([expire, "some certificates expire soon: hakube certs renew DEFINITION"]),
       confirmation,
       // The last upgrade may have ended without hakube, or with another copy of the assets.
@@ -109,34 +109,38 @@ async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Ch
     };
   }
   const nodes = versions.nodes.map(({ node }) => node);
-  assertUpgradable(cluster, observed, nodes);
   assertManifestsCanChange(cluster.plan, observed.nodes, differences);
   const service = await planPackService(cluster, { startsMirrors: true });
-  await assertPackagesExist(cluster, plan, service.pack);
-  const stage = upgradeStage(cluster, plan, nodes, limits);
+  const stage = upgradeStage(cluster, plan, { ...limits, nodes, observed });
   // The upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest.
   const renewal = renewalStage(cluster, nodes, upgradedNodes(plan));
   return await withDrainForecast(cluster, {
     document: stage.document(),
+    observed,
     heading: `"${definition.clusterName}" is upgraded in this order:`,
     stages: [...service.stages, stage, { ...renewal, document: undefined }],
+    checkMachines: () => assertPackagesExist(cluster, plan, service.pack),
     notes: [...undoneEdits(plan, differences), ...upgradeNotes(plan, nodes)],
     confirmation,
   });
 }
 
-/** @throws PreconditionError or ConnectionError with all reasons why these nodes cannot be upgraded */
-function assertUpgradable(
+/** Says what an upgrade of these nodes needs from the cluster, and why their versions do not allow it. */
+function upgradeWork(
   cluster: LiveCluster,
   observed: ComparedCluster["observed"],
   nodes: readonly NodeDefinition[],
-): void {
+): Work {
   const all = installedVersions(cluster, observed);
   const versions = { ...all, nodes: all.nodes.filter(({ node }) => nodes.includes(node)) };
   const target = targetVersions(cluster.plan.definition);
   const mayRepair = interruptedMasters(versions, target);
-  const work = { kind: "restart", nodes: namesOf(nodes), mayRepair } as const;
-  assertNotBlocked(cluster, observed, work, versionViolations(versions, target));
+  return {
+    kind: "restart",
+    nodes: namesOf(nodes),
+    mayRepair,
+    objections: versionViolations(versions, target),
+  };
 }
 
 async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
@@ -147,19 +151,22 @@ async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
 
 /**
  * Takes a snapshot, and upgrades the nodes.
- * @param nodes that are in the cluster by then
+ * @param options.nodes that are in the cluster by then
  */
 export function upgradeStage(
   cluster: LiveCluster,
   plan: UpgradePlan,
-  nodes: readonly NodeDefinition[],
-  { drainSeconds }: DrainLimits,
+  { nodes, observed, drainSeconds }: DrainLimits & Pick<ComparedCluster, "observed"> & {
+    readonly nodes: readonly NodeDefinition[];
+  },
 ): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
   const { plan: { definition }, assets, ports } = cluster;
   const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
   const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
   return {
     title: "upgrade, one node after another",
+    work: upgradeWork(cluster, observed, nodes),
+    repairs: upgradedNodes(plan),
     details: [
       ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
       ...describeUpgrade(plan),
@@ -168,7 +175,8 @@ export function upgradeStage(
     runs: [...definition.pack ? [] : [pullRun(plan)], ...upgradeRuns(plan, drainSeconds)],
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
     async check() {
-      assertUpgradable(cluster, (await compareLiveCluster(cluster)).observed, nodes);
+      const { observed } = await compareLiveCluster(cluster);
+      return { observed, work: upgradeWork(cluster, observed, nodes) };
     },
     async before() {
       if (snapshot !== undefined) await saveSnapshot(cluster, snapshot);

@@ -26,7 +26,7 @@ cluster_keys() {
     get --prefix --keys-only /hakube/ 2>/dev/null); then
     while read -r key; do
       if [ "$key" = /hakube/initialised ]; then initialized=yes; fi
-      # hakube reads at most 64 KiB in one line.
+      # hakube reads at most 128 KiB of facts.
       if [[ $key =~ ^/hakube/removed/([a-z0-9.-]+)$ && ${#removed} -lt 32768 ]]; then
         removed+="${removed:+,}\"${BASH_REMATCH[1]}\""
       fi
@@ -105,11 +105,16 @@ last_hakube() {
   if [ -f "$version" ]; then read -r text <"$version" || true; fi
   printf %.40s "${text//[^0-9A-Za-z.-]/}"
 }
-# These two print nothing of a damaged file, because it must not make the whole answer invalid.
+# These three print nothing of a damaged file, because it must not make the whole answer invalid.
 sent_secrets() {
   local words=''
   if [ -f "$secret_history" ]; then read -r -n 20000 words <"$secret_history" || true; fi
   if [[ $words =~ ^[0-9a-f:\ ]*$ ]]; then printf %s "$words"; fi
+}
+remembered_changes() {
+  local word=''
+  if [ -f "$changes" ]; then read -r -n 30000 word <"$changes" || true; fi
+  if [[ $word =~ ^[A-Za-z0-9+/=]*$ ]]; then printf %s "$word"; fi
 }
 last_changing_run() {
   local json='' pair='"[A-Za-z0-9]+":"[A-Za-z0-9@.:_-]*"'
@@ -145,6 +150,7 @@ facts() {
   printf ',"caSha256":"' && ca_fingerprint
   printf '","sharedKeys":"' && shared_key_digests
   printf '","secretHistory":"' && sent_secrets
+  printf '","changes":"' && remembered_changes
   printf '","endedCertificates":[' && expired_certificates
   printf '],"kubeadmVersion":"' && installed kubeadm "$packages"
   printf '","kubeletVersion":"' && installed kubelet "$packages"
@@ -162,4 +168,10 @@ describe() { # PATTERN...
   text=$(exec 2>/dev/null </dev/null; unit_states "$@"; echo; describe_files "$@"; host_entries) || true
   text=${text//[^[:print:]$'\n']/?} text=${text//[\"\\]/?} # JSON would have to escape these, and hakube expects none
   answer described "\"text\":\"${text//$'\n'/\\n}\""
+}
+
+# With this history, hakube recognizes a colleague's old files. A full disk must not stop the repair that may follow.
+remember() { # HISTORY
+  { make_directories "${changes%/*}" && echo "${1-}" >"$changes.new" && mv "$changes.new" "$changes"; } 2>/dev/null || true
+  answer remembered
 }

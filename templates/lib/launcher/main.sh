@@ -8,6 +8,8 @@
 #   launcher   {"hakube":"ready",…}                           the state of the node
 #   installer  describe PATTERN...                            optional: its services, these files and the key host
 #   launcher   {"hakube":"described",…}
+#   installer  remember HISTORY                               optional, on masters: who has changed what
+#   launcher   {"hakube":"remembered"}
 #   installer  start RUN-ID SCRIPT-SHA256 LENGTH SHA256 WHO   then LENGTH bytes: the bundle, a tar archive
 #              attach RUN-ID OFFSET                           a run's output from byte OFFSET until it finishes
 #              read RUN-ID OFFSET                             a run's output from byte OFFSET as far as it exists
@@ -36,6 +38,7 @@ version=/var/lib/hakube/version # of the hakube that started this script
 unfinished=/var/lib/hakube/unfinished # exists until that script succeeds
 secret_history=/var/lib/hakube/secret-history # checksums of the secrets that hakube has sent, and their order
 last_change=/var/lib/hakube/last-change.json # the last run that could change the node
+changes=/var/lib/hakube/changes # who has changed which part of the definition: JSON in base64
 logs=/var/log/hakube
 claim=/var/lib/hakube/claim  # exists while `hakube etcd recover` or `hakube etcd restore` works on this master
 unit=hakube-run.service      # only one unit can have this name, so it works as a lock
@@ -53,9 +56,9 @@ main() {
     exit 1
   fi
   answer ready "$("$greeting")"
-  while read -r line || exit 0; [[ $line == 'describe '* ]]; do
+  while read -r line || exit 0; [[ $line =~ ^(describe|remember)\  ]]; do
     read -ra words <<<"$line"
-    describe "${words[@]:1}"
+    "${words[@]}"
   done
   # These words become file names, so accept only what hakube sends.
   [[ $line =~ ^(start\ [0-9a-z-]+\ [0-9a-f]{64}\ $number\ [0-9a-f]{64}\ [A-Za-z0-9@._-]+|(attach|read)\ [0-9a-z-]+\ $number|script|quit)$ ]] ||

@@ -8,6 +8,7 @@
 #              master LB:PORT HOST:PORT...  the health of this master; HOST:PORT is an API server
 #              status LB:PORT HOST:PORT...  both, and the nodes and pods of the cluster
 #              in_effect PATTERN...         the services and settings of this node, and the checksums of these files
+#              accepted PRIVATE-IP          what its firewall accepts; see ../preflight/firewall.sh
 #              stored                       the settings that the cluster stores
 #              pod_network NAMESPACE        the objects of the pod network
 #              network_pods NAMESPACE       its pods
@@ -67,7 +68,7 @@ main() {
   # After two minutes without a request, the installer is gone.
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
-      etcd | master | status | in_effect | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | recovery | ready | workloads) "${words[@]}" ;;
+      etcd | master | status | in_effect | accepted | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | recovery | ready | workloads) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -1,5 +1,5 @@
 import type { Work } from "../../../src/cluster/rules/rule.ts";
-import { assertNotBlocked } from "../../../src/cluster/rules/rules.ts";
+import { findObstacles, refusalOf } from "../../../src/cluster/rules/rules.ts";
 import { newVersions, versionsOf } from "../../support/fakes/installed_versions.ts";
 import { observedMasters } from "../../support/fakes/observed_masters.ts";
 import { definitionPath as cluster, installedSite } from "../../support/fakes/installed_site.ts";
@@ -7,14 +7,11 @@ import { confirmName } from "../../../src/cli/session/confirm.ts";
 import { assertAllReachable } from "../../../src/cluster/preconditions.ts";
 import { unchecked, unwanted } from "../../../src/cluster/compare/setting_differences.ts";
 import { parseNodeInEffect } from "../../../src/cluster/facts/node_in_effect.ts";
-import { parseNodes } from "../../../src/cluster/facts/cluster_state.ts";
 import { assertSameApiServerFiles } from "../../../src/assets/api_server_files.ts";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import { assertSupported } from "../../../src/operations/adopt/import_cluster.ts";
 import { assertNetworkCanChange } from "../../../src/operations/apply/network_stage.ts";
-import { planDefrag } from "../../../src/operations/etcd/defrag.ts";
-import { assertDrillPossible } from "../../../src/operations/drill/drill.ts";
 import {
   chooseRenewalOrder,
   type RenewalState,
@@ -22,7 +19,6 @@ import {
 import { planReset, type ResetFacts } from "../../../src/operations/reset/plan_reset.ts";
 import { judgeEffects } from "../../../src/operations/room_for_pods.ts";
 import { assertEncrypted } from "../../../src/operations/rotate/rotate_shared_key.ts";
-import { checkUndefinedNodes } from "../../../src/operations/rotate/undefined_nodes.ts";
 import { assertNothingIsLost } from "../../../src/operations/settings/check_settings.ts";
 import { assertManifestsCanChange } from "../../../src/operations/upgrade/check_edits.ts";
 import { versionViolations } from "../../../src/operations/upgrade/plan_upgrade.ts";
@@ -34,7 +30,6 @@ import { nodeFacts } from "../../support/fakes/node_facts.ts";
 import { inEffectAnswer } from "../../support/fakes/nodes_in_effect.ts";
 import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
 import { byCall, byCommand, type Provocation } from "../../support/fakes/provocation.ts";
-import { apiList, nodeJson } from "../../support/fakes/api_lists.ts";
 
 const definition = resolvedDefinition();
 const { masters } = definition;
@@ -171,13 +166,10 @@ const renewals: readonly Provocation[] = [
 ];
 
 const rotations: readonly Provocation[] = [
-  byCall("rotate ca --finish with a node that is not in the definition", () => {
-    const state = {
-      listed: parseNodes(apiList([nodeJson("w9", { ready: "Unknown" })])),
-      members: [],
-    };
-    return checkUndefinedNodes(definition, state, "locks out");
-  }),
+  byCall(
+    "rotate ca --finish with a node that is not in the definition",
+    () => attempt("remove-cas", '"name":"w0"', '"name":"w9"'),
+  ),
   operation("rotate ssh-keys with the installed ssh", [
     ...["rotate", "ssh-keys", cluster, "--ssh-transport", "openssh"],
   ]),
@@ -241,8 +233,13 @@ function attempt(kind: Work["kind"], from: string | RegExp, to: string, others?:
     typeof value === "string" ? value.replace(from, to) : value;
   const seen = observedMasters(plan, (answer) => JSON.parse(JSON.stringify(answer, replace)));
   const nodes = plan.nodes.map(({ node }) => node.nodeName);
-  const clock = { now: () => new Date("2026-11-28T00:00:00Z") };
-  assertNotBlocked({ plan, ports: { clock } }, seen, { kind, nodes }, others);
+  const work = { kind, nodes, objections: others ?? [] };
+  throw refusalOf(
+    work,
+    findObstacles(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work),
+    seen,
+    definition.clusterName,
+  );
 }
 
 /** Operations on running clusters that hakube rejects. */
@@ -272,7 +269,10 @@ export const operationErrors: readonly Provocation[] = [
     "apply after a worker has got a new address",
     () => attempt("boot-script", '"10.88.0.20"', '"10.88.0.99"'),
   ),
-  byCall("defragmentation of an unhealthy etcd", () => planDefrag(masters, guardedMembers("+--"))),
+  byCall(
+    "defragmentation of an unhealthy etcd",
+    () => attempt("defrag", '"health":true', '"health":false'),
+  ),
   ...Object.entries(
     {
       "of another tool": [{ version: "0.28.11" }, { isForeign: true }],
@@ -310,7 +310,7 @@ export const operationErrors: readonly Provocation[] = [
   operation("drill with a very long limit", ["drill", cluster, "--max-seconds", "61"]),
   byCall(
     "drill of an unhealthy cluster",
-    () => assertDrillPossible([off.message, 'the API server of "m2" is not ready']),
+    () => attempt("stop", "10.88.0.12:6443 200", "10.88.0.12:6443 500"),
   ),
   byCall("missing confirmation", () => confirmName("lab", undefined, confirmed)),
   byCall("confirmation with the wrong name", () => confirmName("lab", "lap", confirmed)),

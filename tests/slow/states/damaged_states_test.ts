@@ -2,63 +2,16 @@ import assert from "node:assert/strict";
 import { rules } from "../../../src/cluster/rules/rules.ts";
 import type { ClusterStatus } from "../../../src/cluster/cluster_status.ts";
 import { exitCodes } from "../../../src/errors.ts";
-import {
-  type Cell,
-  changedRequests,
-  damage,
-  type DamagedState,
-  damagedStates,
-  type Group,
-  optionalKeys,
-} from "../../support/fakes/damaged_states.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { columns, preparedColumns } from "../../support/fakes/damaged_columns.ts";
+import { type Cell, type DamagedState, damagedStates } from "../../support/fakes/damaged_states.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { allCommands } from "../../support/fakes/all_commands.ts";
+import type { ProgramResult } from "../../support/fakes/cli_context.ts";
 
 /**
- * Shows every damaged state to every command that logs in to a cluster, so that commands cannot disagree. This file has
- * the columns, and `tests/support/fakes/damaged_states.ts` the rows. Dry runs make all checks, and let one cluster serve all cells.
+ * Shows every damaged state to every command that logs in to a cluster, so that commands cannot disagree. The rows are
+ * in `tests/support/fakes/damaged_states.ts`, and the columns next to them.
  */
-
-/** What the definition asks for in addition. The first one is what the cluster has. */
-const definitions = {
-  same: {},
-  addon: {
-    addons: [{
-      name: "shop",
-      manifest: [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "shop" } }],
-    }],
-  },
-  setting: { addons: undefined, kubeadm: { kubeletConfiguration: { maxPods: 150 } } },
-  version: { kubeadm: undefined, kubernetesVersion: "1.36.3" },
-};
-
-type Column = readonly [group: Group, line: string, definition?: keyof typeof definitions];
-
-const columns: Readonly<Record<string, Column>> = {
-  "status": ["status", "status --json"],
-  "reboot": ["restart", "reboot --dry-run"],
-  "upgrade": ["restart", "upgrade --dry-run", "version"],
-  "apply of a version": ["restart", "apply --dry-run", "version"],
-  "apply of a setting": ["restart", "apply --dry-run", "setting"],
-  "apply": ["apply", "apply --dry-run"],
-  "apply of an add-on": ["apply", "apply --dry-run", "addon"],
-  "rotate encryption-key": ["newKeys", "rotate encryption-key --dry-run"],
-  "rotate service-account-key": ["newKeys", "rotate service-account-key --dry-run"],
-  "rotate ca": ["newKeys", "rotate ca --dry-run"],
-  "drill": ["etcd", "drill --dry-run"],
-  "certs renew": ["etcd", "certs renew --dry-run"],
-  "etcd defrag": ["etcd", "etcd defrag --dry-run"],
-  "reset": ["api", "reset w0 --dry-run"],
-  "verify": ["api", "verify --dry-run"],
-  "diff": ["independent", "diff --against nodes"],
-  "install": ["independent", "install --dry-run"],
-  "certs list": ["independent", "certs list"],
-  "rotate ssh-keys": ["independent", "rotate ssh-keys --dry-run"],
-  "etcd snapshot": ["independent", "etcd snapshot --force"],
-  "etcd restore": ["independent", "etcd restore /site/lab.db --dry-run"],
-  "etcd recover": ["independent", "etcd recover m0 --dry-run"],
-};
 
 /** Commands that log in to nodes, but do not look at the state of a cluster that hakube manages. */
 const withoutColumn: Readonly<Record<string, string>> = {
@@ -136,35 +89,22 @@ function fits(cell: Cell, { code, output }: Result, healthy: Result, state: Dama
 }
 
 Deno.test("every command reports, refuses, repairs or continues as the table says", async () => {
-  const cluster = await SimulatedCluster.install(undefined, optionalKeys);
-  const installed = cluster.plan;
-  cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
-  const run = async (line: string, state: Partial<DamagedState>): Promise<Result> => {
-    damage(cluster, installed, state);
-    const { code, stdout, stderr } = await cluster.hakube(...line.split(" "));
-    return { code, output: line.startsWith("status") ? findingsIn(stdout) : stdout + stderr };
-  };
   const wrong: string[] = [];
-  for (const [definition, changes] of Object.entries(definitions)) {
-    await cluster.edit(changes);
-    for (const [name, [group, line, needed = "same"]] of Object.entries(columns)) {
-      if (needed !== definition) continue;
-      const healthy = await run(line, {});
-      assert.equal(healthy.code === 0, name !== "etcd recover", `${name}\n${healthy.output}`);
-      const [requests, logins] = [new Set(cluster.requests), new Set(cluster.logins)];
-      for (const state of damagedStates) {
-        const cell = state.except?.[name] ?? state.cells[group];
-        // A command that asks nothing about the damaged part cannot end differently, and a run would only cost time.
-        const canNotice = changedRequests(installed, state).some((one) => requests.has(one)) ||
-          state.unreachable?.some((node) => logins.has(node));
-        const result = canNotice ? await run(line, state) : healthy;
-        const hasRules = group !== "status" ||
-          state.rules.every((rule) => result.output.includes(`[${rule}]`));
-        if (hasRules && fits(cell, result, healthy, state)) continue;
-        wrong.push(
-          `${state.title}: "${name}" ${cell}? It exits with ${result.code}:\n${result.output}`,
-        );
-      }
+  for await (const { name, group, healthy, noticed, run } of preparedColumns()) {
+    const resultOf = ({ code, stdout, stderr }: ProgramResult): Result => ({
+      code,
+      output: group === "status" ? findingsIn(stdout) : stdout + stderr,
+    });
+    assert.equal(healthy.code === 0, name !== "etcd recover", `${name}\n${healthy.stderr}`);
+    for (const state of damagedStates) {
+      const cell = state.except?.[name] ?? state.cells[group];
+      const result = resultOf(noticed.includes(state) ? await run(state) : healthy);
+      const hasRules = group !== "status" ||
+        state.rules.every((rule) => result.output.includes(`[${rule}]`));
+      if (hasRules && fits(cell, result, resultOf(healthy), state)) continue;
+      wrong.push(
+        `${state.title}: "${name}" ${cell}? It exits with ${result.code}:\n${result.output}`,
+      );
     }
   }
   assert.ok(wrong.length === 0, wrong.join("\n\n"));

@@ -5,7 +5,7 @@ import type { Damage, SimulatedCluster } from "./simulated_cluster.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { appending, lineOf, nodeJson } from "./api_lists.ts";
 
-/** The rows of the table in `tests/slow/states/damaged_states_test.ts`, which has the columns. */
+/** The rows of the table in `tests/slow/states/damaged_states_test.ts`. `damaged_columns.ts` has the columns. */
 
 /**
  * What a command does. `reports`: it names the damage. `refuses`: it names the damage, changes nothing, and fails.
@@ -309,6 +309,7 @@ const controlPlaneStates: readonly DamagedState[] = [
     words: /m0: .etc.etcd.pki.server.crt has expired/,
     answers: [["certificates", /(?<=server.crt\t).*/, certificateEnding("2026-11-01")]],
     cells: { ...harmless, restart: "refuses", apply: "refuses" },
+    except: { "drill": "refuses" },
   },
 ];
 

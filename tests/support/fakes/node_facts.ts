@@ -22,6 +22,7 @@ export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
     kubeletHasCertificate: false,
     caSha256: "",
     sharedKeys: "",
+    changes: "",
     secretHistory: "",
     endedCertificates: [],
     kubeadmVersion: "",

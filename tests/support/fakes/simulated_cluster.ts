@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import type { CliContext } from "../../../src/cli/cli_context.ts";
+import { readUsableSecrets } from "../../../src/cli/session/user_secrets.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import { Readable } from "node:stream";
 import { Buffer } from "node:buffer";
@@ -61,6 +63,8 @@ interface SimulatedNode {
   report?: Readonly<Record<string, string>> | undefined;
   /** As kubectl prints them. */
   taints: string[];
+  /** The checksums of the files that come from the user's secrets, by path. */
+  readonly logins: Map<string, string>;
   /** PEM, by path. */
   readonly certificates: Map<string, string>;
 }
@@ -113,15 +117,21 @@ export class SimulatedCluster {
   failing: string | undefined;
   /** Gets the bundle of each run. @returns whether the run succeeds */
   onRun: (bundle: ReadonlyMap<string, string>) => boolean = () => true;
+  /** Gets each run that has succeeded, when {@link plan} is that of its command. */
+  afterRun: (phase: string, bundle: ReadonlyMap<string, string>) => void = () => {};
   /** What a run prints. */
   output: (bundle: ReadonlyMap<string, string>) => string = () => "";
   /** What all machines report to the preflight checks. */
   machines: Partial<MachineFacts> = {};
   /** Other answers to requests about the state of the cluster. */
   answers: Readonly<Record<string, object | null>> = {};
+  /** Lets a request about the state fail: its programs print nothing, or the session ends without an answer. */
+  failRequest: (request: string, node: string) => "empty" | "lost" | undefined = () => undefined;
   /** What one node reports in place of the usual facts and answers. */
   ownState: (name: string) => { facts?: Partial<NodeFacts>; answers?: Record<string, object> } =
     () => ({});
+  /** The rules of the machines that have a firewall. */
+  readonly firewalls = new Map<string, string[]>();
   /** The snapshots in S3, by name. */
   readonly bucket = new Map<string, Uint8Array>();
   /** What people have changed by hand. */
@@ -133,6 +143,8 @@ export class SimulatedCluster {
   readonly files: ProgramFiles;
   /** The plan whose settings the cluster stores. */
   #stored!: ClusterPlan;
+  /** Names of the nodes that were reset while they were off. */
+  readonly #removed = new Set<string>();
   readonly #random = new SeededRandom();
   readonly #kubeadmHours: number;
   #loaded!: LoadedCluster;
@@ -148,8 +160,13 @@ export class SimulatedCluster {
    * Three masters and a worker with Kubernetes 1.36.0.
    * @param hours kubeadm's `certificateValidityPeriod`
    * @param changes to the definition
+   * @param named the files that it names
    */
-  static async install(hours?: number, changes: object = {}): Promise<SimulatedCluster> {
+  static async install(
+    hours?: number,
+    changes: object = {},
+    named: Readonly<Record<string, string>> = {},
+  ): Promise<SimulatedCluster> {
     const node = (nodeName: string, index: number) => ({
       nodeName,
       privateIP: `10.88.0.${10 + index}`,
@@ -157,6 +174,7 @@ export class SimulatedCluster {
     });
     const clusterConfiguration = hours ? { certificateValidityPeriod: `${hours}h` } : {};
     const files = await installedSite({
+      named,
       overrides: {
         masters: ["m0", "m1", "m2"].map(node),
         workers: [node("w0", 10)],
@@ -266,7 +284,12 @@ export class SimulatedCluster {
   /** A node's boot script from the last render, and the secrets for one run. */
   async bootFiles(name: string): Promise<{ script: string; secrets: Map<string, Uint8Array> }> {
     const { plan, assets } = this.#loaded;
-    const sources = { assets, ports: this.#ports, credentials: new Map() };
+    const context = { ports: this.#ports, environment: () => "/home/me" } as unknown as CliContext;
+    const sources = {
+      assets,
+      ports: this.#ports,
+      ...await readUsableSecrets(plan.definition, definitionPath, context),
+    };
     const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
     return { script: await assets.script(name), secrets };
   }
@@ -315,11 +338,13 @@ export class SimulatedCluster {
         firstTaints(plan.definition, getNodePlan(plan, name).node, "joinConfiguration")
           .map(formatTaint),
       certificates: new Map(),
+      logins: new Map(),
     });
     const bundle = new Map(
       [...secrets].map(([path, bytes]) => [`secrets/${path}`, new TextDecoder().decode(bytes)]),
     );
     this.#installSecrets(name, bundle);
+    this.#installLogins(name, bundle);
     this.#installKubeletCertificate(name, bundle);
     if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
   }
@@ -330,6 +355,16 @@ export class SimulatedCluster {
       if (pem !== undefined && installAs?.path.endsWith(".crt")) {
         this.#node(name).certificates.set(installAs.path, pem);
       }
+    }
+  }
+
+  #installLogins(name: string, bundle: ReadonlyMap<string, string>): void {
+    for (const { bundlePath, installAs, source } of getNodePlan(this.plan, name).secrets) {
+      if (installAs === undefined || source.kind === "asset") continue;
+      this.#node(name).logins.set(
+        installAs.path,
+        sha256(bundle.get(`secrets/${bundlePath}`) ?? ""),
+      );
     }
   }
 
@@ -365,16 +400,19 @@ export class SimulatedCluster {
     this.kept.set(name, { ...this.kept.get(name), lastChange });
     if (this.runs.at(-1) === this.failing || !this.onRun(bundle)) return false;
     const secretHistory = bundle.get("secret-history")?.trim();
-    if (secretHistory) this.kept.set(name, { lastChange, secretHistory });
+    if (secretHistory) this.kept.set(name, { ...this.kept.get(name), secretHistory });
     // The command itself may have rendered it.
     if (this.#isEdited) {
       await this.#load().catch((error) => assert.ok(error instanceof OutdatedAssetsError));
     }
     if (phase === "node" && !this.#isInstalled(name)) await this.#installNode(name);
+    if (phase === "node") this.#removed.delete(name);
+    if (phase === "forget" && this.unreachable.has(leaving)) this.#removed.add(leaving);
     if (phase === "forget") this.nodes.delete(leaving);
     const node = this.#node(name);
     const { plan } = this.#loaded;
     if (phase === "node") Object.assign(node, { script: bundle.get("script.sh"), installed: plan });
+    if (phase === "node") this.#installLogins(name, bundle);
     if (phase === "apply_taints") {
       for (
         const [target = "", ...changes] of `${taints}`.split(" ").map((word) => word.split(","))
@@ -382,6 +420,7 @@ export class SimulatedCluster {
         this.taint(target, ...changes);
       }
     }
+    this.afterRun(phase, bundle);
     if (phase === "apply_settings") node.settings = plan;
     if (phase === "node" || phase === "apply_settings") node.report = undefined;
     if (phase === "restore_settings" || phase === "apply_settings" && first === "yes") {
@@ -454,19 +493,20 @@ export class SimulatedCluster {
 
   async #facts(name: string): Promise<NodeFacts> {
     if (!this.#isInstalled(name)) return nodeFacts();
-    const { plan: { definition } } = this.#loaded;
+    const { etcdVersion, containerdVersion } = this.#loaded.plan.definition;
     const { kubernetesVersion, script } = this.#node(name);
     const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
     return nodeFacts({
-      ...(this.#isMaster(name) ? { ...master, etcdVersion: definition.etcdVersion } : {}),
+      ...(this.#isMaster(name) ? { ...master, etcdVersion } : {}),
       ...this.kept.get(name),
+      removedNodes: [...this.#removed],
       joined: true,
       kubeletHasCertificate: true,
       caSha256: this.ownState(name).facts?.caSha256 ??
         sha256((await readKubernetesCA(this.#loaded.assets)).caPem),
       kubeadmVersion: kubernetesVersion,
       kubeletVersion: kubernetesVersion,
-      containerdVersion: definition.containerdVersion,
+      containerdVersion,
       scriptSha256: sha256(script),
       clock: this.clock.monotonicSeconds(),
       ...this.ownState(name).facts,
@@ -484,13 +524,26 @@ export class SimulatedCluster {
       offered: { packages: [], answered: true, ...this.answers["offered"] },
       resolve: { address: "10.88.0.9" },
       probe: { probe: [{ state: "open", node: "" }] },
-      accepted: { firewall: "", rules: [] },
+      accepted: this.#accepted(name),
+      forget: { forget: true },
       absent: { absent: true, packages: [], ...this.answers["absent"] },
       firewall: { commands: [], error: "" },
     };
-    const answer = (bytes: Uint8Array) =>
-      Promise.resolve({ pieces: [answers[requestIn(bytes)] ?? assert.fail(requestIn(bytes))] });
+    const answer = (bytes: Uint8Array) => {
+      const added = /^firewall add (.*)/.exec(new TextDecoder().decode(bytes))?.[1];
+      if (added !== undefined) this.firewalls.get(name)?.push(added);
+      return Promise.resolve({
+        pieces: [answers[requestIn(bytes)] ?? assert.fail(requestIn(bytes))],
+      });
+    };
     return { greeting: { hakube: "preflight", protocol: 1 }, answer };
+  }
+
+  #accepted(name: string): object {
+    return {
+      firewall: this.firewalls.has(name) ? "ufw" : "",
+      rules: this.firewalls.get(name) ?? [],
+    };
   }
 
   #addons(): Program {
@@ -511,6 +564,11 @@ export class SimulatedCluster {
       if (requestIn(bytes) === "describe") {
         const { units, files, host = "" } = this.#inEffect(name);
         return { pieces: [{ hakube: "described", text: `${units}\n\n${files}\n${host}` }] };
+      }
+      if (requestIn(bytes) === "remember") {
+        const [, changes = ""] = new TextDecoder().decode(bytes).split(/\s/);
+        this.kept.set(name, { ...this.kept.get(name), changes });
+        return { pieces: [{ hakube: "remembered" }] };
       }
       // The bundle follows the request.
       if (requestIn(bytes) === "start") return { pieces: [] };
@@ -566,10 +624,14 @@ export class SimulatedCluster {
   #inEffect(name: string): Record<string, string> {
     const { plan, assets: { manifest } } = this.#loaded;
     const node = this.nodes.get(name);
-    const secrets = new Map([[nodePaths.mirrorCA, manifest.files[mirrorAssets.ca] ?? ""]]);
+    const secrets = new Map([...node?.logins ?? [], [
+      nodePaths.mirrorCA,
+      manifest.files[mirrorAssets.ca] ?? "",
+    ]]);
     const answer = {
       ...inEffectAnswer(name, { installed: plan, script: "", ...node, secrets }),
       ...node?.report,
+      hasFirewall: this.firewalls.has(name) ? "yes" : "",
     };
     const pem = node?.certificates.get(kubeletCertificate);
     return this.#damaged({ ...answer, kubeletCertificate: btoa(pem ?? "") }, name);
@@ -627,8 +689,15 @@ export class SimulatedCluster {
     };
     const answer = (bytes: Uint8Array) => {
       this.requests.push(requestIn(bytes));
+      const failure = this.failRequest(requestIn(bytes), name);
+      if (failure === "lost") return Promise.resolve({ pieces: [], isLast: true } as const);
+      if (requestIn(bytes) === "accepted") {
+        return Promise.resolve({ pieces: [this.#accepted(name)] });
+      }
       const encode = (_: string, value: unknown) =>
-        typeof value === "string" ? Buffer.from(isEmpty ? "" : value).toString("base64") : value;
+        typeof value === "string"
+          ? Buffer.from(isEmpty || failure ? "" : value).toString("base64")
+          : value;
       return Promise.resolve({
         pieces: [`${JSON.stringify(answers[requestIn(bytes)], encode)}\n`],
       });

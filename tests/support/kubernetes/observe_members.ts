@@ -1,3 +1,4 @@
+import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../../src/assets/templates.ts";
 import { observeNodes } from "../../../src/cluster/observe.ts";
@@ -12,6 +13,7 @@ export async function observeMembers(
 ): Promise<StatusObservation> {
   const nodes = plan.definition.masters.slice(0, connections.length);
   return await observeNodes({
+    clock: denoClock,
     plan,
     nodes,
     program: await readStateScript(denoFiles),

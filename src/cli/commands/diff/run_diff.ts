@@ -1,15 +1,19 @@
 import { sha256 } from "../../../assets/digest.ts";
 import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
 import { assetScripts } from "../../../assets/scripts/asset_scripts.ts";
+import { compareAddons, describeAddonDifference } from "../../../cluster/addons/compare_addons.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
 import {
   describeDifference,
   type Difference,
   differenceFields,
 } from "../../../cluster/compare/difference.ts";
+import { unchecked, uncheckedRule } from "../../../cluster/compare/setting_differences.ts";
 import { inEffect, type ObservedState } from "../../../cluster/facts/facts.ts";
+import { describeUnreadable, isUnreadable } from "../../../cluster/required_facts.ts";
 import { nodePaths } from "../../../plan/node_paths.ts";
-import { exitCodeOf } from "../../output/error_report.ts";
+import type { UserSecrets } from "../../../runs/bundle.ts";
+import { clusterArguments, exitCodeOf, withDefinition } from "../../output/error_report.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes } from "../../../errors.ts";
@@ -40,6 +44,7 @@ import {
 } from "../../session/reach_nodes.ts";
 import { readAddons } from "../../session/read_addons.ts";
 import { describeEditedFields } from "../../../cluster/addons/edited_objects.ts";
+import { readUsableSecrets } from "../../session/user_secrets.ts";
 
 /** The options of `hakube diff`. */
 export type DiffOptions = ReadOptions & {
@@ -65,7 +70,7 @@ export async function runDiff(
   const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
 
   const differences = options.against === "nodes"
-    ? await compareWithNodes(preview, plan, nodes, options, context)
+    ? await compareWithNodes(preview, plan, nodes, { ...options, path }, context)
     : compareWithAssets(preview, plan, names.length === 0 ? undefined : nodes);
 
   const ownWords = wordsOfScripts(plan);
@@ -103,14 +108,14 @@ async function compareWithNodes(
   preview: RenderPreview,
   plan: ClusterPlan,
   nodes: readonly NodeDefinition[],
-  options: DiffOptions,
+  options: DiffOptions & { readonly path: string },
   context: CommandContext,
 ): Promise<Differences> {
+  // The masters know what the cluster stores.
   const withMasters = [...new Set([...plan.definition.masters, ...nodes])];
   await using access = await reachNodes(plan, withMasters, options, context);
-  // The masters know what the cluster stores.
-  const asked = [...new Set([...plan.definition.masters, ...nodes])];
-  const observed = await observeReached(plan, asked, inEffect, access, context.ports);
+  const observed = await observeReached(plan, withMasters, inEffect, access, context.ports);
+  const secrets = await readUsableSecrets(plan.definition, options.path, context);
   const names = new Set(namesOf(nodes));
   const failures = [...observed.failures].filter(([name]) => names.has(name));
   const scripts = await compareScripts(preview, plan, nodes, observed, access);
@@ -125,29 +130,50 @@ async function compareWithNodes(
     ],
     exitCode: codes.length === 0 ? 0 : Math.min(...codes),
     inEffect: [
-      ...(await compareCluster(plan, observed, access.assets)).filter(({ node, repair }) =>
-        repair !== "changed-script" && repair !== "none" && (node === undefined || names.has(node))
+      ...(await compareCluster(plan, observed, access.assets, secrets)).filter((one) =>
+        isListed(one) && (one.node === undefined || names.has(one.node))
       ),
-      ...await editedFields(plan, observed, access, context),
-    ],
+      // An installed cluster that cannot be read must not look like one without differences.
+      ...access.assets?.clusterRecord && isUnreadable(observed.kubernetesNodes)
+        ? [unchecked(describeUnreadable(observed.kubernetesNodes))]
+        : [],
+      ...await compareLiveAddons(plan, observed, secrets, access, context),
+    ].map((one) => ({
+      ...one,
+      message: withDefinition([one.message], clusterArguments(options.path, options.assetsDir))
+        .join(""),
+    })),
   };
 }
 
-/** The fields in the objects of add-ons that someone has edited. It shows no values, because they can be secret. */
-async function editedFields(
+/** The scripts have their own diff, and most notes are about nothing that hakube would change. */
+function isListed({ rule, repair }: Difference): boolean {
+  return [uncheckedRule, "firewall"].includes(rule) ||
+    repair !== "changed-script" && repair !== "none";
+}
+
+/** The add-ons that `apply` would change, and the fields that someone has edited. It shows no values, because they can be secret. */
+async function compareLiveAddons(
   { definition }: ClusterPlan,
   observed: ObservedState,
+  { addonFiles }: UserSecrets,
   access: ReachedNodes,
   { ports }: CommandContext,
 ): Promise<Difference[]> {
-  const addons = await readAddons(
-    definition,
-    namesOf(definition.masters).filter((name) => observed.nodes.has(name)),
-    access,
-    ports,
-  );
-  return (addons?.edits ?? []).flatMap(describeEditedFields)
-    .map((message) => ({ rule: "addon-edited", message, repair: "none" }));
+  const masters = namesOf(definition.masters).filter((name) => observed.nodes.has(name));
+  const addons = await readAddons(definition, masters, access, ports);
+  if (addons === undefined) return [];
+  if (addons.installed === undefined) return [unchecked("the add-ons could not be read")];
+  return [
+    ...compareAddons(definition, addons.installed, addonFiles).filter(({ kind }) =>
+      kind === "missing" || kind === "changed"
+    )
+      .map((one) => ({ rule: `addon-${one.kind}`, message: describeAddonDifference(one) })),
+    ...addons.edits.flatMap(describeEditedFields).map((message) => ({
+      rule: "addon-edited",
+      message,
+    })),
+  ].map((one) => ({ ...one, repair: "none" }));
 }
 
 /** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */

@@ -61,7 +61,7 @@ export async function runEtcdSnapshot(
 
   await using masters = await connectMasters(path, cluster, options, context);
   const programs = builtInPrograms(ports.files);
-  const source = await findSnapshotSource(cluster.plan, masters, programs);
+  const source = await findSnapshotSource(cluster.plan, masters, programs, ports.clock);
   if (file === undefined) await makeIgnoredDirectory(ports.files, dirname(target.path));
   using work = plainWork(options, context);
   const record = await takeSnapshot(source, target, { ...cluster, ...work }, programs);

@@ -1,23 +1,38 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
-import { isRenderedFrom } from "../../../assets/definition_digest.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
 import type { Observation } from "../../../cluster/observation.ts";
-import { checkCluster, checkDifferences, statusFacts } from "../../../cluster/status.ts";
+import {
+  checkCluster,
+  checkDifferences,
+  statusFacts,
+  type StatusObservation,
+} from "../../../cluster/status.ts";
 import {
   allNodes,
   type ClusterDefinition,
   type NodeDefinition,
 } from "../../../definition/cluster_definition.ts";
-import { type ClusterStatus, clusterStatusSchema, note } from "../../../cluster/cluster_status.ts";
+import {
+  type ClusterStatus,
+  clusterStatusSchema,
+  type StatusFinding,
+} from "../../../cluster/cluster_status.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { MirrorReader } from "../../../pack/mirror_status.ts";
-import type { SshConnection } from "../../../ports.ts";
+import type { ClusterPlan } from "../../../plan/plan.ts";
+import type { Ports, SshConnection } from "../../../ports.ts";
+import type { UserSecrets } from "../../../runs/bundle.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { loadPlan } from "../../session/load_cluster.ts";
-import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
+import {
+  observeReached,
+  type ReachedNodes,
+  reachNodes,
+  type ReadOptions,
+} from "../../session/reach_nodes.ts";
 import { readUsableSecrets } from "../../session/user_secrets.ts";
 import { SigningKeyReader } from "./signing_key_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
@@ -32,16 +47,6 @@ export const clusterStatusDocument = jsonDocument("ClusterStatus", {
 
 /** Seconds to wait for the login to a node. */
 const timeoutSeconds = 8;
-
-const notRendered = note(
-  "not-rendered",
-  "the definition has changed since the last render; to see how: hakube diff DEFINITION",
-);
-
-const unfinishedRecovery = note(
-  "unfinished-recovery",
-  "the masters still trust the CAs of the lost assets; to finish: hakube assets recover DEFINITION",
-);
 
 /**
  * Runs `hakube status`.
@@ -63,8 +68,8 @@ export async function runStatus(
     context,
   );
   const mirrors = new MirrorReader(definition, ports);
-  const { credentials } = await readUsableSecrets(definition, path, context);
-  const signingKeys = new SigningKeyReader({ definition, credentials }, ports);
+  const secrets = await readUsableSecrets(definition, path, context);
+  const signingKeys = new SigningKeyReader({ definition, credentials: secrets.credentials }, ports);
   const readMore = together(mirrors.read, signingKeys.read);
   const observed = await observeReached(
     plan,
@@ -76,24 +81,36 @@ export async function runStatus(
   );
   assertMasterReached(definition, observed);
   const { assets } = access;
-  const keys = await readAcceptedKeys({ plan, directory: options.assetsDir, ports });
-  const record = assets?.clusterRecord;
-  const background = { plan, now: ports.clock.now(), keys, record, mirrors: mirrors.status() };
-  // Without a master whose API server is ready, `status` has found that problem already.
-  const addons = await readAddons(definition, readyMasters(definition, observed), access, ports);
-  const findings = [
-    ...signingKeys.findings(),
-    ...checkDifferences(await compareCluster(plan, observed, assets)),
-    ...addons ? checkAddons(definition, addons.installed, addons.edits) : [],
-    ...assets && !isRenderedFrom(assets.manifest, definition) ? [notRendered] : [],
-    ...record?.recovery === undefined ? [] : [unfinishedRecovery],
-  ];
+  const background = {
+    ...{ plan, now: ports.clock.now(), record: assets?.clusterRecord, manifest: assets?.manifest },
+    keys: await readAcceptedKeys({ plan, directory: options.assetsDir, ports }),
+    mirrors: mirrors.status(),
+    endingKeys: signingKeys.messages(),
+  };
+  const differences = await findDifferences(plan, observed, secrets, access, ports);
   const status = withDefinitionPath(
-    checkCluster(observed, background, findings),
+    checkCluster(observed, background, differences),
     clusterArguments(path, options.assetsDir),
   );
   printStatus(status, options, context);
   return status.healthy ? 0 : exitCodes["check-failed"];
+}
+
+/** Compares the nodes and the add-ons with the definition, as `hakube apply` does. */
+async function findDifferences(
+  plan: ClusterPlan,
+  observed: StatusObservation,
+  secrets: UserSecrets,
+  access: ReachedNodes,
+  ports: Ports,
+): Promise<StatusFinding[]> {
+  const { definition } = plan;
+  // Without a master whose API server is ready, the rules have found that problem already.
+  const addons = await readAddons(definition, readyMasters(definition, observed), access, ports);
+  return [
+    ...checkDifferences(await compareCluster(plan, observed, access.assets, secrets)),
+    ...addons ? checkAddons(definition, addons.installed, addons.edits, secrets.addonFiles) : [],
+  ];
 }
 
 type NodeReader = (node: NodeDefinition, connection: SshConnection) => Promise<void>;

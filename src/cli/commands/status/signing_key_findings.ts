@@ -15,7 +15,6 @@ import { ignoredChecks } from "../../../preflight/preflight_report.ts";
 import { openPreflight } from "../../../preflight/preflight_protocol.ts";
 import { QuickDownloads } from "../../../preflight/quick_downloads.ts";
 import { listRepositories, type Repository } from "../../../preflight/repositories.ts";
-import { note, type StatusFinding } from "../../../cluster/cluster_status.ts";
 
 /**
  * Finds the signing keys that end before long, for `hakube status`. The next new node would need them.
@@ -55,8 +54,8 @@ export class SigningKeyReader {
     }
   };
 
-  findings(): StatusFinding[] {
-    return [...this.#messages.values()].toSorted().map((message) => note("signing-key", message));
+  messages(): string[] {
+    return [...this.#messages.values()].toSorted();
   }
 
   async #check(

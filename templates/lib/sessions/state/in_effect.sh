@@ -10,7 +10,13 @@ in_effect() { # PATTERN...
   fi
   answer units unit_states "$@" -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
     -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
-    -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services -- host host_entries "${on_master[@]}"
+    -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services -- host host_entries \
+    -- hasFirewall has_firewall "${on_master[@]}"
+}
+
+# Listing the rules of a firewall is slow, so hakube asks for them only if this prints something.
+has_firewall() {
+  if [[ -d /run/firewalld ]] || [[ -f /etc/ufw/ufw.conf && $(</etc/ufw/ufw.conf) == *$'\nENABLED=yes'* ]]; then echo yes; fi
 }
 
 # Asks about the units of packages, and those among these files. One that does not exist would take systemd just as long.

@@ -46,7 +46,8 @@ stored() { answer objects stored_objects -- upgrading own_etcd get --print-value
 # Prints a list in JSON. For an object that does not exist, it has the API server's error.
 stored_objects() {
   local paths=(api/v1/namespaces/kube-system/configmaps/{kubeadm-config,kubelet-config,kube-proxy,hakube-network}
-    apis/apps/v1/namespaces/kube-system/{deployments/coredns,daemonsets/kube-proxy}) server items
+    apis/apps/v1/namespaces/kube-system/{deployments/coredns,daemonsets/kube-proxy}
+    'apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name=kube-dns') server items
   server=$(own_api_server)
   items=$(curl_admin --fail-early --max-time 8 "${paths[@]/#/$server/}" | paste --serial --delimiters=,) &&
     echo "{\"items\":[$items]}"

@@ -11,6 +11,7 @@ import { etcdSettingScenarios } from "./etcd_setting_scenarios.ts";
 import { expiredKeyScenarios } from "./expired_key_scenarios.ts";
 import { hostScenarios } from "./host_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
+import { lostWorkerScenarios } from "./lost_worker_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
@@ -44,6 +45,7 @@ import { namedChartScenarios } from "./named_chart_scenarios.ts";
 const all: readonly Scenario[] = [
   ...replaceScenarios,
   ...resetScenarios,
+  ...lostWorkerScenarios,
   ...intruderScenarios,
   ...userDataScenarios,
   ...loadBalancerScenarios,

@@ -1,0 +1,53 @@
+import { join } from "node:path";
+import { z } from "zod";
+import { parseJson } from "../formats/read_json.ts";
+import { assetPaths } from "../plan/plan.ts";
+import type { Files } from "../ports.ts";
+import { publicMode } from "./asset_inventory.ts";
+
+/** Git ignores this file, and no export has it, because it is about one copy of the assets. */
+export const seenChangesPath = ".changes-seen.json";
+
+const seenSchema = z.object({
+  clusterId: z.string(),
+  /** The cluster's last change at the time when this copy last changed or matched it. */
+  number: z.int().optional(),
+  /** The checksums of the definitions whose assets this copy has had since. */
+  definitions: z.array(z.string()),
+});
+
+/** Which changes of its cluster a copy of the files knows. See `src/cluster/old_files/`. */
+export type SeenChanges = Readonly<z.infer<typeof seenSchema>>;
+
+const maxDefinitions = 50;
+
+/** Reads what this copy has seen, including the assets that it has at the moment. @returns undefined without assets */
+export async function readSeenChanges(
+  files: Files,
+  directory: string,
+): Promise<SeenChanges | undefined> {
+  const read = async (name: string): Promise<unknown> =>
+    parseJson(await files.read(join(directory, name)) ?? "");
+  const manifest = z.object({ clusterId: z.string(), definitionSha256: z.string() }).safeParse(
+    await read(assetPaths.manifest),
+  ).data;
+  if (manifest === undefined) return undefined;
+  const { clusterId, definitionSha256 } = manifest;
+  const stored = seenSchema.safeParse(await read(seenChangesPath)).data;
+  const seen = stored?.clusterId === clusterId ? stored : { clusterId, definitions: [] };
+  return {
+    ...seen,
+    definitions: [...new Set([definitionSha256, ...seen.definitions])].slice(0, maxDefinitions),
+  };
+}
+
+/** Replaces what this copy has seen. */
+export async function writeSeenChanges(
+  files: Files,
+  directory: string,
+  seen: SeenChanges,
+): Promise<void> {
+  const [path, text] = [join(directory, seenChangesPath), `${JSON.stringify(seen)}\n`];
+  if (new TextDecoder().decode(await files.read(path)) === text) return;
+  await files.writeAtomically(path, new TextEncoder().encode(text), publicMode);
+}

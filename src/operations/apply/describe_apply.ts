@@ -1,0 +1,107 @@
+import { z } from "zod";
+import {
+  describeDifference,
+  differenceFields,
+  differenceSchema,
+} from "../../cluster/compare/difference.ts";
+import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { addonsField } from "../addons/addons.ts";
+import type { Change } from "../change.ts";
+import { drainForecastFields } from "../drain_forecast.ts";
+import { repairsMeaning } from "../etcd/repair_restored.ts";
+import { comparisonHint, loadBalancerNote } from "../install/install_plan.ts";
+import { scriptsField } from "../planned_scripts.ts";
+import { describeChanges, settingFields } from "../settings/settings.ts";
+import { isEmpty } from "../upgrade/plan_upgrade.ts";
+import { upgradeNotes, upgradeStepFields } from "../upgrade/upgrade.ts";
+import type { ExtraNode } from "./differences.ts";
+import { changesVersions } from "./order_tasks.ts";
+import { joiningMasters, type Situation } from "./task_stages.ts";
+
+export const applyPlanDocument = jsonDocument("ApplyPlan", {
+  commands: ["apply"],
+  meaning:
+    "What differs between the cluster and the definition. A `PreflightReport` follows if boot scripts will run. " +
+    "Without `--dry-run`, events follow, and the plans of other commands when their stages start.",
+}, {
+  clusterName: z.string().describe("Name of the cluster."),
+  render: z.array(z.string()).describe("Files in the assets that hakube renders first."),
+  install: z.array(z.string()).describe("Nodes that are not in the cluster yet."),
+  repairs: z.array(z.string()).describe(repairsMeaning),
+  settings: z.array(z.object(settingFields)).describe("Kubernetes settings that will change."),
+  differences: z.array(differenceSchema)
+    .describe("Settings, services and files that differ in the cluster, as in `status`."),
+  upgrade: z.object(upgradeStepFields).describe("Versions that will change."),
+  update: z.array(z.string()).describe("Nodes whose boot script will run again."),
+  remove: z.array(z.string())
+    .describe(
+      "Nodes of the cluster that are not in the definition. They stay without `--remove-nodes`.",
+    ),
+  unreachable: z.array(z.string()).describe("Nodes that are left out. Then the exit code is 5."),
+  renewsCertificates: z.boolean().describe(
+    "Whether certificates will be renewed: after half of their life, and in every upgrade.",
+  ),
+  ...drainForecastFields,
+  ...addonsField,
+  ...scriptsField,
+});
+
+/** Says what `hakube apply` has found, for people and as JSON. */
+export function describeApply(
+  situation: Situation,
+  isDone: boolean,
+): Pick<Change, "document" | "heading" | "notes" | "hints"> {
+  const { cluster: { plan, assets, runs, pendingFiles }, settings, differences, present } =
+    situation;
+  const { missing, changedScripts, otherScripts, upgrade } = differences;
+  const extra = differences.extra.map(({ name }) => name);
+  const document: DocumentFields<typeof applyPlanDocument> = {
+    kind: "ApplyPlan",
+    clusterName: plan.definition.clusterName,
+    render: pendingFiles,
+    install: missing,
+    repairs: assets.clusterRecord?.repairs ?? [],
+    settings: describeChanges(settings, plan),
+    differences: situation.inEffect.differences.map(differenceFields),
+    upgrade,
+    update: [...differences.damaged, ...changedScripts],
+    remove: extra,
+    unreachable: [...runs.failures.keys()],
+    renewsCertificates: changesVersions(differences) || differences.isRenewalDue ||
+      differences.dueWorkers.length > 0,
+  };
+  return {
+    document,
+    heading: !isDone
+      ? undefined
+      : runs.failures.size === 0
+      ? "the cluster already matches the definition"
+      : "the nodes that answered match the definition",
+    notes: [
+      ...(isEmpty(upgrade) ? [] : upgradeNotes(upgrade, present)),
+      ...runs.failures.entries().map(([name, { message }]) =>
+        `${name} is left out: ${message}; run hakube apply again when it is back`
+      ),
+      ...loadBalancerNote(plan.definition, joiningMasters(situation)),
+      ...(situation.request.removesNodes ? [] : differences.extra).map(describeExtra),
+      ...(plan.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)
+        ? ["if a colleague has added nodes, get their definition first: git pull"]
+        : []),
+    ],
+    hints: [
+      ...pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, plan.nodes.length),
+      ...situation.request.opensFirewall
+        ? []
+        : situation.inEffect.differences.filter(({ rule }) => rule === "firewall").slice(0, 5).map(
+          describeDifference,
+        ),
+    ],
+  };
+}
+
+/** A colleague may have added a master that works, so no hint removes it. */
+function describeExtra({ name, isMaster, isReady }: ExtraNode): string {
+  return isMaster && isReady
+    ? `"${name}" is a healthy master, but not in the definition, so it stays; your files may be old`
+    : `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`;
+}

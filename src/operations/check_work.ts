@@ -1,0 +1,139 @@
+import type { LiveCluster } from "../cluster/live_cluster.ts";
+import type { FactReader, Observation } from "../cluster/observation.ts";
+import { observe } from "../cluster/observe.ts";
+import { blameUnreachable } from "../cluster/preconditions.ts";
+import { UnreadableError } from "../cluster/required_facts.ts";
+import type { Work } from "../cluster/rules/rule.ts";
+import {
+  factsOfRules,
+  findObstacles,
+  hasLastingRules,
+  type Obstacle,
+  refusalOf,
+} from "../cluster/rules/rules.ts";
+import { namesOf } from "../definition/cluster_definition.ts";
+import { HakubeError } from "../errors.ts";
+import type { PreflightReport } from "../preflight/preflight_report.ts";
+import type { Change, ObservedWork, Operation, Stage, StageWork } from "./change.ts";
+import { checkRoomForPods } from "./room_for_pods.ts";
+
+/** Holds the rules against the work of each stage. No plan reaches the user, and no stage starts, in any other way. */
+
+/** A change that the rules allow. */
+export interface CheckedChange extends Change {
+  /** No stage runs unless it has passed. */
+  readonly preflight: PreflightReport | undefined;
+}
+
+/** Lets an operation make its plan. @throws with the reasons why one of its stages must not run */
+export async function planCheckedChange(
+  operation: Operation,
+  cluster: LiveCluster,
+): Promise<CheckedChange> {
+  const change = await operation.plan(cluster).catch((error: unknown) => explain(error, cluster));
+  await blameUnreachable(
+    cluster,
+    cluster.plan.definition.masters,
+    () => assertPlanIsAllowed(change, cluster),
+  );
+  const checked = await checkRoomForPods(change, cluster);
+  return { ...checked, preflight: await change.checkMachines?.() ?? undefined };
+}
+
+/** An operation gives up at the first fact that it lacks. The rules know why, for example that etcd has no quorum. */
+async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
+  if (
+    error instanceof HakubeError &&
+    [error, error.cause].some((one) => one instanceof UnreadableError)
+  ) {
+    const work: Work = { kind: "compare", nodes: [] };
+    const causes = obstaclesOf(work, await observeFor([work], cluster), cluster).filter(({ id }) =>
+      id !== "unreadable"
+    );
+    error.hints = [...causes.map(({ text }) => text), ...error.hints];
+  }
+  throw error;
+}
+
+/** Checks each stage as far as today's state says something about the cluster that the stage will find. */
+async function assertPlanIsAllowed(
+  { stages, ifIdle, observed }: Change,
+  cluster: LiveCluster,
+): Promise<void> {
+  const planned: readonly Pick<Stage, "work" | "repairs">[] = stages.length === 0 && ifIdle
+    ? [{ work: ifIdle }]
+    : stages;
+  const masters = new Set(namesOf(cluster.plan.definition.masters));
+  let repaired = new Set<string>();
+  let seen = observed;
+  for (const { work: declared, repairs = [] } of planned) {
+    // A new or repaired master can cure almost anything, such as a lost quorum or nodes that are not Ready.
+    const isForeseeable = repaired.isDisjointFrom(masters);
+    for (const work of listed(declared)) {
+      if (!isForeseeable && !hasLastingRules(work.kind)) continue;
+      seen = await observeFor([work], cluster, seen);
+      const rest = { ...work, nodes: work.nodes.filter((name) => !repaired.has(name)) };
+      const obstacles = obstaclesOf(rest, seen, cluster).filter(({ isLasting }) =>
+        isForeseeable || isLasting
+      );
+      refuse(work, obstacles, seen, cluster);
+    }
+    repaired = repaired.union(new Set(repairs));
+  }
+}
+
+/** Programs that an earlier stage has restarted, and a load balancer in front of them, need a moment. */
+const settleSeconds = 60;
+
+/** Waits until no rule blocks this work. @returns what hakube has seen then @throws if that takes too long */
+export async function waitUntilAllowed(
+  { work, observed }: ObservedWork,
+  cluster: LiveCluster,
+  seconds: number = settleSeconds,
+): Promise<Observation> {
+  const { ports: { clock }, stop } = cluster;
+  const all = listed(work);
+  const end = clock.monotonicSeconds() + seconds;
+  let seen = await observeFor(all, cluster, observed);
+  for (let pause = 1; clock.monotonicSeconds() < end; pause *= 1.5) {
+    const obstacles = all.flatMap((one) => obstaclesOf(one, seen, cluster));
+    if (obstacles.length === 0 || obstacles.some(({ isLasting }) => isLasting)) break;
+    await clock.sleep(pause, stop);
+    seen = await observeFor(all, cluster);
+  }
+  for (const one of all) refuse(one, obstaclesOf(one, seen, cluster), seen, cluster);
+  return seen;
+}
+
+function listed(work: StageWork): readonly Work[] {
+  return "exemptBecause" in work ? [] : [work].flat();
+}
+
+/** Adds to an observation the facts that the rules for this work need. */
+async function observeFor(
+  all: readonly Work[],
+  cluster: LiveCluster,
+  known: Observation = { failures: cluster.runs.failures },
+): Promise<Observation> {
+  const missing = all.flatMap(({ kind }) => Object.entries<FactReader>(factsOfRules(kind))).filter((
+    [name],
+  ) => !(name in known));
+  if (missing.length === 0) return known;
+  const added: Observation = await observe(cluster, Object.fromEntries(missing));
+  return { ...known, ...added, failures: new Map([...known.failures, ...added.failures]) };
+}
+
+function obstaclesOf(work: Work, seen: Observation, { plan, ports }: LiveCluster): Obstacle[] {
+  return findObstacles(seen, { plan, now: ports.clock.now() }, work);
+}
+
+/** @throws if anything speaks against the work */
+function refuse(
+  work: Work,
+  obstacles: readonly Obstacle[],
+  seen: Observation,
+  { plan }: LiveCluster,
+): void {
+  const refusal = refusalOf(work, obstacles, seen, plan.definition.clusterName);
+  if (refusal !== undefined) throw refusal;
+}
