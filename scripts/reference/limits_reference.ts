@@ -1,4 +1,4 @@
-import { maxConfigSize } from "../../src/cli/session/user_secrets.ts";
+import { maxConfigSize } from "../../src/workspace/secrets/user_secrets.ts";
 import { formatLimit, maxFileSize, maxHookSize } from "../../src/definition/limits.ts";
 import {
   maxAliasValues,

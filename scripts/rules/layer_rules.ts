@@ -46,7 +46,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { cluster: ["src/cluster/"] },
   { snapshots: ["src/snapshots/"] },
   { importers: ["src/importers/"], pack: ["src/pack/"] },
-  { operations: ["src/operations/"] },
+  { operations: ["src/operations/"], workspace: ["src/workspace/"] },
   {
     "cli/output": ["src/cli/output/", "src/cli/cli_context.ts", "src/cli/options.ts"],
   },
@@ -117,6 +117,7 @@ function moduleFindings({ path, room, syntax }: Module): Finding[] {
     ...exportFindings(syntax, report),
     ...path.startsWith(parsersHome) ? [] : parserFindings(syntax, report),
     ...path.startsWith("src/operations/") ? factFindings(syntax, report) : [],
+    ...path.startsWith("src/workspace/") ? [] : userFileFindings(syntax, report),
   ];
 }
 
@@ -206,6 +207,14 @@ function factFindings({ imports }: ModuleSyntax, report: Report): Finding[] {
       report(line, "facts", `an operation must not use ${value}(): use required() or unlessDown()`)
     )
   );
+}
+
+/** Code that finds a file of the definition by itself would read it without the guards. */
+function userFileFindings({ imports }: ModuleSyntax, report: Report): Finding[] {
+  return imports.filter(({ values }) => values.includes("relativeToDefinition"))
+    .map(({ line }) =>
+      report(line, "workspace", "only src/workspace/ reads the files that a definition names")
+    );
 }
 
 function exportFindings({ defaultExport, reExport }: ModuleSyntax, report: Report): Finding[] {

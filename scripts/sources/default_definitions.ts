@@ -4,7 +4,7 @@ import { earlierAwsReleases, earlierComponents } from "../../src/catalog/earlier
 import { etcdSha256 } from "../../src/catalog/etcd.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";
-import { checkDefinitionText } from "../../src/cli/session/load_cluster.ts";
+import { checkDefinitionText } from "../../src/workspace/load_definition.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { ComponentVersions } from "../../src/definition/known_releases.ts";
 import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";

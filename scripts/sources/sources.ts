@@ -2,7 +2,7 @@ import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { allNodes, type ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import { DefinitionError } from "../../src/errors.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";

@@ -88,7 +88,7 @@ const reasons: Readonly<Record<string, { cause: string; hint: string }>> = {
   ENAMETOOLONG: { cause: "the name is too long", hint: "choose a shorter path" },
   // Deno opens paths in /dev, /proc and /sys only for programs with all permissions.
   NotCapable: {
-    cause: "hakube cannot open devices or system files",
-    hint: "use a regular file",
+    cause: "hakube cannot open anything below /dev, /proc or /sys",
+    hint: "use a regular file; to keep it in memory, put it into $XDG_RUNTIME_DIR",
   },
 };

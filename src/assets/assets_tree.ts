@@ -4,7 +4,7 @@ import { AssetsError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
 import { directoryMode, fileConcurrency } from "./asset_inventory.ts";
-import { seenChangesPath } from "./seen_changes.ts";
+import { localPaths } from "./local_paths.ts";
 
 export interface TreeFile {
   /** Relative to the assets directory. */
@@ -23,8 +23,11 @@ export async function* walkTree(
   for (const name of await files.list(join(directory, parent))) {
     const path = parent === "" ? name : `${parent}/${name}`;
     if (
-      path === assetPaths.lock || path === seenChangesPath || name.startsWith(temporaryNamePrefix)
+      path === assetPaths.lock || path === localPaths.changes ||
+      name.startsWith(temporaryNamePrefix)
     ) continue;
+    // `protectKeys()` writes these again wherever the keys go.
+    if (name === ".gitignore" && !/^(replaced-[^/]*)?$|\/cluster\/addons\//.test(parent)) continue;
     const info = await files.stat(join(directory, path));
     if (info?.kind === "directory") yield* walkTree(files, directory, path);
     else yield { path, isFile: info?.kind === "file", mode: (info?.mode ?? 0) & 0o777 };

@@ -1,10 +1,12 @@
 import { mapLimit } from "../concurrency.ts";
+import { certificateBlocks } from "../definition/certificates.ts";
 import { AssetsError } from "../errors.ts";
 import type { CAName, CAPlan, CertificatePlan, ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
 import { fileConcurrency, publicMode, secretMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
 import { sha256 } from "./digest.ts";
+import { newSecretPath } from "./new_secrets.ts";
 import {
   type CertificateFacts,
   certificateFacts,
@@ -52,7 +54,10 @@ export async function ensureCAs(
   for (const caPlan of plan.cas) {
     const ca = await ensureCA(secrets, caPlan, ports);
     byName.set(caPlan.name, ca);
-    warnings.push(...caWarnings(ca.facts, caPlan, secrets.writer, ports.clock.now()));
+    warnings.push(
+      ...caWarnings(ca.facts, caPlan, secrets.writer, ports.clock.now()),
+      ...await chainWarnings(ca, caPlan, secrets.writer),
+    );
   }
   return { byName, warnings };
 }
@@ -137,6 +142,22 @@ function caWarnings(
     );
   }
   return warnings;
+}
+
+/** The masters accept clients from each CA in the file. Only during a rotation is that intended. */
+async function chainWarnings(
+  { certificatePem }: StoredCA,
+  plan: CAPlan,
+  writer: AssetWriter,
+): Promise<string[]> {
+  const count = certificateBlocks(certificatePem).length;
+  if (count < 2 || await writer.kindOf(newSecretPath(plan.keyPath)) !== undefined) return [];
+  return [
+    `${
+      writer.fullPath(plan.certificatePath)
+    } has ${count} certificates, so anyone with a client certificate from any of these CAs, ` +
+    "or from a CA below them, can log in to the cluster, even as an administrator; keep only the first one",
+  ];
 }
 
 function isoDate(date: Date): string {

@@ -5,7 +5,7 @@ import { publicMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lockAssets } from "./assets_lock.ts";
 import { assertSameCluster, noAssetsError, readAssetsState } from "./assets_state.ts";
-import { checkAssets, type CheckedAssets } from "./check_assets.ts";
+import { type AssetsCheck, checkAssets, type CheckedAssets } from "./check_assets.ts";
 import { manifestFormat, manifestText } from "./manifest.ts";
 import { SecretStore } from "./secret_store.ts";
 
@@ -58,11 +58,11 @@ export function changeableAssets(
   plan: ClusterPlan,
   assets: CheckedAssets,
   ports: Pick<Ports, "files">,
-  allowEdited = true,
+  check: AssetsCheck = { allowEdited: true },
 ): ChangeableAssets {
   let current = assets;
   const reload = async (): Promise<void> => {
-    current = await checkAssets(plan, assets.directory, ports, { allowEdited });
+    current = await checkAssets(plan, assets.directory, ports, check);
   };
   return {
     directory: assets.directory,

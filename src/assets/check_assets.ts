@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
+import { namesOf } from "../definition/cluster_definition.ts";
 import { AssetsError, hintsForMode } from "../errors.ts";
-import { type ClusterPlan, scriptPath } from "../plan/plan.ts";
+import { type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { type AssetFile, assetInventory, fileConcurrency } from "./asset_inventory.ts";
@@ -38,15 +39,29 @@ export interface CheckedAssets {
 export class OutdatedAssetsError extends AssetsError {}
 
 /**
+ * How much of the assets has to be intact: `all` of them, those of the `masters`, or only what is `used`. The last also
+ * accepts another definition, because a pull must not stop a backup.
+ */
+export type AssetsScope = "all" | "masters" | "used";
+
+export interface AssetsCheck {
+  /** Whether scripts may have been edited by hand. */
+  readonly allowEdited: boolean;
+  /** Default: `all`. */
+  readonly scope?: AssetsScope;
+  /** The paths of scripts that count as edited, whatever the manifest says. */
+  readonly forged?: readonly string[];
+}
+
+/**
  * Checks that the assets were rendered from this definition and have not changed since.
- * @param options.allowEdited accepts scripts that were edited by hand
  * @throws AssetsError if they do not match
  */
 export async function checkAssets(
   plan: ClusterPlan,
   directory: string,
   { files }: Pick<Ports, "files">,
-  options: { allowEdited: boolean },
+  options: AssetsCheck,
 ): Promise<CheckedAssets> {
   const state = await readAssetsState(files, directory);
   const { manifest } = state;
@@ -55,14 +70,14 @@ export async function checkAssets(
   }
   assertSameCluster(state, plan, directory);
   await assertPrivateKeys(files, directory, state);
-  assertFixedSettings(state.cluster, plan, directory);
-  if (!isRenderedFrom(manifest, plan.definition)) {
+  if (options.scope !== "used") assertFixedSettings(state.cluster, plan, directory);
+  if (options.scope !== "used" && !isRenderedFrom(manifest, plan.definition)) {
     throw new OutdatedAssetsError(
       `the definition has changed since the assets in ${directory} were rendered`,
       [renderHint],
     );
   }
-  const reader = new AssetReader(files, directory, manifest, plan, options.allowEdited);
+  const reader = new AssetReader(files, directory, manifest, plan, options);
   const edited = await reader.checkAll();
   return {
     directory,
@@ -79,14 +94,20 @@ const renderHint = "run: hakube render DEFINITION";
 
 class AssetReader {
   readonly #inventory: ReadonlyMap<string, AssetFile>;
+  readonly #unneeded: ReadonlySet<string>;
 
   constructor(
     readonly files: Files,
     readonly directory: string,
     readonly manifest: Manifest,
     plan: ClusterPlan,
-    readonly allowEdited: boolean,
+    readonly options: AssetsCheck,
   ) {
+    const { definition } = plan;
+    const keys = namesOf(options.scope === "masters" ? definition.workers : []).map((name) =>
+      sshKeyPath(definition, name)
+    );
+    this.#unneeded = new Set(keys.flatMap((path) => [path, `${path}.pub`]));
     this.#inventory = new Map(
       assetInventory(plan, sharedScripts(manifest)).map((file) => [file.path, file]),
     );
@@ -136,7 +157,9 @@ class AssetReader {
   async #hasChanged(file: AssetFile): Promise<boolean> {
     const bytes = await this.files.read(join(this.directory, file.path));
     if (bytes === undefined) {
-      if (file.kind === "shared" && this.allowEdited) return true;
+      if (file.kind === "shared" && this.options.allowEdited) return true;
+      if (file.kind === "script" && (this.options.scope ?? "all") !== "all") return true;
+      if (this.#mayDiffer(file)) return false;
       // It protects no secret, so it must not stop a recovery or a restore.
       if (file.path === sealedPaths.attributes) return false;
       throw new AssetsError(`${join(this.directory, file.path)} is missing`, [renderHint]);
@@ -146,8 +169,14 @@ class AssetReader {
 
   #hasDigest(file: AssetFile, bytes: Uint8Array): boolean {
     // hakube does not use these files on nodes, so users may change them.
-    if (file.kind === "note") return true;
-    return this.manifest.files[file.path] === sha256(bytes);
+    if (file.kind === "note" || this.#mayDiffer(file)) return true;
+    return this.manifest.files[file.path] === sha256(bytes) &&
+      !this.options.forged?.includes(file.path);
+  }
+
+  #mayDiffer({ kind, path }: AssetFile): boolean {
+    return this.#unneeded.has(path) ||
+      this.options.scope === "used" && kind !== "script" && kind !== "shared";
   }
 
   /** @throws AssetsError if there are changed files, other than scripts that may be edited */
@@ -167,7 +196,7 @@ class AssetReader {
       );
     }
     const scripts = paths(true);
-    if (scripts.length > 0 && !this.allowEdited) throw editedError(this, scripts);
+    if (scripts.length > 0 && !this.options.allowEdited) throw editedError(this, scripts);
   }
 }
 

@@ -23,7 +23,9 @@ const manifestSchema = z.looseObject({
   files: z.record(z.string(), z.string()),
   certificates: z.record(z.string(), z.string()),
   nodes: z.record(z.string(), z.string()).default({}),
-  /** The files outside the definition's directory that the user has allowed. Absent if that is not known. */
+  /** With these copies, a restore does not depend on the user's files. */
+  settingTexts: z.record(z.string(), z.string()).optional(),
+  /** The files outside the definition's directory that hakube 0.3.0 has allowed. A render removes the list. */
   outsideFiles: z.array(z.string()).optional(),
   /** What `render --no-overwrite-scripts` has kept, although the definition needs other scripts. */
   outdatedScripts: z.array(z.string()).optional(),

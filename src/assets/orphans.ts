@@ -4,8 +4,9 @@ import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
 import { type AssetFile, fileConcurrency, publicMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
+import { walkTree } from "./assets_tree.ts";
 import { isInside, type Manifest, sharedScripts } from "./manifest.ts";
-import { newSecretPath } from "./new_secrets.ts";
+import { isSealed } from "./sealed/sealed_paths.ts";
 
 /** Files from earlier renders that the definition no longer needs. */
 export interface Orphans {
@@ -101,11 +102,15 @@ export async function removeSecrets(
 ): Promise<void> {
   const derived = inventory.filter(({ kind }) => kind === "derived");
   const sources = inventory.filter(({ kind }) => kind === "source");
+  const planned = new Set(inventory.map(({ path }) => path));
+  const others = (await Array.fromAsync(walkTree(files, directory))).map(({ path }) => path).filter(
+    (path) => isSealed(path) && !planned.has(path),
+  );
   const stages = [
     [assetPaths.cluster],
     [assetPaths.manifest],
-    // Otherwise the next rotation would continue with a secret of the old cluster.
-    sources.map(({ path }) => newSecretPath(path)),
+    // These are the keys of former nodes and of rotations. They would be shared with the team of the new cluster.
+    others,
     derived.filter(isPublic).map(({ path }) => path),
     derived.filter((file) => !isPublic(file)).map(({ path }) => path),
     sources.filter(isPublic).map(({ path }) => path),

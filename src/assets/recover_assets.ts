@@ -59,13 +59,12 @@ export async function writeRecoveredAssets(
   recovered: RecoveredAssets,
   directory: string,
   ports: AssetPorts,
-  outsideFiles: string[],
 ): Promise<string | undefined> {
   const { plan } = recovered;
   await ports.files.makeDirectory(directory, directoryMode);
   const copy = await writeSources(recovered, directory, ports);
   const scripts = await assetScripts(plan, ports.files);
-  await renderAssets(plan, scripts, directory, ports, { ...keepSecrets, outsideFiles });
+  await renderAssets(plan, scripts, directory, ports, keepSecrets);
   await amendRecord(ports, directory, () => ({ recovery: "snapshot" }));
   return copy && join(directory, copy);
 }

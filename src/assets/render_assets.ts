@@ -60,8 +60,6 @@ export interface RenderOptions {
   readonly overwriteScripts: boolean;
   /** Deletes files from earlier renders that the definition no longer needs. */
   readonly prune: boolean;
-  /** Recorded in the manifest. By default, it keeps its list. */
-  readonly outsideFiles?: string[];
   /** Called after each file. */
   readonly onProgress?: (done: number, total: number) => void;
 }
@@ -134,7 +132,7 @@ export async function renderAssets(
     release,
   ]);
   const orphans = await handleOrphans(writer, before.manifest, plan, options);
-  await writeManifest(plan, secrets, { ...orphans, ...kept }, ports.random, options);
+  await writeManifest(plan, secrets, { ...orphans, ...kept }, ports.random);
   return {
     directory,
     written: writer.written,
@@ -222,7 +220,6 @@ async function writeManifest(
   { writer, state, requestDigests }: SecretStore,
   { digests, outdated = [] }: Orphans & Partial<KeptScripts>,
   random: Random,
-  { outsideFiles = state.manifest?.outsideFiles }: RenderOptions,
 ): Promise<void> {
   const clusterId = state.cluster?.clusterId ?? state.manifest?.clusterId ?? randomId(random);
   const text = manifestText({
@@ -237,7 +234,8 @@ async function writeManifest(
     files: { ...digests, ...Object.fromEntries(writer.digests) },
     certificates: Object.fromEntries(requestDigests),
     nodes: nodeAddresses(plan.definition),
-    outsideFiles,
+    outsideFiles: undefined,
+    settingTexts: plan.definition.settingTexts,
     outdatedScripts: outdated.length === 0 ? undefined : [...outdated],
   });
   // The manifest marks the render as complete, so all other files must be on disk first.

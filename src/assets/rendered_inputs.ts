@@ -22,6 +22,11 @@ export class RenderedInputs {
     return new RenderedInputs(files, directory, await readManifest(files, directory));
   }
 
+  /** The CAs and the files of the API servers, by their path in the definition. */
+  settingTexts(): Map<string, string> {
+    return new Map(Object.entries(this.manifest?.settingTexts ?? {}));
+  }
+
   /** Finds a hook or a file of `host` in the boot scripts, which add a missing line feed at its end. */
   async copyOf(reference: string): Promise<string | undefined> {
     const shared = new Set(sharedScripts(this.manifest ?? { files: {} }));

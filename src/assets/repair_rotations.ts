@@ -20,7 +20,7 @@ export async function repairRotations(
   ports: Pick<Ports, "files" | "clock" | "random">,
 ): Promise<void> {
   const manifest = await readManifest(ports.files, directory);
-  if (manifest === undefined) return;
+  if (manifest === undefined || Object.keys(manifest.files).length === 0) return;
   await new SshKeyAssets(plan, directory, ports).repair();
   const { encryptionKey, serviceAccountKey, serviceAccountPublicKey } = assetPaths;
   const rotated = [

@@ -3,10 +3,8 @@ import { z } from "zod";
 import { parseJson } from "../formats/read_json.ts";
 import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
-import { publicMode } from "./asset_inventory.ts";
-
-/** Git ignores this file, and no export has it, because it is about one copy of the assets. */
-export const seenChangesPath = ".changes-seen.json";
+import { LocalFiles } from "./local_files.ts";
+import { localPaths } from "./local_paths.ts";
 
 const seenSchema = z.object({
   clusterId: z.string(),
@@ -33,7 +31,7 @@ export async function readSeenChanges(
   ).data;
   if (manifest === undefined) return undefined;
   const { clusterId, definitionSha256 } = manifest;
-  const stored = seenSchema.safeParse(await read(seenChangesPath)).data;
+  const stored = seenSchema.safeParse(await read(localPaths.changes)).data;
   const seen = stored?.clusterId === clusterId ? stored : { clusterId, definitions: [] };
   return {
     ...seen,
@@ -47,7 +45,5 @@ export async function writeSeenChanges(
   directory: string,
   seen: SeenChanges,
 ): Promise<void> {
-  const [path, text] = [join(directory, seenChangesPath), `${JSON.stringify(seen)}\n`];
-  if (new TextDecoder().decode(await files.read(path)) === text) return;
-  await files.writeAtomically(path, new TextEncoder().encode(text), publicMode);
+  await new LocalFiles(files, directory).write(localPaths.changes, JSON.stringify(seen));
 }

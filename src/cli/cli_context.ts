@@ -1,33 +1,28 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { Ports } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import type { WorkspaceContext } from "../workspace/context.ts";
+import type { Needs } from "../workspace/needs.ts";
+import type { SealedSecrets } from "../workspace/secrets/command_secrets.ts";
 import type { Terminal } from "./output/terminal.ts";
 
-/** Reads standard input to its end. It may stop as soon as it has more than `maxBytes`. */
-export type ReadInput = (maxBytes?: number) => Promise<Uint8Array>;
-
 /** Everything outside the process that the command line needs. `main.ts` builds it; tests pass their own. */
-export interface CliContext {
-  readonly ports: Ports;
+export interface CliContext extends WorkspaceContext {
   /** Opens the terminal once it is known whether colors are wanted. */
   readonly openTerminal: (noColor: boolean) => Terminal;
-  readonly readInput: ReadInput;
   /** `user@host` of the person who runs hakube. */
   readonly startedBy: () => string;
   /** Calls the handler for each signal that would end the process. @returns a function that removes the handler */
   readonly onInterrupt: (handler: (signal: EndingSignal) => void) => () => void;
   /** Exits immediately. */
   readonly exit: (code: number) => void;
-  /** Reads an environment variable. */
-  readonly environment: (name: string) => string | undefined;
-  /** The file with the user's age identity. Known once the command line is parsed. */
-  readonly identityFile?: () => string | undefined;
 }
 
 /** What a command runs with. */
 export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
   readonly secrets: SealedSecrets;
+  /** What the command has declared. Known once the command line is parsed. */
+  readonly needs: () => Needs;
   /** The command as typed, for messages that repeat it. */
   readonly commandLine: string;
   /** Known once the command line is parsed. */
@@ -36,19 +31,6 @@ export interface CommandContext extends CliContext {
   readonly atEnd: (subject: string, print: () => void) => void;
   /** For results that are neither an error nor a success. */
   readonly setExitCode: (code: number) => void;
-}
-
-/** The encrypted file in which a team keeps its keys. It need not exist. */
-export interface SealedSecrets {
-  readonly file: string;
-  /** Who can read it, and needs no approval. */
-  readonly recipients: readonly string[];
-  /** Whether the command stops unless the file is current. Backups, restores and logins go on. */
-  readonly isStrict: boolean;
-  /** From now on, secrets are sealed for these recipients. Only `approveRecipients()` may call it. */
-  sealFor(recipients: readonly string[]): Promise<void>;
-  /** Seals what no write of this command would: other recipients, and the keys of a command that was killed. */
-  seal(): Promise<void>;
 }
 
 /** The directories of a cluster that have no option. */

@@ -1,3 +1,4 @@
+import { EventEmitter } from "node:events";
 import {
   Command,
   type CommandUnknownOpts,
@@ -5,23 +6,10 @@ import {
   Option,
   type OptionValues,
 } from "@commander-js/extra-typings";
-import { dirname, join } from "node:path";
+import { changesKeys, type Needs, needs } from "../workspace/needs.ts";
+import { hidePrivateKey } from "../workspace/secrets/hidden_keys.ts";
 import type { GlobalOptions, ParentCommand, Program } from "./cli_context.ts";
 import { commandLineError } from "./output/command_hints.ts";
-
-/**
- * The directory of a definition. All paths in the definition are relative to it.
- * @param path a file, or `-` for standard input, which counts as a file in the current directory, like the
- * path that a shell gives to a pipe
- */
-export function definitionDirectory(path: string): string {
-  return /^(?:-|\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/\d+)$/.test(path) ? "." : dirname(path);
-}
-
-/** A directory that is next to the definition by default, like all paths in the definition. */
-export function defaultDirectory(definition: string, name: string): string {
-  return join(definitionDirectory(definition), name);
-}
 
 /** `cluster_directories.ts` moves the default of this option next to the definition. */
 export function assetsDirectoryOption(): Option<"--assets-dir <directory>", undefined, string> {
@@ -29,13 +17,28 @@ export function assetsDirectoryOption(): Option<"--assets-dir <directory>", unde
     .default<string>("assets", "assets, next to the definition");
 }
 
+const declaredNeeds = new WeakMap<object, Needs>();
+
+/** Says what a command needs of the user's files. */
+export function withNeeds<Declared extends object>(command: Declared, needed: Needs): Declared {
+  declaredNeeds.set(command, needed);
+  return command;
+}
+
+/** Returns what a command has declared. */
+export function needsOf(command: CommandUnknownOpts): Needs {
+  return declaredNeeds.get(command) ?? needs.nothing;
+}
+
 /** Adds a command with a definition as its first argument. */
 export function clusterCommand(
   parent: Program | ParentCommand,
   name: string,
+  needed: Needs,
   { group = "Options:", definition = "cluster definition, or - for standard input" } = {},
 ): Command<[string], Omit<ClusterFlags, keyof GlobalOptions>, GlobalOptions> {
-  return (parent as Program).command(name).argument("<definition>", definition).optionsGroup(group)
+  return withNeeds((parent as Program).command(name), needed).argument("<definition>", definition)
+    .optionsGroup(group)
     .addOption(assetsDirectoryOption())
     .option("--allow-two-masters", "allow two masters (less reliable than one)");
 }
@@ -76,6 +79,12 @@ export class ConfigurableCommand extends Command {
     );
   };
 
+  /** commander reads the variables by itself, and passes their values on as events. */
+  emit(event: string, ...values: unknown[]): boolean {
+    const hidden = values.map((value) => typeof value === "string" ? hidePrivateKey(value) : value);
+    return EventEmitter.prototype.emit.call(this, event, ...hidden);
+  }
+
   override error: Command["error"] = (text) => {
     throw commandLineError(text, this);
   };
@@ -97,20 +106,32 @@ export function addFileOptions({ commands }: CommandUnknownOpts): void {
   }
 }
 
-/** Adds the options for encrypted secrets to each command that needs them, so that a new command cannot lack them. */
-export function addSecretsOptions(parent: CommandUnknownOpts): void {
+/** Adds the options that follow from what each command needs, so that a new command cannot lack them. */
+export function addNeededOptions(parent: CommandUnknownOpts): void {
   for (const command of parent.commands) {
-    addSecretsOptions(command);
-    const has = (option: string): boolean => command.options.some(({ long }) => long === option);
-    if (!has("--assets-dir") || command.name() === "init") continue;
-    if (!has("--identity-file")) {
+    addNeededOptions(command);
+    const needed = needsOf(command);
+    if (needed.offersRender) {
+      command.option(
+        "--render",
+        "if the definition has changed, render it first, even without a terminal",
+      )
+        .option("--allow-outside-files", "allow files that are not in the definition's directory")
+        .option(
+          "--allow-old-files",
+          "use your files, even if that undoes a newer change of the cluster",
+        );
+    }
+    // Some commands describe this option in their own words, because it also decrypts a snapshot.
+    if (
+      needed.keys !== "unused" && !command.options.some(({ long }) => long === "--identity-file")
+    ) {
       command.option(
         "--identity-file <file>",
         "your private key from age-keygen, to decrypt secrets",
       );
     }
-    // Nothing about recipients may stop a restore.
-    if (command.name() !== "render" && (!has("--log-dir") || parent.name() === "etcd")) continue;
+    if (!changesKeys(needed)) continue;
     command.option(
       "--approve-recipient <key>",
       "confirm that this new public key in recipients may decrypt the cluster's secrets (repeatable)",
@@ -172,9 +193,10 @@ export type OperationOptions = OperationFlags & GlobalOptions;
 export function operationCommand(
   parent: Program | ParentCommand,
   name: string,
+  needed: Needs,
   definition?: string,
 ): Command<[string], OperationFlags, GlobalOptions> {
-  const command = clusterCommand(parent, name, {
+  const command = clusterCommand(parent, name, needed, {
     group: "Run options:",
     ...(definition && { definition }),
   })
@@ -207,30 +229,6 @@ export function allowOldSecretsOption(): Option<"--allow-old-secrets"> {
   return new Option(
     "--allow-old-secrets",
     "install your keys and passwords, even if the cluster has replaced them with newer ones",
-  );
-}
-
-/** The option `--allow-old-files`. */
-export function allowOldFilesOption(): Option<"--allow-old-files"> {
-  return new Option(
-    "--allow-old-files",
-    "use your files, even if that undoes a newer change of the cluster",
-  );
-}
-
-/** The option `--render`. */
-export function renderOption(): Option<"--render"> {
-  return new Option(
-    "--render",
-    "if the definition has changed, render it first, even without a terminal",
-  );
-}
-
-/** The option `--allow-outside-files`, for a command with `--render`. */
-export function allowOutsideFilesOption(): Option<"--allow-outside-files"> {
-  return new Option(
-    "--allow-outside-files",
-    "when rendering, allow hooks and secrets that are not in the definition's directory",
   );
 }
 

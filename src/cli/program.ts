@@ -7,8 +7,9 @@ import { CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typ
 import { quote } from "../text.ts";
 import { exitCodes, UsageError } from "../errors.ts";
 import type { Prompter } from "../ports.ts";
-import { safeDocument } from "../safe_text.ts";
+import { safeDocument, safeLines } from "../safe_text.ts";
 import { hakubeVersion } from "../version.ts";
+import { hidePrivateKey } from "../workspace/secrets/hidden_keys.ts";
 import { type CliContext, type CommandContext, commandLine, type Program } from "./cli_context.ts";
 import { addCompletionsCommand } from "./commands/about/completions_command.ts";
 import { withDefaultDefinition } from "./commands/about/default_definition.ts";
@@ -46,11 +47,18 @@ import { addRotateCommand } from "./commands/rotate_command.ts";
 import { addStatusCommand } from "./commands/status/status_command.ts";
 import { addUpgradeCommand } from "./commands/upgrade_command.ts";
 import { addVerifyCommand } from "./commands/verify/verify_command.ts";
-import { addFileOptions, addSecretsOptions, ConfigurableCommand, runsProgram } from "./options.ts";
+import {
+  addFileOptions,
+  addNeededOptions,
+  ConfigurableCommand,
+  needsOf,
+  runsProgram,
+} from "./options.ts";
 import {
   clusterArguments,
   type ErrorReportOptions,
   exitCodeOf,
+  printWarning,
   reportError,
 } from "./output/error_report.ts";
 import { example, helpConfiguration } from "./output/help_configuration.ts";
@@ -63,7 +71,7 @@ import {
   workingDirectories,
 } from "./session/cluster_directories.ts";
 import { parseWords } from "./commands/about/complete.ts";
-import { CommandSecrets } from "./session/command_secrets.ts";
+import { CommandSecrets } from "../workspace/secrets/command_secrets.ts";
 
 /**
  * Runs hakube's command line.
@@ -76,7 +84,16 @@ export async function runProgram(args: readonly string[], context: CliContext): 
     context.openTerminal(noColor),
     selectedJsonNames(context.environment),
   );
-  const code = await runCommand(args.length === 0 ? ["--help"] : args, context, terminal);
+  const environment = (name: string): string | undefined => {
+    const value = context.environment(name);
+    return value && hidePrivateKey(value);
+  };
+  const own = args.includes("--") ? args.indexOf("--") : args.length;
+  const words = args.map((word, index) => index < own ? hidePrivateKey(word) : word);
+  const code = await runCommand(words.length === 0 ? ["--help"] : words, {
+    ...context,
+    environment,
+  }, terminal);
   const { failure } = terminal;
   if (failure === undefined) return code;
   // Always as text: with --json, the JSON document is what could not be written.
@@ -97,13 +114,14 @@ async function runCommand(
   let directories = workingDirectories;
   let mayAsk = true;
   const lastWords = new Map<string, () => void>();
-  const secrets = new CommandSecrets(cliContext, terminal);
+  const secrets = new CommandSecrets(cliContext, (one) => printWarning(one, terminal, definition));
   const prompter = withSwitch(cliContext.ports.prompter, () => mayAsk);
   const context: CommandContext = {
     ...cliContext,
     ports: { ...cliContext.ports, files: secrets.files, prompter },
     terminal,
     secrets,
+    needs: () => secrets.needs,
     identityFile: () => secrets.identityFile,
     commandLine: commandLine(args),
     directories: () => directories,
@@ -121,18 +139,27 @@ async function runCommand(
       const assetsDir = command.getOptionValue("assetsDir") as string | undefined;
       definition = clusterArguments(path, assetsDir);
     })
-    .hook("preAction", (_, command) => secrets.open(command, definition));
+    .hook("preAction", (_, command) => secrets.open(needsOf(command), command.optsWithGlobals()));
   try {
-    if (json) assertJsonNames(context.environment);
-    const words = await withDefaultDefinition(program, withVersionValue(program, args), context);
-    await program.parseAsync(words, { from: "user" });
+    await parseAndRun(program, args, json, context);
     return code;
   } catch (error) {
     return reportFailure(error, terminal, { json, definition });
   } finally {
     for (const print of lastWords.values()) print();
-    await secrets.close(directories.definition);
+    for (const line of await secrets.close(directories.definition)) terminal.err(safeLines([line]));
   }
+}
+
+async function parseAndRun(
+  program: Program,
+  args: readonly string[],
+  json: boolean,
+  context: CommandContext,
+): Promise<void> {
+  if (json) assertJsonNames(context.environment);
+  const words = await withDefaultDefinition(program, withVersionValue(program, args), context);
+  await program.parseAsync(words, { from: "user" });
 }
 
 /** @returns the exit code */
@@ -255,7 +282,7 @@ export function buildProgram(
     );
   addCommands(program, context);
   addFileOptions(program);
-  addSecretsOptions(program);
+  addNeededOptions(program);
   return program;
 }
 

@@ -63,6 +63,8 @@ interface CompletedKeys {
   readonly apiServerFiles: readonly ApiServerFile[];
   /** Preflight checks whose problems are ignored. */
   readonly ignorePreflight: readonly string[];
+  /** The texts of its CAs and of the files of the API servers, by their path as it is written. */
+  readonly settingTexts?: Readonly<Record<string, string>>;
   /** The definition as it was written, but with the names of all nodes. */
   readonly input: DefinitionInput;
 }

@@ -8,6 +8,7 @@ import * as nested from "./keys/nested_keys.ts";
 import { loginKeys, nodeSchema, systemKeys } from "./keys/node_keys.ts";
 import { podNetworkSchema } from "./keys/pod_network_keys.ts";
 import { text } from "./text_formats.ts";
+import { file } from "./keys/file_key.ts";
 
 /** The smallest `podNetworkMTU`, in bytes. IPv6 needs it. */
 export const minimumPodMtu = 1280;
@@ -202,7 +203,7 @@ const siteKeys = {
       "See [air-gapped.md](../air-gapped.md).",
     example: { http: "http://proxy.example:3128", https: "http://proxy.example:3128" },
   }),
-  trustedCAs: optional(z.array(text("key-path")), {
+  trustedCAs: optional(z.array(file("certificates")), {
     meaning: "PEM files with CAs that the nodes trust in addition to those of their operating " +
       "system. Paths are relative to the definition.",
     example: ["./certificates/site-ca.pem"],

@@ -1,77 +1,51 @@
-import type { ParsedDefinition } from "./parse_definition.ts";
+import { z } from "zod";
+import { writtenDefinitionSchema } from "./definition_schema.ts";
+import { isHookPath } from "./hook_references.ts";
+import type { JsonPath } from "./json_path.ts";
+import { type FileUse, fileUseOf } from "./keys/file_key.ts";
+import { formsOf, innerSchema } from "./keys/schema_at.ts";
 
-/**
- * Lists the CAs, manifests, values and files for nodes whose text {@link DefinitionFacts} must provide. Accepts any input and skips
- * invalid references, which `checkDefinition` reports.
- */
-export function fileReferences(parsed: ParsedDefinition): string[] {
-  const { value } = parsed;
-  const trusted = record(value)["trustedCAs"];
+/** A file that a definition names. */
+export interface FileReference extends FileUse {
+  /** Where the definition names it. */
+  readonly path: JsonPath;
+  /** As it is written there. */
+  readonly reference: string;
+}
+
+/** Finds all files that a definition names, by its schema. It accepts any input, because `checkDefinition` reports errors. */
+export function fileReferences(definition: unknown): FileReference[] {
+  return referencesIn(definition, writtenDefinitionSchema, []);
+}
+
+function referencesIn(
+  value: unknown,
+  schema: z.core.$ZodType | undefined,
+  path: JsonPath,
+): FileReference[] {
+  if (schema === undefined || !value) return [];
+  if (typeof value === "string") {
+    const use = formsOf(schema).map(fileUseOf).find(Boolean);
+    const isPath = use !== undefined && !value.includes("\0") &&
+      (use.kind !== "hook" || isHookPath(value));
+    return isPath ? [{ ...use, path, reference: value }] : [];
+  }
+  const entries: [string | number, unknown][] = Array.isArray(value)
+    ? [...value.entries()]
+    : Object.entries(value);
+  return entries.flatMap(([key, inner]) =>
+    referencesIn(inner, innerSchema(schema, key), [...path, key])
+  );
+}
+
+/** The paths of the files of these kinds, each once. */
+export function pathsOfKind(
+  references: readonly FileReference[],
+  ...kinds: FileUse["kind"][]
+): string[] {
   return [
-    ...(Array.isArray(trusted) ? trusted : []),
-    ...serversIn(value).map((mirror) => mirror["ca"]),
-    s3In(value)["ca"],
-    ...addonsIn(value).map((addon) => addon["manifest"]),
-    ...addonsIn(value).flatMap((addon) => addon["values"]),
-    ...Object.values(record(record(value)["apiServerFiles"])),
-    ...hostFileReferences(parsed),
-  ].filter(isReference);
-}
-
-/** Lists the files in `host`, of the cluster and of its nodes. */
-export function hostFileReferences({ value }: ParsedDefinition): string[] {
-  const { masters, workers } = record(value);
-  return [value, masters, workers].flat()
-    .flatMap((owner) => Object.values(record(record(record(owner)["host"])["files"])))
-    .map((file) => record(file)["source"] ?? file).filter(isReference);
-}
-
-/** Lists the paths of charts. */
-export function chartReferences({ value }: ParsedDefinition): string[] {
-  return addonsIn(value).map((addon) => addon["chart"]).filter(isReference);
-}
-
-/** Lists the paths of manifests, which can be files or directories. */
-export function manifestReferences({ value }: ParsedDefinition): string[] {
-  return addonsIn(value).map((addon) => addon["manifest"]).filter(isReference);
-}
-
-/** Lists the files with secrets, which only `hakube install` reads: credentials, the cloud configuration, and those of add-ons. */
-export function secretFileReferences({ value }: Pick<ParsedDefinition, "value">): string[] {
-  return [
-    ...serversIn(value).map((mirror) => mirror["credentialsFile"]),
-    s3In(value)["credentialsFile"],
-    record(record(value)["hooks"])["cloudProviderConfig"],
-    ...addonsIn(value).map((addon) => addon["secretFile"]),
-  ].filter(isReference);
-}
-
-/** Lists the secret files of add-ons. */
-export function addonSecretReferences({ value }: ParsedDefinition): string[] {
-  return addonsIn(value).map((addon) => addon["secretFile"]).filter(isReference);
-}
-
-function serversIn(value: unknown): Record<string, unknown>[] {
-  const { manifests, images, ...others } = record(record(value)["mirrors"]);
-  return [
-    ...[others, record(manifests), record(images)].flatMap(Object.values),
-    ...addonsIn(value).map((addon) => addon["chart"] ?? addon["manifest"]),
-  ].map(record);
-}
-
-function addonsIn(value: unknown): Record<string, unknown>[] {
-  const { addons } = record(value);
-  return Array.isArray(addons) ? addons.map(record) : [];
-}
-
-function s3In(value: unknown): Record<string, unknown> {
-  return record(record(record(value)["snapshots"])["s3"]);
-}
-
-function isReference(reference: unknown): reference is string {
-  return typeof reference === "string" && reference !== "";
-}
-
-function record(value: unknown): Record<string, unknown> {
-  return typeof value === "object" && value !== null ? { ...value } : {};
+    ...new Set(
+      references.filter(({ kind }) => kinds.includes(kind)).map(({ reference }) => reference),
+    ),
+  ];
 }

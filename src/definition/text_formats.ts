@@ -461,8 +461,13 @@ const addressFormats: readonly TextFormatName[] = [
   ...["host", "endpoint", "ssh-host", "ip-address", "node-address", "cidr", "no-proxy"] as const,
 ];
 
+/** The formats that name a file of the user. Keys get them from `file()`. */
+export type PathFormatName = "key-path" | "hook-reference";
+
 /** Returns a zod schema for a format. Its issues contain the name of the format. */
-export function text(format: TextFormatName): z.ZodCustomStringFormat<TextFormatName> {
+export function text(
+  format: Exclude<TextFormatName, PathFormatName>,
+): z.ZodCustomStringFormat<TextFormatName> {
   const schema = z.stringFormat(format, textFormats[format].pattern);
   return addressFormats.includes(format) ? schema.overwrite(normalizeAddresses) : schema;
 }

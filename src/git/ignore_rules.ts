@@ -25,3 +25,15 @@ export function parseIgnoreRules(text: string): IgnoreRules {
     return ignored || unignored ? ignored : undefined;
   };
 }
+
+/** Parses the attribute `filter` in the format of gitattributes(5), which has the same patterns. Git LFS hides nothing. */
+export function parseFilterRules(text: string): IgnoreRules {
+  const lines = text.split("\n").flatMap((line) => {
+    const [, quoted, plain, attributes = ""] = /^\s*(?:"([^"]*)"|([^\s#]\S*))(.*)/.exec(line) ?? [];
+    const filter = attributes.split(/\s/).findLast((one) => /^[-!]?filter(=|$)/.test(one));
+    return filter === undefined
+      ? []
+      : [`${/^filter=(?!lfs$)./.test(filter) ? "" : "!"}${quoted ?? plain}`];
+  });
+  return parseIgnoreRules(lines.join("\n"));
+}

@@ -2,19 +2,21 @@
 
 import { basename, dirname, join } from "node:path";
 import type { Files } from "../ports.ts";
-import { type IgnoreRules, parseIgnoreRules } from "./ignore_rules.ts";
-import { ifReadable, readGitText, repositoryAt } from "./repository.ts";
+import { type IgnoreRules, parseFilterRules, parseIgnoreRules } from "./ignore_rules.ts";
+import { type GitFiles, ifReadable, readGitText, repositoryAt } from "./repository.ts";
 import { trackedPaths } from "./tracked_paths.ts";
 
-/** `git add -A` takes a file that is `tracked` or `untracked`. `outside`: it is in no work tree. */
-export type GitState = "tracked" | "untracked" | "ignored" | "outside";
+/** `git add -A` takes a file that is `tracked` or `untracked`. `outside`: it is in no work tree. `unknown`: the index cannot be read. */
+export type GitState = "tracked" | "untracked" | "ignored" | "outside" | "unknown";
 
 /** A directory in a work tree. */
 interface GitDirectory {
   /** Of its path from the top. */
   readonly names: readonly string[];
   /** All paths of the work tree, in lower case, because some file systems ignore the case. */
-  readonly tracked: ReadonlySet<string>;
+  readonly tracked: ReadonlySet<string> | undefined;
+  /** Like {@link rules}, for the files that pass through a filter such as git-crypt. */
+  readonly filters: GitDirectory["rules"];
   /** The last one that matches decides. `depth` is that of the directory with its file. */
   readonly rules: readonly { readonly ignores: IgnoreRules; readonly depth: number }[];
   readonly isIgnored: boolean;
@@ -32,16 +34,32 @@ export class WorkTrees {
   ) {}
 
   async stateOf(path: string): Promise<GitState> {
+    const directory = await this.#parentOf(path);
+    if (directory === undefined) return "outside";
+    const { tracked } = directory;
+    const names = [...directory.names, basename(path)];
+    const isSparse = names.some((_, depth) =>
+      tracked?.has(`${names.slice(0, depth).join("/").toLowerCase()}/`)
+    );
+    if (tracked === undefined || isSparse) return "unknown";
+    if (tracked.has(names.join("/").toLowerCase())) return "tracked";
+    return isIgnored(directory, names, false) ? "ignored" : "untracked";
+  }
+
+  /** Whether Git stores something else than the content of this file. */
+  async isFiltered(path: string): Promise<boolean> {
+    const directory = await this.#parentOf(path);
+    return directory !== undefined &&
+      matches(directory.filters, [...directory.names, basename(path)], false);
+  }
+
+  async #parentOf(path: string): Promise<GitDirectory | undefined> {
     const parent = dirname(path);
     if (!this.#realPaths.has(parent)) {
       this.#realPaths.set(parent, await this.#realPath(parent));
     }
     const real = this.#realPaths.get(parent);
-    const directory = real === undefined ? undefined : await this.#directory(real);
-    if (directory === undefined) return "outside";
-    const names = [...directory.names, basename(path)];
-    if (directory.tracked.has(names.join("/").toLowerCase())) return "tracked";
-    return isIgnored(directory, names, false) ? "ignored" : "untracked";
+    return real === undefined ? undefined : await this.#directory(real);
   }
 
   /** Git still tracks the files of a deleted directory. */
@@ -63,6 +81,13 @@ export class WorkTrees {
         rules: [...directory.rules, ...await this.#rules(file, directory.names.length)],
       };
     }
+    directory &&= {
+      ...directory,
+      filters: [
+        ...directory.filters,
+        ...await this.#filters(join(path, ".gitattributes"), directory.names.length),
+      ],
+    };
     this.#directories.set(path, directory);
     return directory;
   }
@@ -79,15 +104,19 @@ export class WorkTrees {
     if (repository === undefined) return undefined;
     const { own, common } = repository;
     const config = await readGitText(this.files, join(common, "config"));
-    const index = await ifReadable(this.files.read(join(own, "index"))) ?? new Uint8Array();
-    const paths = trackedPaths(index, /objectformat *= *sha256/i.test(config) ? 32 : 20);
+    const paths = await trackedPaths(
+      this.files,
+      own,
+      /objectformat *= *sha256/i.test(config) ? 32 : 20,
+    );
     const rules = [
       ...await this.#userRules(config),
       ...await this.#rules(join(common, "info/exclude"), 0),
     ];
     return {
       names: [],
-      tracked: new Set(paths.map((one) => one.toLowerCase())),
+      filters: await this.#filters(join(common, "info/attributes"), 0),
+      tracked: paths && new Set(paths.map((one) => one.toLowerCase())),
       rules,
       isIgnored: false,
     };
@@ -110,6 +139,11 @@ export class WorkTrees {
     );
   }
 
+  async #filters(file: string, depth: number): Promise<GitDirectory["rules"]> {
+    if ((await ifReadable(this.files.stat(file)))?.kind !== "file") return [];
+    return [{ ignores: parseFilterRules(await readGitText(this.files, file)), depth }];
+  }
+
   async #rules(file: string, depth: number): Promise<GitDirectory["rules"]> {
     return [{ ignores: parseIgnoreRules(await readGitText(this.files, file)), depth }];
   }
@@ -118,6 +152,19 @@ export class WorkTrees {
 /** No rule can bring back a file whose directory is ignored. */
 function isIgnored(parent: GitDirectory, names: readonly string[], isDirectory: boolean): boolean {
   if (parent.isIgnored || names.at(-1) === ".git") return true;
-  return parent.rules.map(({ ignores, depth }) => ignores(names.slice(depth), isDirectory))
+  return matches(parent.rules, names, isDirectory);
+}
+
+function matches(
+  rules: GitDirectory["rules"],
+  names: readonly string[],
+  isDirectory: boolean,
+): boolean {
+  return rules.map(({ ignores, depth }) => ignores(names.slice(depth), isDirectory))
     .findLast((verdict) => verdict !== undefined) ?? false;
+}
+
+/** Whether someone who can push may have written this file. */
+export async function mayComeFromGit(files: GitFiles, path: string): Promise<boolean> {
+  return ["tracked", "unknown"].includes(await new WorkTrees(files).stateOf(path));
 }

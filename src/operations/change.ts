@@ -22,10 +22,6 @@ export interface Operation {
   prepare(cluster: LoadedCluster, ports: WorkContext["ports"]): Nodes | Promise<Nodes>;
   /** @throws with all reasons why the change is not possible */
   plan(cluster: LiveCluster): Promise<Change>;
-  /** It creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
-  readonly changesSettings?: boolean;
-  /** Boot scripts that were edited by hand need the user's consent. */
-  readonly runsBootScripts?: boolean;
   /** It brings a cluster back. An edited library must not stop it, so it uses that of the binary then. */
   readonly rescues?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */

@@ -73,9 +73,11 @@ async function assertPlanIsAllowed(
       if (!isForeseeable && !hasLastingRules(work.kind)) continue;
       seen = await observeFor([work], cluster, seen);
       const rest = { ...work, nodes: work.nodes.filter((name) => !repaired.has(name)) };
-      const obstacles = obstaclesOf(rest, seen, cluster).filter(({ isLasting }) =>
-        isForeseeable || isLasting
-      );
+      const lasting = obstaclesOf(work, seen, cluster).filter(({ isLasting }) => isLasting);
+      const others = isForeseeable
+        ? obstaclesOf(rest, seen, cluster).filter(({ isLasting }) => !isLasting)
+        : [];
+      const obstacles = [...lasting, ...others];
       refuse(work, obstacles, seen, cluster);
     }
     repaired = repaired.union(new Set(repairs));

@@ -1,11 +1,11 @@
-import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { downloadMirrors } from "./site/mirror_access.ts";
 import { addonAccess } from "./addons/addon_downloads.ts";
 
 /** A file of the user with a secret. */
 export interface SecretFile {
   /** The key of the definition that names it. */
-  readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile" | "sshLoginKey";
+  readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile";
   /** Its path, as the definition has it. */
   readonly reference: string;
   /** The name of the add-on, if only that needs the file. */
@@ -14,7 +14,7 @@ export interface SecretFile {
   readonly isUnused?: boolean;
 }
 
-/** The one list of the secret files that a definition names. hakube copies none of them, and masks what it sends. */
+/** Says which secret files the nodes need, and for what. hakube masks what it sends. */
 export function secretFiles(definition: ClusterDefinition): SecretFile[] {
   const { mirrors, snapshots, hooks, addons } = definition;
   const servers = [
@@ -38,9 +38,5 @@ export function secretFiles(definition: ClusterDefinition): SecretFile[] {
         })),
       ].map((file) => ({ ...file, addon: addon.name }));
     }),
-    ...named("sshLoginKey", allNodes(definition).map(({ ssh }) => ssh.loginKey)).map((file) => ({
-      ...file,
-      isUnused: true,
-    })),
   ];
 }

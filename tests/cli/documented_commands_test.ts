@@ -22,7 +22,7 @@ import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../support/fakes/installed_assets.ts";
 import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
-import { secretPatterns } from "../../src/cli/session/git_ignore.ts";
+import { secretPatterns } from "../../src/workspace/secrets/git_ignore.ts";
 import { stagedSecrets } from "./staged_secrets.ts";
 
 /**

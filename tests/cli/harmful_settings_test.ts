@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderAssets } from "../../src/assets/render_assets.ts";
 import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
-import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { seenChangesPath } from "../../src/assets/seen_changes.ts";
+import { localPaths } from "../../src/assets/local_paths.ts";
 import { writeSiteFile } from "../support/fakes/installed_site.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
@@ -67,7 +67,9 @@ Deno.test("a fresh clone, a fresh archive and a pulled revert get a warning, and
   for (const action of ["clone: from origin", "archive", "pull: Fast-forward"]) {
     const { cluster, restore, gitLog } = await afterColleaguesChange();
     await restore();
-    if (!action.startsWith("pull")) await cluster.files.remove(`/site/assets/${seenChangesPath}`);
+    if (!action.startsWith("pull")) {
+      await cluster.files.remove(`/site/assets/${localPaths.changes}`);
+    }
     if (action !== "archive") await gitLog(action, cluster.clock.now());
     const { code, stderr } = await cluster.hakube("apply", "--yes", "--quiet");
     assert.equal(code, 0, stderr);

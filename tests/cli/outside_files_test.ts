@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { localPaths } from "../../src/assets/local_paths.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { typingPrompter } from "../support/fakes/typing_prompter.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
@@ -52,17 +53,16 @@ Deno.test("render sends no other file to the nodes without permission", async ()
 
 const shared = { postinstall: "../../srv/shared.sh" };
 const cloud = { cloudProvider: "external", cloudProviderConfig: "~/.aws/credentials" };
-const manifest = "/home/me/assets/manifest.json";
+const approvals = `/home/me/assets/${localPaths.approvals}`;
 
-/** @param hasList whether the manifest lists the outside files, which those of an earlier hakube do not */
+/** @param hasList whether the assets list the outside files, which those of hakube 0.1.0 do not */
 async function renderedWith(
   hooks: Record<string, unknown>,
   hasList: boolean,
 ): Promise<ProgramFiles> {
   const files = homeWith(hooks);
   assert.equal((await runInProcess([...render, "--allow-outside-files"], { files })).code, 0);
-  const { outsideFiles: _, ...earlier } = JSON.parse(files.text(manifest));
-  if (!hasList) files.edit(manifest, JSON.stringify(earlier));
+  if (!hasList) await files.remove(approvals);
   return files;
 }
 
@@ -96,7 +96,7 @@ Deno.test("without a list, render accepts an unchanged definition, and hooks tha
 
 Deno.test("render asks again in a clone, even if it has keys", async () => {
   const key = "/home/me/assets/pki/kubernetes/ca.key";
-  const files = await renderedWith(shared, true);
+  const files = await renderedWith(shared, false);
   await files.writeAtomically(key, new TextEncoder().encode(files.text(key)), 0o644);
   assert.equal(await renderChanged(files), 2);
   await files.remove(key);

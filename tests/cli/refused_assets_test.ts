@@ -3,7 +3,7 @@ import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { recordSettings, writeClusterRecord } from "../../src/assets/cluster_record.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
-import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { markInstalled } from "../support/fakes/installed_assets.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";

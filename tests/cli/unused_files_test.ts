@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { z } from "zod";
-import { definitionSchema } from "../../src/definition/definition_schema.ts";
-import { formsOf } from "../../src/definition/keys/schema_at.ts";
 import { secretFile } from "../support/fakes/provocation.ts";
 import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
@@ -10,7 +7,7 @@ import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 const object = (kind: string) => `{ apiVersion: v1, kind: ${kind}, metadata: { name: a } }\n`;
 
-/** By the key that names them. */
+/** By the key that names them. `tests/slow/states/every_file_test.ts` tries each key of the schema alone. */
 const rows: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   preinstall: { "hook.sh": "echo without a last line feed" },
   postinstall: { "after.sh": "true\n" },
@@ -34,15 +31,6 @@ const rows: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   secretFile: { "secret.yaml": "password: only-for-the-shop\n" },
   credentialsFile: { "login": "user:password-of-the-servers\n" },
-};
-
-const withoutRow = {
-  provider: "is another name for the hook networkProvider",
-  file: "is the pack, which exists nowhere in pack_mirror_test.ts after its upload",
-  sshLoginKey: "is what a login needs",
-  ca: "is a setting of the nodes, like the definition itself",
-  trustedCAs: "is a setting of the nodes too",
-  apiServerFiles: "are settings of the API servers",
 };
 
 const server = { url: "https://mirror.example/files", credentialsFile: "./login" };
@@ -86,27 +74,6 @@ const commands = [
   "etcd recover m0 --dry-run",
   "etcd defrag --dry-run",
 ];
-
-/** The keys of the schema whose value can be a path. */
-function keysWithFiles(schema: z.core.$ZodType, key = ""): string[] {
-  return formsOf(schema).flatMap((form): string[] => {
-    if (form instanceof z.ZodArray) return keysWithFiles(form.element, key);
-    if (form instanceof z.ZodRecord) return keysWithFiles(form.valueType, key);
-    if (form instanceof z.ZodObject) {
-      return Object.entries(form.shape)
-        .flatMap(([name, inner]) => keysWithFiles(inner, key === "apiServerFiles" ? key : name));
-    }
-    const { format = "" } = form._zod.def as { format?: string };
-    return ["key-path", "hook-reference"].includes(format) ? [key] : [];
-  });
-}
-
-Deno.test("the table of unused files has every key that names a file", () => {
-  assert.deepEqual(
-    [...new Set(keysWithFiles(definitionSchema))].sort(),
-    Object.keys({ ...rows, ...withoutRow }).sort(),
-  );
-});
 
 Deno.test("commands work while a file that they do not use is missing, changed or broken", async () => {
   const cluster = await SimulatedCluster.install(undefined, {

@@ -6,7 +6,7 @@ import { createEd25519KeyFile, extractPublicKey } from "../../src/assets/openssh
 import { operationValuesFile, scriptRenderer } from "../../src/assets/render_script.ts";
 import { partsOfScript, partText, readLibrary } from "../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
-import { loadDefinition } from "../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import type { ClusterPlan, NodePlan, PlannedSecret } from "../../src/plan/plan.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { FixedClock } from "./fakes/fixed_clock.ts";

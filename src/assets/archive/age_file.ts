@@ -40,6 +40,9 @@ export function encryptionKind(bytes: Uint8Array): AgeEncryption["kind"] | undef
   return start.split("\n")[1]?.startsWith("-> scrypt ") ? "passphrase" : "recipients";
 }
 
+/** The decrypters whose identity file has further lines, which only a plugin of age can use. */
+const withPlugins = new WeakSet<Decrypter>();
+
 /**
  * Creates a decrypter.
  * @param option the option with the identities, for error messages
@@ -48,7 +51,14 @@ export function encryptionKind(bytes: Uint8Array): AgeEncryption["kind"] | undef
 export function createDecrypter(key: AgeKey, option: string): Decrypter {
   const decrypter = new Decrypter();
   if (key.kind === "passphrase") decrypter.addPassphrase(key.passphrase);
-  else for (const identity of key.identities) addIdentity(decrypter, identity, option);
+  else {
+    // As in age, a line for a hardware key does no harm if another identity fits.
+    const own = key.identities.filter((identity) => !identity.startsWith("AGE-PLUGIN-"));
+    for (const identity of own.length > 0 ? own : key.identities) {
+      addIdentity(decrypter, identity, option);
+    }
+    if (own.length < key.identities.length) withPlugins.add(decrypter);
+  }
   return decrypter;
 }
 
@@ -95,6 +105,9 @@ export async function* decryptStream(
         isPassphrase
           ? "check the passphrase"
           : "use an identity that belongs to one of the recipients",
+        ...withPlugins.has(decrypter)
+          ? ["hakube has skipped the lines that start with AGE-PLUGIN-, because it runs no plugins"]
+          : [],
         ...hints,
       ],
       { cause: error },

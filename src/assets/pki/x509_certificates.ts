@@ -92,10 +92,10 @@ export async function readCA(
   const keys = await keyPairFromPem(keyPem);
   if (keys === undefined) {
     throw new AssetsError(`${paths.key} is not a private key in PKCS#8 format`, [
-      ...restoreHints(paths),
       `if it is in another format, convert it: openssl pkcs8 -topk8 -nocrypt -in ${
         quoteForShell(paths.key)
       }`,
+      ...restoreHints(paths),
     ]);
   }
   if (!await matchesKey(certificate, keys)) {

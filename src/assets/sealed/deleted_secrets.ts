@@ -4,6 +4,7 @@ import { WorkTrees } from "../../git/work_trees.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { unknownIndexError } from "../local_files.ts";
 import { sealedPaths } from "./sealed_paths.ts";
 
 /**
@@ -13,7 +14,9 @@ import { sealedPaths } from "./sealed_paths.ts";
  */
 export async function assertNotDeleted(files: Files, directory: string): Promise<void> {
   const file = join(directory, sealedPaths.encrypted);
-  if (await new WorkTrees(files).stateOf(file) !== "tracked") return;
+  const state = await new WorkTrees(files).stateOf(file);
+  if (state === "unknown") throw unknownIndexError(file);
+  if (state !== "tracked") return;
   const hasOthers = await files.stat(join(directory, assetPaths.manifest)) !== undefined;
   throw new AssetsError(`${file} was deleted, but Git still has it`, [
     `to get the keys back: git restore ${quoteForShell(hasOthers ? file : directory)}`,

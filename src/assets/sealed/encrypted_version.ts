@@ -30,11 +30,18 @@ const indexSchema = versionSchema.omit({ files: true }).extend({
 
 /** Makes a tar archive in the text format of age. In a text file, Git keeps both sides of a conflict. */
 export async function encryptVersion(
-  { history, recipients, files }: SecretsVersion,
+  { history, recipients, clusterId, files }: SecretsVersion,
 ): Promise<string> {
   const entries = Object.entries(files);
   const since = Object.fromEntries(entries.map(([path, file]) => [path, file.since]));
-  const index = { formatVersion: sealedFormat, hakubeVersion, history, recipients, since };
+  const index = {
+    formatVersion: sealedFormat,
+    hakubeVersion,
+    history,
+    recipients,
+    clusterId,
+    since,
+  };
   const archive = packTree([
     { path: indexPath, bytes: Buffer.from(JSON.stringify(index)), mode: secretMode },
     ...entries.map(([path, { content }]) => ({
@@ -72,7 +79,8 @@ export async function decryptVersion(
     path,
     { content: Buffer.from(bytes).toString("base64"), since: index.since[path] ?? unsealed },
   ]);
-  return { history: index.history, recipients: index.recipients, files: Object.fromEntries(files) };
+  const { history, recipients, clusterId } = index;
+  return { history, recipients, clusterId, files: Object.fromEntries(files) };
 }
 
 function damagedError(file: string): AssetsError {

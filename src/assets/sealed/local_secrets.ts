@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { mapLimit } from "../../concurrency.ts";
+import { formatLimit } from "../../definition/limits.ts";
 import { AssetsError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
@@ -10,6 +11,7 @@ import { quoteForShell } from "../../quote_for_shell.ts";
 import { directoryMode, fileConcurrency, publicMode, secretMode } from "../asset_inventory.ts";
 import { AssetWriter } from "../asset_writer.ts";
 import { walkTree } from "../assets_tree.ts";
+import { LocalFiles, unknownIndexError } from "../local_files.ts";
 import { isPublic, isSealed, sealedPaths } from "./sealed_paths.ts";
 import { type Contents, versionSchema } from "./secrets_version.ts";
 
@@ -24,6 +26,9 @@ const seenSchema = z.object({
 
 /** What this computer has last read from the encrypted file, or written to it. */
 export type SeenSecrets = Readonly<z.infer<typeof seenSchema>>;
+
+/** In bytes. It has room for both sides of a conflict with 5,000 nodes. */
+const maxEncryptedSize = 32 * 2 ** 20;
 
 /** The mode of a sealed file. */
 export function modeOf(path: string): number {
@@ -48,20 +53,42 @@ export class LocalSecrets {
 
   /** @throws AssetsError if the file may come from Git, where anyone who can push could add a recipient to it */
   async readSeen(): Promise<SeenSecrets | undefined> {
-    const text = await this.readText(sealedPaths.seen);
+    const name = await this.hasEarlierSeen() ? sealedPaths.seenBefore : sealedPaths.seen;
+    const text = await new LocalFiles(this.files, this.directory).readPrivate(name);
     if (text === undefined) return undefined;
-    const path = join(this.directory, sealedPaths.seen);
-    const isPrivate = (((await this.files.stat(path))?.mode ?? 0) & 0o077) === 0 &&
-      await new WorkTrees(this.files).stateOf(path) !== "tracked";
+    const path = join(this.directory, name);
     const seen = seenSchema.safeParse(parseJson(text)).data;
-    if (isPrivate && seen && Object.keys(seen.version.files).every(isSealed)) return seen;
+    if (seen && Object.keys(seen.version.files).every(isSealed)) return seen;
+    if (await new WorkTrees(this.files).stateOf(path) === "unknown") throw unknownIndexError(path);
     throw new AssetsError(`${path} is damaged, readable by other users, or in Git`, [
       `delete it, in Git too; hakube writes it again: rm ${quoteForShell(path)}`,
     ]);
   }
 
   async writeSeen(seen: SeenSecrets): Promise<void> {
-    await this.writeText(sealedPaths.seen, JSON.stringify(seen), secretMode);
+    await new LocalFiles(this.files, this.directory).write(sealedPaths.seen, JSON.stringify(seen));
+    await this.files.remove(join(this.directory, sealedPaths.seenBefore));
+  }
+
+  /** Whether hakube 0.3.0 was the last to decrypt. */
+  async hasEarlierSeen(): Promise<boolean> {
+    return await this.files.stat(join(this.directory, sealedPaths.seenBefore)) !== undefined;
+  }
+
+  /** @returns undefined if there is no such file @throws AssetsError if it is too large to be hakube's */
+  async readEncrypted(): Promise<string | undefined> {
+    const path = join(this.directory, sealedPaths.encrypted);
+    if (((await this.files.stat(path))?.size ?? 0) <= maxEncryptedSize) {
+      return await this.readText(sealedPaths.encrypted);
+    }
+    throw new AssetsError(`${path} is larger than ${formatLimit(maxEncryptedSize)}`, [
+      `restore it from Git; to see its versions: git log -- ${quoteForShell(path)}`,
+    ]);
+  }
+
+  /** The ID of the cluster in the manifest or the record. It is readable in the middle of a merge too. */
+  async clusterIdIn(name: string): Promise<string | undefined> {
+    return /"clusterId": *"([^"]+)"/.exec(await this.readText(name) ?? "")?.[1];
   }
 
   /** All files that belong into the encrypted file. */

@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { AssetsError } from "../../errors.ts";
+import { assetPaths } from "../../plan/plan.ts";
 import type { Ports } from "../../ports.ts";
 import { publicMode } from "../asset_inventory.ts";
 import { jsonDigest, sha256 } from "../digest.ts";
@@ -27,7 +28,7 @@ export async function sealSecrets(
 ): Promise<boolean> {
   const local = new LocalSecrets(files, directory);
   const file = join(directory, sealedPaths.encrypted);
-  const [existing, seen] = [await local.readText(sealedPaths.encrypted), await local.readSeen()];
+  const [existing, seen] = [await local.readEncrypted(), await local.readSeen()];
   if (existing !== undefined && sha256(existing) !== seen?.sha256) {
     throw new AssetsError(`${file} was replaced while hakube was running`, [
       "no key is lost; run the same command again",
@@ -49,6 +50,7 @@ export async function sealSecrets(
     ...withContents(last, contents, id),
     history: [...last.history, id],
     recipients,
+    clusterId: await local.clusterIdIn(assetPaths.manifest),
   };
   const text = await encryptVersion(version);
   // If hakube is killed between the two, the next command reads the file like one from a colleague.

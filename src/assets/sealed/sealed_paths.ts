@@ -1,10 +1,14 @@
+import { localPaths } from "../local_paths.ts";
+
 /** The files with which a team shares its secrets, relative to the assets directory. Git sees the first two. */
 export const sealedPaths = {
   encrypted: "secrets.age",
   /** It keeps Git from changing line endings, which would change every checksum. */
   attributes: ".gitattributes",
   /** The version that this computer has last read or written. */
-  seen: ".secrets-seen.json",
+  seen: localPaths.secrets,
+  /** Where hakube 0.3.0 has kept it. Only a tracked file protects it there. */
+  seenBefore: ".secrets-seen.json",
   /** It exists from when a clone gets its keys until its first render. */
   received: ".secrets-received",
 } as const;
@@ -24,6 +28,13 @@ export function isSealed(path: string): boolean {
 /** Whether a sealed file is a certificate or a public key. */
 export function isPublic(path: string): boolean {
   return /(\.crt|\.pub|(?<!-key)\.pem)$/.test(path);
+}
+
+/** Whether a file of the assets, or of a copy in them, has a private key or a password. */
+export function isPrivateAsset(path: string): boolean {
+  const name = path.replace(/^replaced-[^/]+\/((mine|theirs|others)\/)?/, "");
+  return isSealed(name) && !isPublic(name) || name === sealedPaths.seen ||
+    name === sealedPaths.seenBefore;
 }
 
 /** What to do with an old copy of the assets, if the definition has recipients. */

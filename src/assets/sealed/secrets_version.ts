@@ -11,6 +11,8 @@ export const versionSchema = z.object({
   history: z.array(z.string()),
   /** The public keys that a person has approved. */
   recipients: z.array(z.string()),
+  /** That of the manifest. Absent if hakube 0.3.0 has made the version. */
+  clusterId: z.string().optional(),
   /** By path: the content in base64, and the ID of the version that brought it. */
   files: z.record(z.string(), z.object({ content: z.string(), since: z.string() })),
 });
@@ -99,7 +101,12 @@ export function mergeVersions(
   }
   const recipients = mine.recipients.filter((one) => theirs.recipients.includes(one));
   return {
-    version: { history: [...known.mine.union(known.theirs)], recipients, files },
+    version: {
+      history: [...known.mine.union(known.theirs)],
+      recipients,
+      files,
+      clusterId: theirs.clusterId,
+    },
     conflicts,
   };
 }

@@ -3,13 +3,13 @@ import { AssetsError } from "../../errors.ts";
 import { conflictSides } from "../../git/conflicts.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Ports } from "../../ports.ts";
-import { quoteForShell } from "../../quote_for_shell.ts";
 import { listNames } from "../../text.ts";
 import type { AgeKey } from "../archive/age_file.ts";
 import { publicMode } from "../asset_inventory.ts";
 import { waitForAssetsLock } from "../assets_lock.ts";
 import { timeForName } from "../cluster_record.ts";
 import { sha256 } from "../digest.ts";
+import { type Combination, combine, type Combined, isForeign } from "./combine_versions.ts";
 import { decryptVersion } from "./encrypted_version.ts";
 import { LocalSecrets } from "./local_secrets.ts";
 import { isPublic, sealedPaths } from "./sealed_paths.ts";
@@ -17,81 +17,139 @@ import {
   type Contents,
   contentsOf,
   follows,
-  mergeVersions,
   noVersion,
   type SecretsVersion,
-  type Side,
   unsealed,
   withContents,
 } from "./secrets_version.ts";
 import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 
-export interface UnsealRequest {
+export interface UnsealRequest extends Pick<Combination, "merges" | "prefer" | "takes"> {
   readonly directory: string;
   /** It is only called if the file has changed. */
   readonly readIdentity: () => Promise<AgeKey>;
-  /** Whether the user has asked to combine versions of which neither follows the other. */
-  readonly merges: boolean;
-  readonly prefer: Side | undefined;
+  /** The command only looks, perhaps at another branch. So it must not replace a key on the disk. */
+  readonly onlyLooks: boolean;
 }
 
 export interface UnsealedSecrets {
   /** Those that need no approval. */
   readonly recipients: readonly string[];
-  /** The directory with the keys of both sides, after a merge that had to choose. */
-  readonly copy?: string | undefined;
+  /** The keys that the command has to use, if they are not those on the disk. */
+  readonly inMemory?: Contents;
+  /** Why the file cannot be used. A command that changes no key can go on with {@link inMemory}. */
+  readonly refusal?: AssetsError;
+  /** Says which keys were replaced, and where their copy is. */
+  readonly warning?: string;
+}
+
+interface SealedState {
+  readonly text: string;
+  readonly onDisk: Contents;
+  readonly last: SecretsVersion;
+  readonly isSeen: boolean;
 }
 
 /**
- * Brings the plain keys up to date with the encrypted file, and restores missing ones.
- * @throws AssetsError if that could lose a key, or give one to a stranger; then nothing was changed
+ * Brings the plain keys up to date with the encrypted file, and restores missing ones. It changes nothing if that could lose
+ * a key, or give one to a stranger.
+ * @throws AssetsError if the file cannot be decrypted
  */
 export async function unsealSecrets(
   request: UnsealRequest,
   { files, clock }: Pick<Ports, "files" | "clock">,
 ): Promise<UnsealedSecrets> {
   const local = new LocalSecrets(files, request.directory);
-  const readState = async () => {
-    const text = await local.readText(sealedPaths.encrypted) ?? "";
+  const readState = async (): Promise<SealedState> => {
+    const text = await local.readEncrypted() ?? "";
     const [seen, onDisk] = [await local.readSeen(), await local.read()];
     return {
       text,
       onDisk,
       last: seen?.version ?? noVersion,
-      isSeen: seen?.sha256 === sha256(text),
+      isSeen: seen?.sha256 === sha256(text) && !request.takes,
     };
   };
+  if (await local.hasEarlierSeen()) await moveSeen(local);
   // Most commands find nothing to do, and must not wait for another process.
   const first = await readState();
   // To delete only the secrets of the mirrors is the way to replace them.
   const isComplete = Object.keys(first.last.files).every((path) =>
     path in first.onDisk || dirname(path) === dirname(mirrorAssets.password)
   );
-  if (first.isSeen && isComplete) {
-    return { recipients: first.last.recipients };
-  }
+  if (first.isSeen && isComplete) return { recipients: first.last.recipients };
   if (!first.isSeen) await request.readIdentity();
   await using _lock = await waitForAssetsLock(files, request.directory, clock);
-  const { text, onDisk, last, isSeen } = await readState();
-  if (isSeen) {
-    await local.write({ ...contentsOf(last), ...onDisk });
-    return { recipients: last.recipients };
-  }
+  const state = await readState();
+  if (!state.isSeen) return await takeIn(state, request, local, clock.now());
+  await local.write({ ...contentsOf(state.last), ...state.onDisk });
+  return { recipients: state.last.recipients };
+}
+
+async function moveSeen(local: LocalSecrets): Promise<void> {
+  const seen = await local.readSeen();
+  if (seen !== undefined) await local.writeSeen(seen);
+}
+
+/** Reads an encrypted file that this computer has not read before. */
+async function takeIn(
+  { text, onDisk, last }: SealedState,
+  request: UnsealRequest,
+  local: LocalSecrets,
+  now: Date,
+): Promise<UnsealedSecrets> {
   const file = join(request.directory, sealedPaths.encrypted);
   const key = await request.readIdentity();
   const incoming = await Promise.all(
     conflictSides(text).map((side) => decryptVersion(side, key, file)),
   );
   const mine = myVersion(last, onDisk, incoming);
-  const { version, seen, hasChosen } = combine(mine, incoming, request, file);
-  const copy = hasChosen ? await keepCopies(local, [mine, ...incoming], clock.now()) : undefined;
+  const [recorded, manifest] = [
+    await local.clusterIdIn(assetPaths.cluster),
+    await local.readText(assetPaths.manifest),
+  ];
+  const isListed = (path: string): boolean => manifest?.includes(`"${path}"`) ?? false;
+  let combined: Combined;
+  try {
+    combined = combine(mine, incoming, { ...request, file, recorded, isListed });
+  } catch (refusal) {
+    if (!(refusal instanceof AssetsError)) throw refusal;
+    return { recipients: [], refusal, ...usableKeys(mine, incoming, recorded) };
+  }
+  const { version, seen, hasChosen } = combined;
+  const [{ recipients }, contents] = [seen ?? version, contentsOf(version)];
+  const lost = Object.entries(contentsOf(mine)).filter(([path, content]) =>
+    !isPublic(path) && contents[path] !== content
+  ).map(([path]) => path);
+  // If the new keys stayed, the branch before would count as old, and its next render would need a merge.
+  if (request.onlyLooks && mine !== noVersion) return { recipients, inMemory: contents };
+  const copy = hasChosen || lost.length > 0
+    ? await keepCopies(local, [mine, ...hasChosen ? incoming : []], now)
+    : undefined;
   if (Object.keys(onDisk).every(isPublic)) {
     await local.writeText(sealedPaths.received, "", publicMode);
   }
-  if (request.merges) await resolveManifest(local);
-  await local.replace(contentsOf(version));
+  if (request.merges || request.takes) await resolveManifest(local);
+  await local.replace(contents);
   await local.writeSeen({ sha256: sha256(text), version: seen ?? version, isMerged: !seen });
-  return { recipients: (seen ?? version).recipients, copy };
+  const what = hasChosen
+    ? "the keys of both sides are"
+    : `${file} has replaced or removed ${listNames(lost, 3)}; your keys from before are`;
+  return {
+    recipients,
+    ...copy && { warning: `${what} in ${copy}; delete it when the cluster works` },
+  };
+}
+
+/** The best keys for a backup or a login, while hakube cannot decide which ones stay. Git may have changed certificates on the disk. */
+function usableKeys(
+  mine: SecretsVersion,
+  incoming: readonly SecretsVersion[],
+  recorded: string | undefined,
+): Pick<UnsealedSecrets, "inMemory"> {
+  const all = [mine, ...incoming].filter((one) => one !== noVersion);
+  const best = all.find((one) => !isForeign(one, all, recorded));
+  return best === undefined ? {} : { inMemory: contentsOf(best) };
 }
 
 /** The last version, with what has changed on this computer since. What Git has written does not count. */
@@ -118,77 +176,14 @@ function isCheckout(content: string, original: string | undefined): boolean {
   return btoa(atob(content).replaceAll("\r\n", "\n")) === original;
 }
 
-interface Combined {
-  readonly version: SecretsVersion;
-  /** The version in the file, if it follows that of this computer. */
-  readonly seen?: SecretsVersion;
-  readonly hasChosen: boolean;
-}
-
-/** @param incoming two if Git has left a conflict in the file */
-function combine(
-  mine: SecretsVersion,
-  incoming: readonly SecretsVersion[],
-  { merges, prefer }: UnsealRequest,
-  file: string,
-): Combined {
-  const [first = noVersion, ...others] = incoming;
-  if (others.length === 0 && mine === noVersion) {
-    return { version: first, seen: first, hasChosen: false };
-  }
-  if (others.length === 0 && follows(first, mine)) {
-    const { version, conflicts } = mergeVersions(mine, first, "theirs");
-    if (conflicts.length === 0) return { version, seen: first, hasChosen: false };
-  }
-  if (!merges) throw divergedError(file, incoming.every((one) => follows(mine, one)));
-  let version = mine === noVersion ? first : mine;
-  const conflicts: string[] = [];
-  for (const theirs of incoming) {
-    if (follows(version, theirs)) continue;
-    const merged = mergeVersions(version, theirs, prefer ?? "mine");
-    version = merged.version;
-    conflicts.push(...merged.conflicts);
-  }
-  if (conflicts.length > 0 && prefer === undefined) throw sameKeysError(file, conflicts);
-  return { version, hasChosen: conflicts.length > 0 };
-}
-
-const mergeCommand = "hakube render DEFINITION --merge-secrets";
-
-function divergedError(file: string, isOlder: boolean): AssetsError {
-  if (isOlder) {
-    return new AssetsError(`${file} is older than the keys on this computer`, [
-      "if this is an old commit or another branch, go back to the current one",
-      `otherwise write the newer keys into the file: ${mergeCommand}`,
-    ]);
-  }
-  return new AssetsError(
-    `someone has changed ${file}, and did not have the latest keys that this computer has`,
-    [
-      `check that it was a colleague: git log --all -- ${quoteForShell(file)}`,
-      `then keep the changes of both, and commit the result: ${mergeCommand}`,
-    ],
-  );
-}
-
-function sameKeysError(file: string, keys: readonly string[]): AssetsError {
-  return new AssetsError(
-    `${file} and this computer have different new keys for ${listNames(keys, 4)}`,
-    [
-      `if your colleague was the last to send keys to the nodes: ${mergeCommand} --prefer theirs`,
-      `if you were the last: ${mergeCommand} --prefer mine`,
-      "hakube keeps a copy of both",
-    ],
-  );
-}
-
 /** @param versions that of this computer is the first @returns the directory */
 async function keepCopies(
   local: LocalSecrets,
   versions: readonly SecretsVersion[],
   now: Date,
 ): Promise<string> {
-  const name = `replaced-${timeForName(now)}`;
+  let name = `replaced-${timeForName(now)}`;
+  while (await local.files.stat(join(local.directory, name)) !== undefined) name += "x";
   const [mine = noVersion, ...others] = versions.filter((version) => version !== noVersion);
   await local.writeText(join(name, assetPaths.gitignore), "*\n", publicMode);
   await local.write(contentsOf(mine), join(name, "mine"));

@@ -2,16 +2,14 @@
  * This folder has the commands, and none of them imports another. A command that needs several files has a folder.
  */
 
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import {
-  allowOldFilesOption,
   allowOldSecretsOption,
-  allowOutsideFilesOption,
   ignorePreflightOption,
   openFirewallOption,
   operationCommand,
   parseCount,
-  renderOption,
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
@@ -29,12 +27,9 @@ const description =
 
 /** `hakube apply DEFINITION` */
 export function addApplyCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "apply")
+  operationCommand(program, "apply", needs.install)
     .summary("change the cluster to match the definition")
     .description(description)
-    .addOption(renderOption())
-    .addOption(allowOutsideFilesOption())
-    .addOption(allowOldFilesOption())
     .addOption(openFirewallOption())
     .addOption(ignorePreflightOption())
     .addOption(allowOldSecretsOption())
@@ -66,6 +61,6 @@ export function addApplyCommand(program: Program, context: CommandContext): void
           drainSeconds: options.drainTimeout,
           ignored: parseIgnoredChecks(options.ignorePreflight),
         });
-      }, { offersRender: true })
+      })
     );
 }

@@ -1,19 +1,17 @@
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import {
-  allowOldFilesOption,
   allowOldSecretsOption,
-  allowOutsideFilesOption,
   ignorePreflightOption,
   openFirewallOption,
   operationCommand,
-  renderOption,
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube install DEFINITION [NODE...]` */
 export function addInstallCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "install")
+  operationCommand(program, "install", needs.install)
     .summary("install the cluster (run again to resume or repair)")
     .description(
       "Install the cluster: run the boot scripts on all nodes in parallel. Run the same command " +
@@ -23,9 +21,6 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
         "--accept-new-host-keys.",
     )
     .argument("[nodes...]", "names of nodes (default: all)")
-    .addOption(renderOption())
-    .addOption(allowOutsideFilesOption())
-    .addOption(allowOldFilesOption())
     .addOption(ignorePreflightOption())
     .addOption(allowOldSecretsOption())
     .addOption(openFirewallOption())
@@ -41,6 +36,6 @@ export function addInstallCommand(program: Program, context: CommandContext): vo
           opensFirewall: options.openFirewall ?? false,
           ignored: parseIgnoredChecks(options.ignorePreflight),
         });
-      }, { offersRender: true })
+      })
     );
 }

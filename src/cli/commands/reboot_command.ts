@@ -1,3 +1,4 @@
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
@@ -5,7 +6,7 @@ import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reboot DEFINITION [NODE...]` */
 export function addRebootCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "reboot")
+  operationCommand(program, "reboot", needs.operate)
     .summary("reboot nodes one after another, for example to install updates")
     .description(
       "Reboot nodes one after another, while the cluster stays in use. hakube drains each node, " +

@@ -1,5 +1,6 @@
 import { UsageError } from "../../errors.ts";
 import type { Operation } from "../../operations/change.ts";
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
@@ -7,7 +8,7 @@ import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reset DEFINITION [NODE...]` */
 export function addResetCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "reset")
+  operationCommand(program, "reset", needs.operate)
     .summary("remove nodes from the cluster, or destroy the cluster")
     .description(
       "Remove nodes from the cluster and clean their machines. With --all, destroy the cluster.\n\n" +

@@ -1,4 +1,5 @@
 import { UsageError } from "../../errors.ts";
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, ParentCommand, Program } from "../cli_context.ts";
 import { type LoginFlags, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
@@ -20,7 +21,7 @@ export function addRotateCommand(program: Program, context: CommandContext): voi
 }
 
 function addSshKeysCommand(rotate: ParentCommand, context: CommandContext): void {
-  operationCommand(rotate, "ssh-keys")
+  operationCommand(rotate, "ssh-keys", needs.operate)
     .summary("replace the cluster's SSH keys on all nodes")
     .description(
       "Replace the cluster's SSH keys, which are in the assets, on all nodes.\n\n" +
@@ -37,7 +38,7 @@ function addSshKeysCommand(rotate: ParentCommand, context: CommandContext): void
 }
 
 function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext): void {
-  operationCommand(rotate, "encryption-key")
+  operationCommand(rotate, "encryption-key", needs.operate)
     .summary("replace the key that encrypts Secrets in etcd")
     .description(
       "Replace the key that encrypts Secrets in etcd, and encrypt all Secrets with the new key.\n\n" +
@@ -57,7 +58,7 @@ function addEncryptionKeyCommand(rotate: ParentCommand, context: CommandContext)
 }
 
 function addServiceAccountKeyCommand(rotate: ParentCommand, context: CommandContext): void {
-  operationCommand(rotate, "service-account-key")
+  operationCommand(rotate, "service-account-key", needs.operate)
     .summary("replace the key that signs the tokens of pods")
     .description(
       "Replace the key that signs the tokens of service accounts.\n\n" +
@@ -80,7 +81,7 @@ function addServiceAccountKeyCommand(rotate: ParentCommand, context: CommandCont
 }
 
 function addCACommand(rotate: ParentCommand, context: CommandContext): void {
-  operationCommand(rotate, "ca")
+  operationCommand(rotate, "ca", needs.operate)
     .summary("replace the CAs of Kubernetes, etcd and the front proxy")
     .description(
       "Replace the CAs of Kubernetes, etcd and the front proxy, and all certificates from them.\n\n" +

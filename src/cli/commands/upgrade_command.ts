@@ -1,17 +1,12 @@
+import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
-import {
-  allowOldFilesOption,
-  allowOutsideFilesOption,
-  operationCommand,
-  parseCount,
-  renderOption,
-} from "../options.ts";
+import { operationCommand, parseCount } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube upgrade DEFINITION` */
 export function addUpgradeCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "upgrade")
+  operationCommand(program, "upgrade", needs.upgrade)
     .summary("upgrade the cluster node by node, while it stays in use")
     .description(
       "Upgrade the cluster node by node, while it stays in use.\n\n" +
@@ -19,9 +14,6 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
         "Kubernetes can be upgraded by one minor version at a time. If the command is " +
         "interrupted, run it again to continue.",
     )
-    .addOption(renderOption())
-    .addOption(allowOutsideFilesOption())
-    .addOption(allowOldFilesOption())
     .option("--max-unavailable <number>", "workers to upgrade in parallel", parseCount, 1)
     .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
     .addHelpText("after", example("hakube upgrade --render --dry-run", "hakube upgrade"))
@@ -29,6 +21,6 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
       runOperation(path, command, context, async () => {
         const { upgrade } = await import("../../operations/upgrade/upgrade.ts");
         return upgrade({ maxUnavailable, drainSeconds: drainTimeout });
-      }, { offersRender: true })
+      })
     );
 }

@@ -9,10 +9,10 @@ import {
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
+import { defaultDirectory, definitionName, type Warning } from "../../workspace/context.ts";
 import type { errorDocument } from "./error_documents.ts";
 import type { DocumentFields } from "../../json_document.ts";
-import { defaultDirectory } from "../options.ts";
-import { printDocument, styled, type Terminal } from "./terminal.ts";
+import { printDocument, styled, type Terminal, warn } from "./terminal.ts";
 
 /** Exit code of the process for what was thrown. */
 export function exitCodeOf(error: unknown): number {
@@ -113,11 +113,6 @@ function errorFields(
   return { ...document, error: kind, message, hints, ...problems };
 }
 
-/** What to call a definition in messages. @param path a file, or `-` for standard input */
-export function definitionName(path: string): string {
-  return path === "-" ? "standard input" : path;
-}
-
 /** Returns the exit code of the worst outcome: 6 (failed), 5 (unreachable), 8 (running), 130 (stopped), or 0. */
 export function exitCodeOfOutcomes(outcomes: readonly NodeOutcome[]): number {
   const states = new Set(outcomes.map(({ state }) => state));
@@ -125,4 +120,14 @@ export function exitCodeOfOutcomes(outcomes: readonly NodeOutcome[]): number {
   if (states.has("unreachable")) return exitCodes.connection;
   if (states.has("disconnected") || states.has("detached")) return exitCodes.unfinished;
   return states.has("skipped") || states.has("stopped") ? exitCodes.interrupted : 0;
+}
+
+/** Prints a warning with its hints. @param definition from `clusterArguments` */
+export function printWarning(
+  { message, hints = [] }: Warning,
+  terminal: Terminal,
+  definition: string = "",
+): void {
+  warn(terminal, message);
+  terminal.err(safeLines(withDefinition(hints, definition).map((hint) => `  hint: ${hint}`)));
 }

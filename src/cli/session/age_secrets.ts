@@ -1,15 +1,13 @@
 import type { AgeEncryption, AgeKey } from "../../assets/archive/age_file.ts";
 import { UsageError } from "../../errors.ts";
 import type { Ports, Prompter } from "../../ports.ts";
-import { readPasswordFile, readSecretFile } from "./secret_file.ts";
+import { readIdentities } from "../../workspace/secrets/identities.ts";
+import { readPasswordFile } from "../../workspace/secrets/secret_file.ts";
 import {
   exampleRecipientProblem,
   isExampleRecipient,
   ownRecipientHint,
 } from "../../definition/example_recipients.ts";
-
-/** Size limit for a file of age identities, in bytes. */
-const maxIdentityBytes = 64 * 1024;
 
 /** Attempts to type the same passphrase twice. */
 const maxAttempts = 3;
@@ -107,16 +105,4 @@ export async function readDecryptionKey(
     ]);
   }
   return { kind: "passphrase", passphrase: await prompter.secret(`Passphrase of ${file}:`) };
-}
-
-/** Reads a file of `age-keygen`. @throws UsageError */
-export async function readIdentities(files: Ports["files"], path: string): Promise<AgeKey> {
-  const bytes = await readSecretFile(files, path, "--identity-file", maxIdentityBytes);
-  const identities = new TextDecoder().decode(bytes).split("\n")
-    .map((line) => line.trim())
-    .filter((line) => line !== "" && !line.startsWith("#"));
-  if (identities.length > 0) return { kind: "identities", identities };
-  throw new UsageError(`"${path}" contains no age identity`, [
-    "name a file that age-keygen has created",
-  ]);
 }

@@ -1,12 +1,15 @@
 import { HakubeError, InterruptedError, UsageError } from "../../errors.ts";
+import type { Prompter } from "../../ports.ts";
 import { safeLines } from "../../safe_text.ts";
+import { readIdentities } from "../../workspace/secrets/identities.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { withDefinition } from "../output/error_report.ts";
 import { warn } from "../output/terminal.ts";
-import { assertNoExample, readIdentities } from "./age_secrets.ts";
+import { assertNoExample } from "./age_secrets.ts";
 
 export interface RecipientFlags {
   readonly approveRecipient?: readonly string[] | undefined;
+  readonly removeRecipients?: true | undefined;
   readonly yes?: true | undefined;
 }
 
@@ -79,11 +82,16 @@ async function ownPublicKeys({ identityFile, ports }: CommandContext): Promise<s
  */
 export async function approveRecipients(
   recipients: readonly string[],
-  { approveRecipient = [], yes }: RecipientFlags,
+  { approveRecipient = [], removeRecipients, yes }: RecipientFlags,
   isConfirmed: boolean,
   { secrets, ports: { prompter } }: CommandContext,
 ): Promise<void> {
   if (!secrets.isStrict) return;
+  if (
+    recipients.length === 0 && secrets.recipients.length > 0 && !isConfirmed && !removeRecipients
+  ) {
+    await confirmDeletion(secrets.file, yes ? undefined : prompter);
+  }
   const approved = [...secrets.recipients, ...approveRecipient];
   const added = isConfirmed ? [] : recipients.filter((one) => !approved.includes(one));
   if (added.length > 0 && (yes || !prompter.interactive)) {
@@ -103,4 +111,20 @@ export async function approveRecipients(
     throw new InterruptedError("nothing was changed");
   }
   await secrets.sealFor(recipients);
+}
+
+/** A bad merge can drop `recipients`. A job would then have the only copy of each new key, and delete it at its end. */
+async function confirmDeletion(file: string, prompter: Prompter | undefined): Promise<void> {
+  if (!prompter?.interactive) {
+    throw new UsageError(
+      `not confirmed: the definition has no recipients, so hakube would delete ${file}`,
+      [
+        'if a merge has lost the key "recipients", put it back',
+        "to keep the keys only on this computer: hakube render DEFINITION --remove-recipients",
+      ],
+    );
+  }
+  if (!await prompter.confirm("Keep the keys only on this computer?")) {
+    throw new InterruptedError("nothing was changed");
+  }
 }

@@ -1,6 +1,6 @@
 import type { Operation } from "../../operations/change.ts";
 import type { CommandContext } from "../cli_context.ts";
-import type { ChangeExtras, ChangeOptions } from "./run_change.ts";
+import type { ChangeOptions } from "./run_change.ts";
 
 /**
  * The action of a command that changes machines. Its code is loaded only now, so that other commands start quickly.
@@ -12,8 +12,7 @@ export async function runOperation(
   command: { optsWithGlobals(): ChangeOptions },
   context: CommandContext,
   operation: () => Promise<Operation>,
-  extras: ChangeExtras = {},
 ): Promise<void> {
   const [{ runChange }, requested] = await Promise.all([import("./run_change.ts"), operation()]);
-  context.setExitCode(await runChange(path, requested, command.optsWithGlobals(), context, extras));
+  context.setExitCode(await runChange(path, requested, command.optsWithGlobals(), context));
 }

@@ -16,9 +16,13 @@ import type { OperationOptions } from "../options.ts";
 import type { ChangeView } from "../progress/change_view.ts";
 import type { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { checkSharedKeys, reportOldFiles } from "./check_shared_keys.ts";
-import { packFile } from "./pack_file.ts";
+import { packFile } from "../../workspace/inputs/pack_file.ts";
 import type { PrepareLogin } from "./prepare_login.ts";
-import { assertAddonSecrets, readUsableSecrets, readUserSecrets } from "./user_secrets.ts";
+import {
+  assertAddonSecrets,
+  readUsableSecrets,
+  readUserSecrets,
+} from "../../workspace/secrets/user_secrets.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
 
 /** What a login needs to know about its command. */
@@ -83,12 +87,12 @@ export async function openCluster(
 
 /** Other operations can do without the user's secret files. */
 async function secretsFor(
-  { runsBootScripts, changesSettings, appliesAddons }: Operation,
+  { appliesAddons }: Operation,
   definition: ClusterDefinition,
   path: string,
   context: CommandContext,
 ): Promise<UserSecrets> {
-  const read = runsBootScripts || changesSettings ? readUserSecrets : readUsableSecrets;
+  const read = context.needs().changesSettings ? readUserSecrets : readUsableSecrets;
   const secrets = await read(definition, path, context);
   if (appliesAddons) assertAddonSecrets(definition, secrets, path, context);
   return secrets;

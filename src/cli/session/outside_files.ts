@@ -1,115 +1,57 @@
-import { isAbsolute, join, relative, resolve } from "node:path";
-import type { Addon, ClusterDefinition, Hook } from "../../definition/cluster_definition.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import type { Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
-import type { CliContext } from "../cli_context.ts";
-import { definitionDirectory } from "../options.ts";
-import { type OutsideFile, type RenderTarget, withoutApproved } from "./approved_files.ts";
-import { homeDirectory } from "./prepare_login.ts";
-import { relativeToDefinition } from "./secret_file.ts";
-import { secretFiles } from "../../plan/secret_files.ts";
+import {
+  findOutsideFiles,
+  findUnapproved,
+  type OutsideFile,
+  readApprovals,
+} from "../../workspace/inputs/approved_files.ts";
+import { assertNoKeyIsNamed } from "../../workspace/inputs/guard_inputs.ts";
+import type { RenderTarget } from "../../workspace/inputs/input_files.ts";
+import type { CommandContext } from "../cli_context.ts";
+import { warn } from "../output/terminal.ts";
 
 /**
- * Finds files that a definition sends to the nodes although they are not part of it: outside its directory, or hidden,
- * like `.aws/credentials` next to a definition in the home directory. Another person's definition could take your own
- * secrets this way.
- * @param path of the definition; `-` stands for the working directory
- */
-export async function findOutsideFiles(
-  definition: ClusterDefinition,
-  path: string,
-  context: CliContext,
-): Promise<OutsideFile[]> {
-  return await findOutside(sentFiles(definition), path, context);
-}
-
-async function findOutside(
-  candidates: readonly SentFile[],
-  path: string,
-  context: CliContext,
-): Promise<OutsideFile[]> {
-  const { files } = context.ports;
-  const directory = resolve(definitionDirectory(path));
-  const root = await files.realPath(directory) ?? directory;
-  const sent = candidates.map(async ([key, reference, hook]): Promise<OutsideFile[]> => {
-    const home = reference.startsWith("~") ? homeDirectory(context) : "";
-    const file = relativeToDefinition(path, reference, home);
-    const real = await files.realPath(file) ?? file;
-    if (!/(^|\/)\./.test(relative(root, real))) return [];
-    // A link in another person's repository can get another target, so the target counts.
-    const place = home === ""
-      ? isAbsolute(reference) ? real : relative(root, real)
-      : `~/${relative(home, real)}`;
-    return [{ line: `${real} (${key})`, entry: `${place} (${key})`, hook }];
-  });
-  return (await Promise.all(sent)).flat();
-}
-
-type SentFile = [key: string, reference: string, hook?: Hook];
-
-function sentFiles(definition: ClusterDefinition): SentFile[] {
-  const { hooks } = definition;
-  const { preinstall, networkProvider, cloudControllerManager, postinstall } = hooks;
-  const scripts = { preinstall, networkProvider, cloudControllerManager, postinstall };
-  const { cloudProviderConfig: config } = hooks;
-  return [
-    ...Object.entries(scripts).flatMap(([name, hook]): SentFile[] =>
-      hook?.source === "file" ? [[`hooks.${name}`, hook.reference, hook]] : []
-    ),
-    ...(config === undefined ? [] : [["hooks.cloudProviderConfig", config] satisfies SentFile]),
-    ...definition.apiServerFiles.map((
-      { flag, reference },
-    ): SentFile => [`apiServerFiles.${flag}`, reference]),
-    ...secretFiles(definition).filter(({ key }) => key === "credentialsFile")
-      .map(({ key, reference }): SentFile => [key, reference]),
-    ...definition.addons.flatMap((addon) =>
-      filesOf(addon).map((reference): SentFile => [`add-on ${addon.name}`, reference])
-    ),
-  ];
-}
-
-function filesOf({ source, secretFile, valuesFiles }: Addon): string[] {
-  const named = [...valuesFiles, source].flatMap((one) => "reference" in one ? one.reference : []);
-  // A kustomization can lead out of its directory, and to hidden files.
-  const further = source.from !== "manifest-files" ? [] : [...source.files.keys()]
-    .map((path) => relative(`/${source.kustomization ?? ""}`, `/${path}`))
-    .filter((path) => /(^|\/)\./.test(path)).map((path) => join(source.reference, path));
-  return [...named, ...further, ...secretFile ? [secretFile] : []];
-}
-
-/**
- * Lets the user confirm the files that {@link findOutsideFiles} finds, unless the last render had them too.
+ * Lets the user confirm the files that a definition takes from outside its directory, once on each computer.
  * @param allowed `--allow-outside-files`
- * @returns all of them, for the manifest
+ * @returns all of them
  * @throws UsageError without a terminal; InterruptedError when the answer is no
  */
 export async function confirmOutsideFiles(
   target: RenderTarget,
   allowed: boolean,
-  context: CliContext,
-): Promise<string[]> {
-  const outside = await findOutsideFiles(target.definition, target.path, context);
-  const added = allowed ? [] : await withoutApproved(outside, target, context);
-  if (added.length > 0) {
-    await confirm(added.map(({ line }) => line), "nodes", context.ports.prompter);
+  context: CommandContext,
+  receivers: "nodes" | "servers" = "nodes",
+): Promise<OutsideFile[]> {
+  const outside = await findOutsideFiles(target, context);
+  const { toAsk, toWarn } = await findUnapproved(allowed ? [] : outside, target, context);
+  if (toAsk.length > 0) {
+    await confirm(toAsk.map(({ line }) => line), receivers, context.ports.prompter);
   }
-  return outside.map(({ entry }) => entry).sort();
+  for (const { line } of toWarn) {
+    warn(
+      context.terminal,
+      `the ${receivers} get ${line}, which is hidden, or not in the definition's directory`,
+    );
+  }
+  return outside;
 }
 
-/** The same for a command that sends only these logins to their servers. */
-export async function confirmOutsideLogins(
+/**
+ * Assets from a pull need no render, but their definition may name another of the user's secrets. A computer that has never
+ * rendered has no approvals to compare with, so there only the plan lists these files.
+ */
+export async function confirmPulledSecrets(
   target: RenderTarget,
-  logins: readonly string[],
-  context: CliContext,
+  allowed: boolean,
+  context: CommandContext,
 ): Promise<void> {
-  const outside = await findOutside(
-    logins.map((login) => ["credentialsFile", login]),
-    target.path,
-    context,
-  );
-  const lines = (await withoutApproved(outside, target, context)).map(({ line }) => line);
-  if (lines.length > 0) await confirm(lines, "servers", context.ports.prompter);
+  const secrets = { ...target, inputs: target.inputs.filter(({ kind }) => kind === "secret") };
+  await assertNoKeyIsNamed(secrets, context);
+  if (await readApprovals(context.ports.files, target.assetsDir) !== undefined) {
+    await confirmOutsideFiles(secrets, allowed, context);
+  }
 }
 
 async function confirm(

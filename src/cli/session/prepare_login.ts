@@ -1,7 +1,7 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
-import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
-import { UsageError } from "../../errors.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { AssetsError, UsageError } from "../../errors.ts";
 import { type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
 import { formatAddress, type Ports, type Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
@@ -12,9 +12,10 @@ import { LoginPasswords } from "../../ssh/login_passwords.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
 import { OpenSshConnector } from "../../ssh/openssh_connector.ts";
 import { askInTurn } from "../../ssh/prompt_queue.ts";
-import type { CliContext, CommandContext } from "../cli_context.ts";
+import { homeDirectory } from "../../workspace/context.ts";
+import type { CommandContext } from "../cli_context.ts";
 import type { LoginFlags } from "../options.ts";
-import { readPasswordFile } from "./secret_file.ts";
+import { readPasswordFile } from "../../workspace/secrets/secret_file.ts";
 import { KeyQuestions } from "../../ssh/key_questions.ts";
 import { findLoginKeys, printChosenKeys } from "./other_login_keys.ts";
 
@@ -137,16 +138,9 @@ export async function clusterKey(
 ): Promise<string | undefined> {
   if (assets?.clusterRecord === undefined) return undefined;
   const bytes = await assets.read(sshKeyPath(definition, nodeName)).catch((error: unknown) => {
-    // `render --prune` deletes the key of a node that is not in the definition.
-    if (namesOf(allNodes(definition)).includes(nodeName)) throw error;
+    // A command that needs this key has checked it. Others try the user's own.
+    if (!(error instanceof AssetsError)) throw error;
     return undefined;
   });
   return bytes && new TextDecoder().decode(bytes);
-}
-
-/** Returns the user's home directory. @throws UsageError when HOME is not set */
-export function homeDirectory(context: CliContext): string {
-  const home = context.environment("HOME");
-  if (home) return home;
-  throw new UsageError("HOME is not set, so hakube cannot find your home directory", ["set HOME"]);
 }

@@ -4,26 +4,25 @@ import { previewRender, type RenderPreview } from "../../assets/preview_render.t
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
 import { readSeenChanges, writeSeenChanges } from "../../assets/seen_changes.ts";
-import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { assetPaths } from "../../plan/plan.ts";
 import { safe } from "../../safe_text.ts";
+import { writeApprovals } from "../../workspace/inputs/approved_files.ts";
+import { needs } from "../../workspace/needs.ts";
+import type { Workspace } from "../../workspace/open.ts";
 import type { CommandContext } from "../cli_context.ts";
-import type { ClusterFlags } from "../options.ts";
-import { reportProblems } from "../output/error_report.ts";
-import { assertNoSecretIsCopied } from "./copied_secrets.ts";
-import { createGitIgnore } from "./first_git_ignore.ts";
-import { checkDefinitionText, type DefinitionText } from "./load_cluster.ts";
+import { createGitIgnore } from "../../workspace/secrets/first_git_ignore.ts";
+import { openFiles, type OpenFlags } from "./open_files.ts";
 import { confirmOutsideFiles } from "./outside_files.ts";
 import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 
-export type RenderFlags = ClusterFlags & {
+export type RenderFlags = OpenFlags & {
   readonly overwriteSecrets?: true | undefined;
   readonly allowOutsideFiles?: true | undefined;
 };
 
 /** A checked definition, and the functions that render it. */
 export interface PreparedRender {
-  readonly plan: ClusterPlan;
+  readonly workspace: Workspace;
   readonly preview: () => Promise<RenderPreview>;
   readonly write: (options: RenderOptions) => Promise<RenderReport>;
 }
@@ -31,32 +30,22 @@ export interface PreparedRender {
 /** Checks a definition for a render. @throws UsageError if the user does not approve its files */
 export async function prepareRender(
   path: string,
-  text: DefinitionText,
-  { assetsDir, allowTwoMasters, overwriteSecrets, allowOutsideFiles, json, quiet }: RenderFlags,
+  flags: RenderFlags,
   context: CommandContext,
 ): Promise<PreparedRender> {
   const { ports } = context;
-  const { definition, warnings } = await checkDefinitionText(text, ports, {
-    allowTwoMasters: allowTwoMasters ?? false,
-    changesSettings: true,
-    // New secrets are for a new cluster.
-    assets: overwriteSecrets ? undefined : { directory: assetsDir, rendersAgain: true },
-  });
-  if (!json && !quiet) reportProblems(path, warnings, context.terminal);
-  const target = { definition, path, assetsDir };
-  const outsideFiles = await confirmOutsideFiles(target, allowOutsideFiles ?? false, context);
-  const plan = planCluster(definition);
-  await assertNoSecretIsCopied(plan, path, assetsDir, context);
+  const { assetsDir, overwriteSecrets, allowOutsideFiles = false, json, quiet } = flags;
+  const workspace = await openFiles(path, flags, context, needs.render);
+  const { plan, definition } = workspace;
+  const outsideFiles = await confirmOutsideFiles(workspace, allowOutsideFiles, context);
   const renderScript = await assetScripts(plan, ports.files);
   return {
-    plan,
+    workspace,
     preview: () => previewRender(plan, renderScript, assetsDir, ports),
     write: async (options) => {
       const seen = await readSeenChanges(ports.files, assetsDir);
-      const report = await renderAssets(plan, renderScript, assetsDir, ports, {
-        ...options,
-        outsideFiles,
-      });
+      const report = await renderAssets(plan, renderScript, assetsDir, ports, options);
+      await writeApprovals(ports.files, assetsDir, outsideFiles);
       // The assets that were just replaced may have come from a colleague, whose change this copy has therefore seen.
       const isInstalled = await ports.files.stat(join(assetsDir, assetPaths.cluster)) !== undefined;
       if (seen && isInstalled && seen.definitions[0] !== definitionDigest(definition)) {

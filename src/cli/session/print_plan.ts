@@ -13,7 +13,7 @@ import { withDefinition } from "../output/error_report.ts";
 import { printPreflightReport } from "../output/preflight_view.ts";
 import { limitLines } from "../output/table.ts";
 import { printDocument, type Terminal } from "../output/terminal.ts";
-import type { OutsideFile } from "./approved_files.ts";
+import type { OutsideFile } from "../../workspace/inputs/approved_files.ts";
 import type { PendingRender } from "./pending_render.ts";
 
 /** A change, and what comes with it on this machine. */

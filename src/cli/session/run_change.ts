@@ -3,8 +3,7 @@
  * a plan and ask.
  */
 
-import { NoAssetsError, unfinishedRecoveryError } from "../../assets/assets_state.ts";
-import { changeableAssets } from "../../assets/change_assets.ts";
+import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
@@ -19,6 +18,7 @@ import { linesIf } from "../../text.ts";
 import { carryOut } from "../../operations/carry_out.ts";
 import { ask, type Operation } from "../../operations/change.ts";
 import { safe, safeLines } from "../../safe_text.ts";
+import { findOutsideFiles } from "../../workspace/inputs/approved_files.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
 import {
@@ -32,9 +32,8 @@ import { ChangeView } from "../progress/change_view.ts";
 import { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { chooseScripts } from "./choose_scripts.ts";
 import { confirmChange, type ConfirmFlags } from "./confirm.ts";
-import { loadCluster, loadRunningCluster } from "./load_cluster.ts";
 import { type ClusterLogin, openCluster } from "./open_cluster.ts";
-import { findOutsideFiles } from "./outside_files.ts";
+import { confirmPulledSecrets } from "./outside_files.ts";
 import { loadOrRender } from "./pending_render.ts";
 import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
 import type { RenderFlags } from "./prepare_render.ts";
@@ -51,8 +50,6 @@ export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & Reci
 
 /** What only some commands need. */
 export interface ChangeExtras {
-  /** Whether the change may start with a render, if the definition has changed. */
-  readonly offersRender?: boolean;
   /** If the command has logged in before. */
   readonly logins?: PrepareLogin;
 }
@@ -68,12 +65,11 @@ export async function runChange(
   operation: Operation,
   options: ChangeOptions,
   context: CommandContext,
-  { offersRender = false, logins }: ChangeExtras = {},
+  { logins }: ChangeExtras = {},
 ): Promise<number> {
   const { ports, terminal } = context;
   const definition = clusterArguments(path, options.assetsDir);
-  const { render, ...loaded } = await load(path, operation, options, context, offersRender)
-    .catch((error: unknown) => Promise.reject(withRenderHint(error, operation)));
+  const { render, outsideFiles: outside, ...loaded } = await load(path, options, context);
   const { plan } = loaded;
   assertNoRecovery(loaded, operation);
   const scripts = await chooseScripts(loaded, operation, options, context);
@@ -93,9 +89,7 @@ export async function runChange(
   const cluster = await openCluster(loaded, nodes, login, context);
 
   const change = await planWithCurrentFiles(cluster, login, context);
-  const outsideFiles = operation.runsBootScripts && change.stages.length > 0
-    ? await findOutsideFiles(plan.definition, path, context)
-    : [];
+  const outsideFiles = change.stages.length > 0 ? outside : [];
   const shown = { change, plan, definition, render, outsideFiles, scripts };
   printPlan({ ...shown, lastChange: findLastChange(cluster) }, options, terminal);
   await showRecipients(plan.definition.recipients, definition, context);
@@ -105,7 +99,7 @@ export async function runChange(
   await render?.write();
   await context.secrets.seal();
   await change.correctRecord?.();
-  if (operation.changesSettings) await rememberChange(cluster, change.stages.length > 0);
+  if (context.needs().changesSettings) await rememberChange(cluster, change.stages.length > 0);
   return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
 }
 
@@ -116,20 +110,12 @@ export async function runChange(
 async function planWithCurrentFiles(
   cluster: LiveCluster,
   { operation, path, options }: ClusterLogin & { readonly options: ChangeOptions },
-  { terminal }: CommandContext,
+  { terminal, needs }: CommandContext,
 ): Promise<CheckedChange> {
-  if (operation.changesSettings && !options.allowOldFiles) {
+  if (needs().offersRender && !options.allowOldFiles) {
     for (const warning of await assertCurrentFiles(cluster, path)) warn(terminal, warning);
   }
   return await planCheckedChange(operation, cluster);
-}
-
-/** Before the first installation, it is normal that there are no assets. */
-function withRenderHint(error: unknown, { runsBootScripts }: Operation): unknown {
-  if (error instanceof NoAssetsError && runsBootScripts) {
-    error.hints = ["for a new cluster, run: hakube render DEFINITION", ...error.hints];
-  }
-  return error;
 }
 
 /** A restore gives new certificates to all masters at once, so it does not depend on the CAs that they trust. */
@@ -156,21 +142,18 @@ async function approve(
   await approveRecipients(recipients, options, wasAsked, context);
 }
 
-async function load(
-  path: string,
-  { runsBootScripts = false, changesSettings = false }: Operation,
-  options: ChangeOptions,
-  context: CommandContext,
-  offersRender: boolean,
-) {
-  const allowEdited = !runsBootScripts || (options.allowEdited ?? false);
-  const how = { ...options, allowEdited, changesSettings };
-  const loadAssets = runsBootScripts || changesSettings ? loadCluster : loadRunningCluster;
-  const { render, ...loaded } = offersRender
-    ? await loadOrRender(path, how, context)
-    : { ...await loadAssets(path, how, context), render: undefined };
-  const assets = changeableAssets(loaded.plan, loaded.assets, context.ports, allowEdited);
-  return { ...loaded, assets, render, pendingFiles: render?.changes.map(({ path }) => path) ?? [] };
+async function load(path: string, options: ChangeOptions, context: CommandContext) {
+  const loaded = await loadOrRender(path, options, context);
+  const { runsBootScripts, offersRender } = context.needs();
+  if (offersRender && loaded.render === undefined) {
+    await confirmPulledSecrets(loaded, options.allowOutsideFiles ?? false, context);
+  }
+  const outsideFiles = runsBootScripts ? await findOutsideFiles(loaded, context) : [];
+  return {
+    ...loaded,
+    outsideFiles,
+    pendingFiles: loaded.render?.changes.map(({ path }) => path) ?? [],
+  };
 }
 
 /** Shows the progress of the stages, handles Ctrl-C, and prints the summary. @returns the exit code */

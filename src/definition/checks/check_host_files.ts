@@ -2,7 +2,7 @@ import { normalize } from "node:path/posix";
 import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftHosts } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
-import { secretFileReferences } from "../file_references.ts";
+import { fileReferences, pathsOfKind } from "../file_references.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
@@ -11,7 +11,7 @@ import { whenApplied } from "./when_applied.ts";
 export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
   // With an anchor, hundreds of nodes can name the same file.
   const checked = new Set<string>();
-  const secretFiles = secretFileReferences({ value: draft }).map(normalize);
+  const secretFiles = pathsOfKind(fileReferences(draft), "secret").map(normalize);
   return draftHosts(draft).flatMap(({ path: owner, host }) =>
     Object.entries(host.files ?? {}).flatMap(([target, file]) => {
       const reference = typeof file === "object" ? file.source : file;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";
 import { access } from "./mirror_keys.ts";
+import { file } from "./file_key.ts";
 
 const sha256 = required(text("sha256"), {
   meaning: "SHA-256 of the file. `hakube addons pin` writes it.",
@@ -46,13 +47,13 @@ export const addonSchema = object({
     meaning: "Name of the add-on, and of its Helm release.",
     example: "web",
   }),
-  chart: optional(z.union([text("key-path"), remoteChart]), {
+  chart: optional(z.union([file("chart"), remoteChart]), {
     meaning: "A Helm chart: the path of a directory or an archive, or an object that says " +
       "where a master downloads it.",
     example: "./charts/web",
   }),
   manifest: optional(
-    z.union([text("key-path"), remoteManifest, z.array(document)]),
+    z.union([file("manifest"), remoteManifest, z.array(document)]),
     {
       meaning:
         "Kubernetes objects: the path of a file, a directory or a kustomization's directory, " +
@@ -65,13 +66,13 @@ export const addonSchema = object({
     default: "default",
     example: "web",
   }),
-  values: optional(z.union([document, text("key-path"), z.array(text("key-path"))]), {
+  values: optional(z.union([document, file("text"), z.array(file("text"))]), {
     meaning:
       "Values for the chart: an object, a file, or a list of files in which later ones win. " +
       "They become part of the assets, so they are not secret.",
     example: { replicas: 2 },
   }),
-  secretFile: optional(text("key-path"), {
+  secretFile: optional(file("secret"), {
     meaning: "YAML file with mode 0600: more values for a chart, or more objects for a manifest. " +
       "It does not become part of the assets.",
     example: "./web.secret.yaml",

@@ -1,10 +1,11 @@
 import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";
+import { file } from "./file_key.ts";
 
 /** The long form of an entry in `host.files`. */
 export const hostFileSchema = object({
-  source: required(text("key-path"), {
+  source: required(file("text", true), {
     meaning: "Your file, relative to the definition.",
     example: "./multipath.conf",
   }),
@@ -38,7 +39,7 @@ export const hostSchema = object({
     meaning: "Kernel settings. One that you remove gets the value that it had before.",
     example: { "vm.max_map_count": 262144 },
   }),
-  files: optional(z.record(text("path"), z.union([text("key-path"), hostFileSchema])), {
+  files: optional(z.record(text("path"), z.union([file("text", true), hostFileSchema])), {
     meaning: "Text files, by their path on the node. They become part of the boot scripts, so " +
       "they must not contain secrets.",
     example: { "/etc/multipath.conf": "./multipath.conf" },

@@ -1,15 +1,16 @@
 import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { type Key, object, optional, required } from "./key.ts";
+import { file } from "./file_key.ts";
 
 /** The keys for a server with its own CA or a login. */
 export const access = {
-  ca: optional(text("key-path"), {
+  ca: optional(file("certificates"), {
     meaning: "PEM file with the CA that signed the server's certificate.",
     otherwise: "the CAs that the nodes trust",
     example: "./certificates/mirror-ca.pem",
   }),
-  credentialsFile: optional(text("key-path"), {
+  credentialsFile: optional(file("secret"), {
     meaning: "File with `user:password` and mode 0600, next to the definition or in `~/`. " +
       "`hakube render` does not need it.",
     example: "~/.config/mirror.login",
@@ -108,7 +109,7 @@ export const packExample = { file: "./site.tar", sha256: checksum.example };
 
 /** The keys of `pack`. */
 export const packSchema = object({
-  file: required(text("key-path"), {
+  file: required(file("pack"), {
     meaning: "The file, relative to the definition. It is only needed while a master lacks it.",
     example: packExample.file,
   }),

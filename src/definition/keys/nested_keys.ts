@@ -2,6 +2,7 @@ import { z } from "zod";
 import { defaultNetworkProvider } from "../hook_references.ts";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";
+import { file } from "./file_key.ts";
 
 /** The keys of `loadBalancer`. */
 export const loadBalancerSchema = object({
@@ -43,12 +44,12 @@ const s3Schema = object({
     default: "us-east-1",
     example: "eu-central-1",
   }),
-  ca: optional(text("key-path"), {
+  ca: optional(file("certificates"), {
     meaning: "PEM file with the CA that signed the server's certificate.",
     otherwise: "the CAs that the masters trust",
     example: "./certificates/s3-ca.pem",
   }),
-  credentialsFile: required(text("key-path"), {
+  credentialsFile: required(file("secret"), {
     meaning: "File with `access-key:secret-key` and mode 0600, next to the definition or in " +
       "`~/`. It does not become part of the assets.",
     example: snapshotsExample.s3.credentialsFile,
@@ -87,7 +88,7 @@ export const autoscalingSchema = object({
   }),
 });
 
-const hook = text("hook-reference").nullable();
+const hook = file("hook").nullable();
 
 /** The keys of `hooks`. */
 export const hooksSchema = object({
@@ -112,8 +113,8 @@ export const hooksSchema = object({
     example: "external",
     fixed: true,
   }),
-  cloudProviderConfig: optional(text("key-path").nullable(), {
-    meaning: "Configuration of the cloud provider: a file with mode 0600. `hakube install` " +
+  cloudProviderConfig: optional(file("secret").nullable(), {
+    meaning: "Configuration of the cloud provider: a file with mode 0600. hakube " +
       "stores it as the Secret `cloud-config` in `kube-system`.",
     example: "./cloud.conf",
   }),

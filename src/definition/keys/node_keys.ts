@@ -2,6 +2,7 @@ import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { hostSchema } from "./host_keys.ts";
 import { type Key, object, optional, required } from "./key.ts";
+import { file } from "./file_key.ts";
 
 /** SSH settings of the cluster. A node can override them. */
 export const loginKeys = {
@@ -12,7 +13,7 @@ export const loginKeys = {
     default: "ubuntu",
     example: "debian",
   }),
-  sshLoginKey: optional(text("key-path"), {
+  sshLoginKey: optional(file("login-key"), {
     meaning:
       "Private SSH key. The path is relative to the definition, and `~` is your home directory.",
     otherwise: "`IdentityFile` in `~/.ssh/config`, then the keys of the agent and in `~/.ssh`",

@@ -1,10 +1,11 @@
 import { z } from "zod";
 import { text } from "../text_formats.ts";
 import { object, optional } from "./key.ts";
+import { file } from "./file_key.ts";
 
 /** The keys of `podNetwork`. */
 export const podNetworkSchema = object({
-  provider: optional(text("hook-reference"), {
+  provider: optional(file("hook"), {
     meaning: "`flannel`, `calico`, `cilium`, `weave`, the path of your own script, or `none`. " +
       "This is another name for `hooks.networkProvider`.",
     otherwise: "`hooks.networkProvider`",

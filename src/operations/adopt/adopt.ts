@@ -72,8 +72,6 @@ export interface AdoptRequest extends PreflightChoices {
 /** Takes over the masters of an imported cluster one after another, then gives all nodes what a new cluster has. */
 export function adopt(request: AdoptRequest): Operation {
   return {
-    changesSettings: true,
-    runsBootScripts: true,
     installsKeys: true,
     prepare: ({ plan }) => allNodes(plan.definition),
     plan: (cluster) => planAdoption(cluster, request),

@@ -53,8 +53,6 @@ export function install(request: InstallRequest): Operation {
     ]);
   }
   return {
-    changesSettings: true,
-    runsBootScripts: true,
     installsKeys: true,
     appliesAddons: request.names.length === 0,
     async prepare({ plan, assets }) {

@@ -77,7 +77,6 @@ export const upgradePlanDocument = jsonDocument("UpgradePlan", {
 /** Gives all nodes the versions of the definition, while the cluster stays in use. */
 export function upgrade(limits: DrainLimits): Operation {
   return {
-    changesSettings: true,
     installsKeys: true,
     prepare: ({ plan }) => allNodes(plan.definition),
     plan(cluster) {

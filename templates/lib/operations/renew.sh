@@ -89,7 +89,7 @@ all_are_new() {
 # A certificate is new if it is from the current CA, and was written after `hakube certs renew` started or is
 # valid long enough. With `force`, the validity does not count.
 is_new() { # FILE
-  certificate_in "$1" | openssl verify -CAfile /etc/kubernetes/pki/signing-ca.crt >/dev/null || return 1
+  certificate_in "$1" | openssl verify -partial_chain -CAfile /etc/kubernetes/pki/signing-ca.crt >/dev/null || return 1
   if [ "$(stat --format=%Y "$1")" -ge "$(decision since)" ]; then return 0; fi
   [ "$(decision force)" = no ] || return 1
   certificate_in "$1" | openssl x509 -noout -checkend $(($(decision days) * 86400)) >/dev/null

@@ -31,7 +31,7 @@ current_cas() { sed -n 's/^ *certificate-authority-data: //p' "$joining_conf"; }
 # The first certificate in ca.crt belongs to the CA that signs.
 certificate_is_from_current_ca() {
   sed '/-END CERTIFICATE-/q' "$cluster_ca" >"$bundle/signing-ca.crt"
-  openssl verify -CAfile "$bundle/signing-ca.crt" $kubelet_certificate
+  openssl verify -partial_chain -CAfile "$bundle/signing-ca.crt" $kubelet_certificate
 }
 
 renew_kubelet() {

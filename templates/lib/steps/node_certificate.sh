@@ -6,7 +6,7 @@ readonly kubelet_pair=/var/lib/kubelet/pki/kubelet
 
 node_certificate_is_valid() {
   # The first certificate in ca.crt belongs to the CA that signs.
-  openssl verify -CAfile <(sed '/-END CERTIFICATE-/q' /etc/kubernetes/pki/ca.crt) -purpose sslserver \
+  openssl verify -partial_chain -CAfile <(sed '/-END CERTIFICATE-/q' /etc/kubernetes/pki/ca.crt) -purpose sslserver \
     -verify_ip "${node_addresses[0]}" $kubelet_pair.crt
   # No certificate is valid for longer than the CA.
   openssl x509 -in $kubelet_pair.crt -noout -checkend $((renewal_days * 86400)) ||

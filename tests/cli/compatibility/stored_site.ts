@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
-import { loadCluster } from "../../../src/cli/session/load_cluster.ts";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import { offlinePorts, ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
+import { loadCluster } from "../../support/fakes/load_cluster.ts";
 import { outputOf } from "../../support/run_program.ts";
 
 /**

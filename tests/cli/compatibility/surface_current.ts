@@ -8,7 +8,7 @@ import { buildProgram } from "../../../src/cli/program.ts";
 import { definitionJsonSchema } from "../../../src/cli/reference/definition_json_schema.ts";
 import { helpTopics } from "../../../src/cli/reference/help_topics.ts";
 import { environmentPage } from "../../../src/cli/reference/pages/environment_page.ts";
-import { loadDefinition } from "../../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../../src/workspace/load_definition.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { textFormats } from "../../../src/definition/text_formats.ts";
 import { bugExitCode, exitCodes } from "../../../src/errors.ts";

@@ -90,6 +90,15 @@ Deno.test("the review jobs of the CI guide work in a clone without private keys"
         assert.match(await changes(), /^compared only the boot scripts, because assets contains/m);
         assert.equal((await changes()).match(/^\+\+\+ /gm)?.length, 1);
       }
+      await assert.rejects(review("echo edited >>assets/scripts/worker0.sh"), /exit code 9/);
+      const { recipient } = await agePair();
+      await review(
+        `sed -i 's/^{/{ "recipients": ["${recipient}"],/' cluster.json; echo new-key >assets/known_hosts; touch assets/secrets.age; git add -f assets/secrets.age`,
+      );
+      assert.match(
+        await Deno.readTextFile(join(clone, "access.diff")),
+        /^\+.*age1[^]*^\+new-key[^]*secrets\.age/m,
+      );
       await assert.rejects(review("echo '{' >cluster.json"), /exit code 3/);
     });
   }
@@ -137,7 +146,7 @@ for (const [name, [change = "", ...afterwards]] of Object.entries(deployJobs)) {
     await inJob(`git add -A; ! git grep --cached -E ${secret}`);
     for (const script of afterwards) await inJob(script);
     await inJob(
-      `test ! -e ../age.key; test ! -e assets/.secrets-seen.json; ! grep -rE ${secret} .`,
+      `test ! -e ../age.key; test ! -e assets/.local/secrets-seen.json; ! grep -rE ${secret} .`,
     );
     const pushed = await inJob("git -C ../origin.git show main:assets/secrets.age");
     assert.ok((await sealedTexts(pushed, pair)).has("pki/ssh/worker7_ed25519"));

@@ -3,101 +3,23 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { exitCodes } from "../../../src/errors.ts";
 import type { Files } from "../../../src/ports.ts";
-import { type ProgramEnvironment, runInProcess } from "../../support/fakes/cli_context.ts";
-import { type AgePair, agePair, sealedTexts } from "../../support/fakes/team.ts";
 import { typingPrompter } from "../../support/fakes/typing_prompter.ts";
-import { outputOf } from "../../support/run_program.ts";
 import { mirrorAssets } from "../../../src/plan/site/pack_mirror.ts";
+import {
+  commit,
+  encryptionKey,
+  firstPair,
+  push,
+  recipients,
+  secondPair,
+  sshKey,
+  stranger,
+  teamTest,
+  withoutIdentity,
+  workers,
+} from "../../support/team_clones.ts";
 
 /** Two people share a cluster, with the real Git and the real age. */
-
-const [firstPair, secondPair, stranger] = [await agePair(), await agePair(), await agePair()];
-const recipients = [firstPair.recipient, secondPair.recipient];
-const encryptionKey = "assets/pki/kubernetes/encryption.key";
-const sshKey = (name: string): string => `assets/pki/ssh/${name}_ed25519`;
-const workers = (...numbers: number[]) => ({
-  workers: numbers.map((number) => ({ nodeName: `w${number}`, privateIP: `10.20.0.2${number}` })),
-});
-
-/** A person's clone. */
-class Clone {
-  constructor(readonly directory: string) {}
-
-  shell(script: string): Promise<string> {
-    const git = 'git() { command git -c user.name=admin -c user.email=admin@example.org "$@"; }';
-    return outputOf(["bash", "-eo", "pipefail", "-c", `${git}\n${script}`], {
-      cwd: this.directory,
-    });
-  }
-
-  async hakube(
-    line: string,
-    expected = 0,
-    more: ProgramEnvironment & { readonly identity?: string } = {},
-  ): Promise<string> {
-    const { directory } = this;
-    const words = [
-      ...line.replaceAll("./", `${directory}/`).split(" "),
-      `--identity-file=${more.identity ?? `${directory}.key`}`,
-    ];
-    const environment = { HOME: `${directory}-home`, HAKUBE_FILE: `${directory}/cluster.json` };
-    const { code, stderr } = await runInProcess(words, { files: denoFiles, environment, ...more });
-    assert.equal(code, expected, `${line}\n${stderr}`);
-    return stderr.replaceAll(`${directory}/`, "");
-  }
-
-  read(path: string): Promise<string> {
-    return Deno.readTextFile(`${this.directory}/${path}`);
-  }
-
-  write(path: string, text: string): Promise<void> {
-    return Deno.writeTextFile(`${this.directory}/${path}`, text, { mode: 0o600 });
-  }
-
-  define(changes: object): Promise<void> {
-    return this.write(
-      "cluster.json",
-      JSON.stringify({ masters: ["10.20.0.10"], recipients, ...changes }),
-    );
-  }
-
-  /** Leaves what a rotation leaves. @returns the new key */
-  async replaceKey(): Promise<string> {
-    const key = `key2 ${btoa(crypto.randomUUID().replaceAll("-", ""))}\n`;
-    await this.write(encryptionKey, key);
-    await this.hakube("render");
-    return key;
-  }
-
-  async sealed(pair: AgePair = firstPair): Promise<Map<string, string>> {
-    return await sealedTexts(await this.read("assets/secrets.age"), pair);
-  }
-}
-
-const commit = "git add -A; git commit -qm change";
-const push = `${commit}; git push -q`;
-const withoutIdentity = { identity: "" };
-
-function teamTest(title: string, test: (first: Clone, second: Clone) => Promise<void>): void {
-  Deno.test(title, async () => {
-    const root = new Clone(await Deno.makeTempDir());
-    try {
-      const [first, second] = [
-        new Clone(`${root.directory}/first`),
-        new Clone(`${root.directory}/second`),
-      ];
-      await root.write("first.key", firstPair.identity);
-      await root.write("second.key", secondPair.identity);
-      await root.shell("git init -q --bare origin; git clone -q origin first");
-      await first.define({});
-      await first.hakube("render", 0, withoutIdentity);
-      await first.shell(`${push}; git clone -q ../origin ../second`);
-      await test(first, second);
-    } finally {
-      await Deno.remove(root.directory, { recursive: true });
-    }
-  });
-}
 
 teamTest("a clone and an identity are enough, for hakube and for age", async (first, second) => {
   assert.doesNotMatch(await second.hakube("diff", 0, withoutIdentity), /secrets\.age/);
@@ -154,7 +76,8 @@ teamTest(
     );
     await assert.rejects(second.sealed(stranger), /no identity matched/);
     await second.define({ recipients: undefined });
-    await second.hakube("render");
+    await second.hakube("render", exitCodes.usage);
+    await second.hakube("render --remove-recipients");
     await second.shell(`test ! -e assets/secrets.age; test -e ${encryptionKey}`);
   },
 );
@@ -242,10 +165,10 @@ teamTest("files from someone who is no recipient approve nobody", async (first, 
   await first.hakube("render --merge-secrets", exitCodes.assets);
   await first.hakube("render --prefer mine", exitCodes.usage);
 
-  await second.shell(`git add -f assets/.secrets-seen.json; ${push}`);
+  await second.shell(`git add -f assets/.local/secrets-seen.json; ${push}`);
   await first.shell("umask 077; git pull -q");
   assert.match(await first.hakube("render", exitCodes.assets), /seen\.json is damaged/);
-  await first.shell("rm assets/.secrets-seen.json");
+  await first.shell("rm assets/.local/secrets-seen.json");
   await first.hakube("render", exitCodes.assets);
   assert.equal(await caKey(), key);
   assert.ok(![...(await first.sealed(stranger)).values()].includes(key));

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { sealSecrets } from "../../../src/assets/sealed/seal_secrets.ts";
-import { readOrDecrypt } from "../../../src/cli/session/encrypted_file.ts";
+import { readOrDecrypt } from "../../../src/workspace/secrets/encrypted_file.ts";
 import { offlinePorts, type ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
 import { agePair } from "../../support/fakes/team.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
@@ -14,7 +14,7 @@ import {
 const { identity, recipient } = await agePair();
 const other = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const sealed = "/site/assets/secrets.age";
-const seen = "/site/assets/.secrets-seen.json";
+const seen = "/site/assets/.local/secrets-seen.json";
 const render = ["render", definitionPath, "--quiet"];
 const withIdentity = [...render, "--identity-file=/age.key"];
 

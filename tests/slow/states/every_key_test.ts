@@ -10,15 +10,16 @@ import {
   settingsConfigMap,
 } from "../../../src/plan/network/network_files.ts";
 import { findNetworkProvider } from "../../../src/plan/network/network_providers.ts";
+import { checkIds } from "../../../src/preflight/preflight_checks.ts";
 import { writeSiteFile } from "../../support/fakes/installed_site.ts";
 import {
   entryFor,
+  sampleFileKeys,
   sampleFiles,
-  sampleObjects,
+  sampleKeys,
   withValue,
 } from "../../support/fakes/key_samples.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { siteServer } from "../../support/fakes/site_ca.ts";
 import { agePair } from "../../support/fakes/team.ts";
 
 /**
@@ -35,6 +36,17 @@ const otherValues: Record<string, unknown> = {
   "name": "other",
   "chart.version": "2.0.0",
   "source": "./values.yaml",
+  "etcdVersion": "3.6.15",
+  "containerdVersion": "2.3.8",
+  "helmVersion": 3,
+  "serviceCIDR": "10.97.0.0/16",
+  "dnsDomain": "other.local",
+  "etcdClientCommonName": "other",
+  "etcdPKIDir": "pki/other",
+  "sshKeysDir": "pki/other",
+  "namePrefix": "other-",
+  "every": "6h",
+  "keep": 3,
   "key": "example.com/other",
   "effect": "PreferNoSchedule",
   "type": "external",
@@ -42,11 +54,6 @@ const otherValues: Record<string, unknown> = {
   "s3.credentialsFile": "./other.login",
   "file": "./other.tar",
   "pack.sha256": "2".repeat(64),
-};
-
-/** Other keys that have to be there before a key can change. */
-const before: Record<string, object> = {
-  "helmVersion": { addons: [{ name: "web", chart: "./chart" }] },
 };
 
 /** Why no node notices these keys. */
@@ -60,6 +67,9 @@ const withoutEffect: Record<string, string> = {
   "definitionVersion": "it has only one value",
   "dockerVersion": "it is ignored",
   "recipients": "it is for the assets",
+  "scriptsDir": "it is for the assets",
+  "etcdCACertExpiry": "it is for the next CA",
+  "etcdCACommonName": "it is for the next CA",
   "ignorePreflight": "it is for checks",
 };
 
@@ -69,14 +79,21 @@ function followRuns(cluster: SimulatedCluster): void {
     if (phase === "addons") installAddons(cluster, bundle);
     if (phase === "apply_network") installNetwork(cluster);
   };
-  installAddons(cluster, new Map());
+  installAddons(cluster, undefined);
   installNetwork(cluster);
 }
 
-function installAddons(cluster: SimulatedCluster, bundle: ReadonlyMap<string, string>): void {
+function installAddons(
+  cluster: SimulatedCluster,
+  bundle: ReadonlyMap<string, string> | undefined,
+): void {
   const { definition } = cluster.plan;
   const secret = addonSecrets(definition).find(({ source }) => source.kind === "addon-file");
-  const secretDigest = secret ? sha256(bundle.get(`secrets/${secret.bundlePath}`) ?? "") : "-";
+  const secretDigest = secret
+    ? sha256(
+      (bundle ? bundle.get(`secrets/${secret.bundlePath}`) : sampleFiles["web.secret.yaml"]) ?? "",
+    )
+    : "-";
   const records = definition.addons.map((addon) =>
     `${addon.name} settings ${addon.kind} default ${addon.once ? "yes" : "no"} ${
       addonDigest(definition, addon)
@@ -108,27 +125,31 @@ function installNetwork(cluster: SimulatedCluster): void {
   cluster.damages.add({ field: "objects", from: /]}$/, to: `,${JSON.stringify(stored)}]}` });
 }
 
-/** @returns whether `apply` has made the change, and not refused it */
-async function assertApplied(cluster: SimulatedCluster): Promise<boolean> {
-  const first = await cluster.hakube("apply", "--render", "--yes", "--ignore-preflight", "all");
+async function assertApplied(cluster: SimulatedCluster): Promise<void> {
+  const first = await cluster.hakube(
+    "apply",
+    "--render",
+    "--yes",
+    "--ignore-preflight",
+    checkIds.join(),
+  );
   if (
     [exitCodes.assets, exitCodes["check-failed"]].includes(first.code) && cluster.runs.length === 0
   ) {
     assert.match(first.stderr, /^error: .+\n +hint: /m);
-    return false;
+    return;
   }
   assert.equal(first.code, 0, first.stderr.slice(-600));
   assert.notEqual(cluster.runs.length, 0, "apply has ignored the change");
   const second = await cluster.hakube("apply", "--yes");
   assert.deepEqual([second.code, cluster.runs], [0, []], second.stderr);
-  return true;
 }
 
 const files = { ...sampleFiles, "other.login": "user:other-token", "other.tar": "another pack" };
 
 function otherContent(name: string, text: string): string {
   return name.endsWith(".pem")
-    ? text + siteServer
+    ? text + text
     : name.endsWith(".login")
     ? `${text}2`
     : `${text}# changed\n`;
@@ -140,25 +161,21 @@ async function installed(definition: object): Promise<SimulatedCluster> {
   return cluster;
 }
 
-for (const object of sampleObjects()) {
-  for (const { path, value: sample, isParent } of object.keys) {
-    if (entryFor(withoutEffect, path) !== undefined) continue;
-    const value = entryFor(otherValues, path) ?? sample;
-    const definition = { ...object.definition, ...entryFor(before, path) };
-    const changed = withValue(definition, path, value);
-    const file = Object.entries(files).find(([name]) =>
-      [value].flat().some((one) => `./${name}`.startsWith(`${one}`))
-    );
-    if (isParent && file === undefined) continue;
-    Deno.test(`apply makes or refuses a change of ${path.join(".")}`, async () => {
-      let cluster = await installed(isParent ? changed : definition);
-      await cluster.define(changed);
-      const isApplied = isParent || await assertApplied(cluster);
-      if (file === undefined) return;
-      if (!isApplied) cluster = await installed(changed);
-      await writeSiteFile(cluster.files, file[0], otherContent(...file));
-      await cluster.define({});
-      await assertApplied(cluster);
-    });
-  }
+for (const { path, value, definition, isParent } of sampleKeys()) {
+  if (isParent || entryFor(withoutEffect, path) !== undefined) continue;
+  Deno.test(`apply makes or refuses a change of ${path.join(".")}`, async () => {
+    const cluster = await installed(definition);
+    await cluster.define(withValue(definition, path, entryFor(otherValues, path) ?? value));
+    await assertApplied(cluster);
+  });
+}
+
+for (const { path, definition, name } of sampleFileKeys()) {
+  if (entryFor(withoutEffect, path) !== undefined) continue;
+  Deno.test(`apply makes or refuses a change in the file of ${path.join(".")}`, async () => {
+    const cluster = await installed(definition);
+    await writeSiteFile(cluster.files, name, otherContent(name, sampleFiles[name] ?? ""));
+    await cluster.define({});
+    await assertApplied(cluster);
+  });
 }

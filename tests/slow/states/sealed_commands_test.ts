@@ -138,7 +138,7 @@ async function leaveClone(files: MemoryFiles): Promise<void> {
 function look(files: MemoryFiles, assets: string) {
   const keys = [...files.files].filter(([path, { mode }]) =>
     path.startsWith(`${assets}pki/`) ||
-    path.startsWith(assets) && mode === 0o600 && !/\/(\.secrets-seen|replaced-)/.test(path)
+    path.startsWith(assets) && mode === 0o600 && !/\/(\.local|replaced-)/.test(path)
   );
   return {
     sealed: new TextDecoder().decode(files.files.get(`${assets}secrets.age`)?.bytes),

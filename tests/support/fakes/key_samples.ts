@@ -1,8 +1,12 @@
+import assert from "node:assert/strict";
 import { z } from "zod";
+import { fileReferences } from "../../../src/definition/file_references.ts";
 import { type JsonPath, valueAt } from "../../../src/definition/json_path.ts";
+import { type FileUse, fileUseOf } from "../../../src/definition/keys/file_key.ts";
 import { notesOf } from "../../../src/definition/keys/key.ts";
-import { formsAt } from "../../../src/definition/keys/schema_at.ts";
+import { formsAt, formsOf, innerSchema } from "../../../src/definition/keys/schema_at.ts";
 import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
+import type { Entry } from "../../cli/compatibility/surface.ts";
 import { siteCA } from "./site_ca.ts";
 import { validHostKey } from "./valid_definition.ts";
 
@@ -61,6 +65,21 @@ const surroundings: Record<string, object> = {
   "mirrors.helmReleases.sha256": { addons: [chart] },
 };
 
+/** Other keys that have to be there, or to be absent, before a key can get its sample. */
+const besides: Record<string, object> = {
+  "helmVersion": { addons: [chart] },
+  "addons.0.manifest": { addons: [{ name: "web" }] },
+  "cloudProviderConfig": { hooks: { cloudProvider: "external" } },
+  "cloudControllerManager": { hooks: { cloudProvider: "external" } },
+  "chart.url": {
+    addons: [{
+      name: "web",
+      chart: { url: "https://charts.example/a.tgz", sha256: "1".repeat(64) },
+    }],
+  },
+  "proxy.noProxy": { proxy: { https: "http://proxy.example:3128" } },
+};
+
 /** Where the example does not work as it stands, by the end of the path. */
 const values: Record<string, unknown> = {
   "recipient": recipient,
@@ -71,6 +90,8 @@ const values: Record<string, unknown> = {
   "addons.0.values": "./values.yaml",
   "addons.0.chart": "./chart",
   "addons.0.manifest": "./web.yaml",
+  "podNetwork.provider": "./hooks/network.sh",
+  "host.files": { "/etc/site.conf": "./multipath.conf" },
   "hooks.networkProvider": "./hooks/network.sh",
   "hooks.cloudControllerManager": "./hooks/cloud.sh",
 };
@@ -125,7 +146,7 @@ export function withValue<Whole>(whole: Whole, [first, ...rest]: JsonPath, value
 }
 
 /** Lists all objects of the schema, beginning with the definition itself. */
-export function sampleObjects(
+function sampleObjects(
   path: JsonPath = [],
   around: Record<string, unknown> = {
     masters: [node("m0", 10)],
@@ -151,6 +172,43 @@ export function sampleObjects(
       };
     });
     return [{ path, definition, keys }, ...keys.flatMap(({ inner }) => inner)];
+  });
+}
+
+/** A key of the schema, its sample, and a definition that can get it. */
+export type SampleKey = SampleObject["keys"][number] & Pick<SampleObject, "definition">;
+
+/** Lists all keys of the schema. */
+export function sampleKeys(): SampleKey[] {
+  return sampleObjects().flatMap(({ keys, definition }) =>
+    keys.map((key) => ({ ...key, definition: { ...definition, ...entryFor(besides, key.path) } }))
+  );
+}
+
+/** The first of {@link sampleFiles} that is at this path, or below it. */
+export function sampleFileAt(reference: string): string {
+  return Object.keys(sampleFiles).find((name) => `./${name}`.startsWith(reference)) ??
+    reference.slice(2);
+}
+
+/** Lists the keys that can name a file, each with a definition in which it does. */
+export function sampleFileKeys(): {
+  path: JsonPath;
+  use: FileUse;
+  definition: SampleKey["definition"];
+  name: string;
+}[] {
+  return sampleKeys().flatMap(({ path, value, definition: before }) => {
+    const inside = formsAt(path).flatMap((form) =>
+      form instanceof z.ZodObject ? [] : formsOf(innerSchema(form, 0) ?? form)
+    );
+    if (!inside.some(fileUseOf)) return [];
+    const definition = withValue(before, path, value);
+    const use = fileReferences(definition).find((one) =>
+      path.every((part, index) => one.path[index] === part)
+    );
+    assert.ok(use, `the sample of ${path.join(".")} names no file`);
+    return [{ path: use.path, use, definition, name: sampleFileAt(use.reference) }];
   });
 }
 

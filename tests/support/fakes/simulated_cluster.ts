@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { CliContext } from "../../../src/cli/cli_context.ts";
-import { readUsableSecrets } from "../../../src/cli/session/user_secrets.ts";
+import { readUsableSecrets } from "../../../src/workspace/secrets/user_secrets.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import { Readable } from "node:stream";
 import { Buffer } from "node:buffer";
@@ -15,7 +15,6 @@ import {
   splitCertificates,
 } from "../../../src/assets/pki/certificate_facts.ts";
 import { issueCertificate } from "../../../src/assets/pki/x509_certificates.ts";
-import { loadCluster } from "../../../src/cli/session/load_cluster.ts";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import type { NodeDefinition, Taint } from "../../../src/definition/cluster_definition.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
@@ -34,6 +33,7 @@ import {
   runInProcess,
 } from "./cli_context.ts";
 import { FixedClock } from "./fixed_clock.ts";
+import { loadCluster } from "./load_cluster.ts";
 import { machineFacts } from "./machine_facts.ts";
 import { nodeFacts } from "./node_facts.ts";
 import { isBundledData, untar } from "./received_files.ts";
@@ -564,6 +564,9 @@ export class SimulatedCluster {
       if (requestIn(bytes) === "describe") {
         const { units, files, host = "" } = this.#inEffect(name);
         return { pieces: [{ hakube: "described", text: `${units}\n\n${files}\n${host}` }] };
+      }
+      if (requestIn(bytes) === "script") {
+        return { pieces: [{ hakube: "script" }, this.#node(name).script], isLast: true };
       }
       if (requestIn(bytes) === "remember") {
         const [, changes = ""] = new TextDecoder().decode(bytes).split(/\s/);

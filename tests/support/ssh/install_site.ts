@@ -5,7 +5,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { renderAssets } from "../../../src/assets/render_assets.ts";
 import { scriptRenderer } from "../../../src/assets/render_script.ts";
-import { loadDefinition } from "../../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../../src/workspace/load_definition.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";

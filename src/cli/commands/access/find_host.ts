@@ -6,8 +6,8 @@ import { localUserName } from "../../../ssh/built_in_connector.ts";
 import { type LoginRoute, routeHops } from "../../../ssh/login_route.ts";
 import { LoginResolver } from "../../../ssh/resolve_login.ts";
 import { SshConfig } from "../../../ssh/ssh_config.ts";
+import { homeDirectory } from "../../../workspace/context.ts";
 import type { CliContext } from "../../cli_context.ts";
-import { homeDirectory } from "../../session/prepare_login.ts";
 
 /**
  * Finds a node or a jump host by its name.

@@ -1,5 +1,6 @@
 import { formatCount } from "../../../text.ts";
 import { safe } from "../../../safe_text.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -16,7 +17,7 @@ export function addKnownHostsCommand(program: Program, context: CommandContext):
     .summary("manage the SSH host keys in the assets")
     .description("Manage the SSH host keys in the assets.")
     .addHelpText("after", forgetExample);
-  clusterCommand(knownHosts, "forget")
+  clusterCommand(knownHosts, "forget", needs.logIn)
     .summary("forget the host key of a replaced machine")
     .description(
       "Forget the host key of a node or jump host. Run this after you replaced the machine.",
@@ -24,12 +25,12 @@ export function addKnownHostsCommand(program: Program, context: CommandContext):
     .argument("<node>", "name of the node, or [user@]host[:port] of a jump host")
     .addHelpText("after", forgetExample)
     .action(async (path, name, _options, command) => {
-      const { loadPlan } = await import("../../session/load_cluster.ts");
+      const { openFiles } = await import("../../session/open_files.ts");
       const { findHost } = await import("./find_host.ts");
       const { forgetHostKeys } = await import("../../../ssh/known_hosts.ts");
       const options = command.optsWithGlobals();
       const host = await findHost(
-        (await loadPlan(path, options, context)).definition,
+        (await openFiles(path, options, context)).plan.definition,
         name,
         context,
       );

@@ -8,6 +8,8 @@ import { kubeconfigLimits } from "../../../kubeconfig/kubeconfig_limits.ts";
 import { assertUserName } from "../../../kubeconfig/user_names.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe, safeDocument, safeJson, safeLines } from "../../../safe_text.ts";
+import { homeDirectory } from "../../../workspace/context.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -18,7 +20,7 @@ import { parseDuration } from "./parse_duration.ts";
 
 /** `hakube kubeconfig DEFINITION` */
 export function addKubeconfigCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "kubeconfig")
+  clusterCommand(program, "kubeconfig", needs.useKeys)
     .summary("create a kubeconfig with a new client certificate")
     .description(
       "Create a kubeconfig for kubectl, with a new client certificate. It points to the " +
@@ -86,15 +88,11 @@ async function runKubeconfig(
   const { user, allowReservedName = false } = options;
   if (user !== undefined) assertUserName(user, group, allowReservedName);
   if (options.output !== undefined) parseOutputPath(options.output);
-  const [{ loadRunningCluster }, { createKubeconfig }] = await Promise.all([
-    import("../../session/load_cluster.ts"),
+  const [{ openAssets }, { createKubeconfig }] = await Promise.all([
+    import("../../session/open_files.ts"),
     import("../../../assets/kubeconfig.ts"),
   ]);
-  const { plan: { definition }, assets } = await loadRunningCluster(
-    path,
-    { ...options, allowEdited: true },
-    context,
-  );
+  const { plan: { definition }, assets } = await openAssets(path, options, context);
   const kubeconfig = await createKubeconfig(assets, {
     clusterName: definition.clusterName,
     server: server ?? defaultServer(definition),
@@ -158,7 +156,6 @@ async function mergeInto(
   const { listedKubeconfigs, mergeIntoFile } = await import(
     "../../../kubeconfig/kubeconfig_files.ts"
   );
-  const { homeDirectory } = await import("../../session/prepare_login.ts");
   const { ports: { files }, environment } = context;
   const listed = output === undefined
     ? await listedKubeconfigs(environment("KUBECONFIG") ?? "", files)

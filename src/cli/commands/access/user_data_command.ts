@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { linesIf } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument } from "../../../safe_text.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, type ClusterFlags } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -14,7 +15,7 @@ const maxHours = 50;
 
 /** `hakube user-data DEFINITION` */
 export function addUserDataCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "user-data")
+  clusterCommand(program, "user-data", needs.userData)
     .summary("print cloud-init user data for workers that join by themselves")
     .description(
       "Print cloud-init user data for the machines of an auto scaling group. A machine that boots with it " +
@@ -51,13 +52,13 @@ async function runUserData(
       `use at most ${maxHours}h, and print new user data before it expires`,
     ]);
   }
-  const [{ loadCluster }, { createUserData, isForEc2, userDataLimits }, { readUserSecrets }] =
+  const [{ openAssets }, { createUserData, isForEc2, userDataLimits }, { readUserSecrets }] =
     await Promise.all([
-      import("../../session/load_cluster.ts"),
+      import("../../session/open_files.ts"),
       import("../../../runs/user_data.ts"),
-      import("../../session/user_secrets.ts"),
+      import("../../../workspace/secrets/user_secrets.ts"),
     ]);
-  const { plan, assets } = await loadCluster(path, { ...options, allowEdited: true }, context);
+  const { plan, assets } = await openAssets(path, options, context);
   if (plan.definition.autoscaling === undefined) {
     throw new UsageError(
       `the definition of "${plan.definition.clusterName}" has no key autoscaling, which machines need to join by themselves`,

@@ -11,12 +11,13 @@ import { computerCAHint, DownloadError } from "../../../download/download_error.
 import { Servers } from "../../../download/servers.ts";
 import { PreconditionError } from "../../../errors.ts";
 import { type AddonDownload, addonDownload } from "../../../plan/addons/addon_downloads.ts";
+import type { InputFile } from "../../../workspace/inputs/input_files.ts";
 import { warn } from "../../output/terminal.ts";
-import { decodeText } from "../../session/decode_text.ts";
+import { decodeText } from "../../../workspace/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
-import { readLogin } from "../../session/user_secrets.ts";
+import { readLogin } from "../../../workspace/secrets/user_secrets.ts";
+import { confirmOutsideFiles } from "../../session/outside_files.ts";
 import type { EditedDefinition } from "./edited_definition.ts";
-import { confirmOutsideLogins } from "../../session/outside_files.ts";
 
 /** The download of an add-on from its own server. `mirrors.manifests` has only a copy of one version. */
 export function originalDownload(
@@ -39,7 +40,13 @@ export async function confirmLogins(
   const logins = addons.flatMap((addon) =>
     originalDownload(definition, addon, edited)?.mirror?.credentialsFile ?? []
   );
-  await confirmOutsideLogins({ definition, path, assetsDir }, [...new Set(logins)], context);
+  const inputs = logins.map((reference): InputFile => ({
+    kind: "secret",
+    key: "credentialsFile",
+    reference,
+    approvedAs: reference,
+  }));
+  await confirmOutsideFiles({ definition, inputs, path, assetsDir }, false, context, "servers");
 }
 
 /** Asks one server from this computer. Only the login of this server has to exist. */

@@ -1,5 +1,6 @@
 /** This folder has the `addons` commands, which edit the add-ons in a definition. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -28,7 +29,7 @@ export function addAddonsCommand(program: Program, context: CommandContext): voi
 }
 
 function addAdd(addons: ParentCommand, context: CommandContext): void {
-  clusterCommand(addons, "add")
+  clusterCommand(addons, "add", needs.show)
     .summary("add a chart, a manifest or presets to the definition")
     .description(
       "Write add-ons into the definition, with fixed versions and checksums. This does not " +
@@ -78,7 +79,7 @@ function addAdd(addons: ParentCommand, context: CommandContext): void {
 }
 
 function addPin(addons: ParentCommand, context: CommandContext): void {
-  clusterCommand(addons, "pin")
+  clusterCommand(addons, "pin", needs.show)
     .summary("fill in or update the checksums of add-ons")
     .description(
       "Download the charts and manifests that the definition names, and write their checksums into it. " +
@@ -95,7 +96,7 @@ function addPin(addons: ParentCommand, context: CommandContext): void {
 }
 
 function addOutdated(addons: ParentCommand, context: CommandContext): void {
-  clusterCommand(addons, "outdated")
+  clusterCommand(addons, "outdated", needs.show)
     .summary("list newer versions of charts")
     .description("Ask the repository of each chart for newer versions. This changes nothing.")
     .argument(...namesArgument)
@@ -109,7 +110,7 @@ function addOutdated(addons: ParentCommand, context: CommandContext): void {
 }
 
 function addImages(addons: ParentCommand, context: CommandContext): void {
-  withLoginOptions(clusterCommand(addons, "images"))
+  withLoginOptions(clusterCommand(addons, "images", needs.show))
     .summary("find the images of add-ons, for a pack or a mirror")
     .description(
       "Find the container images that the add-ons use, and write them into the definition. " +

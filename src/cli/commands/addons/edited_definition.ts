@@ -14,7 +14,7 @@ import {
   type DefinitionOptions,
   type DefinitionText,
   readDefinitionText,
-} from "../../session/load_cluster.ts";
+} from "../../../workspace/load_definition.ts";
 import type { RouteFlags } from "../../session/download_route.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
 

@@ -8,8 +8,8 @@ import { DownloadError } from "../../../download/download_error.ts";
 import { DefinitionError, UsageError } from "../../../errors.ts";
 import { parseChartAddress } from "../../../importers/addons/chart_address.ts";
 import { quote } from "../../../text.ts";
+import { definitionDirectory } from "../../../workspace/context.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import { definitionDirectory } from "../../options.ts";
 import { askServer, confirmLogins, currentChecksum, originalDownload } from "./addon_servers.ts";
 import type { EditedDefinition } from "./edited_definition.ts";
 

@@ -15,7 +15,7 @@ import { jsonDocument } from "../../../json_document.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
-import type { DefinitionText } from "../../session/load_cluster.ts";
+import type { DefinitionText } from "../../../workspace/load_definition.ts";
 import { EditedDefinition, textField } from "./edited_definition.ts";
 import { type EntryFlags, lookUpEntry, writtenEntries } from "./new_entry.ts";
 import { addressesInUse } from "../../../definition/addons/address_pools.ts";

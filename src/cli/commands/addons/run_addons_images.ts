@@ -12,11 +12,14 @@ import { jsonDocument } from "../../../json_document.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";
 import { formatCount, linesIf, listNames } from "../../../text.ts";
+import { assertNoKeyIsNamed } from "../../../workspace/inputs/guard_inputs.ts";
+import { needs } from "../../../workspace/needs.ts";
+import { openWorkspace } from "../../../workspace/open.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, exitCodeOf, reportError } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { confirmOutsideFiles } from "../../session/outside_files.ts";
-import { readUsableSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import { AddonRenderer, type RenderFlags } from "./addon_renderer.ts";
 import { EditedDefinition, type EditFlags, selectAddons, textField } from "./edited_definition.ts";
 
@@ -48,12 +51,14 @@ export async function runAddonsImages(
 ): Promise<void> {
   const { assetsDir, json, allowOutsideFiles = false } = options;
   const edited = await EditedDefinition.read(path, options, context);
-  const definition = await edited.check(edited.source.text, {
-    allowsUnpinned: false,
-    changesSettings: true,
-  });
+  const workspace = await openWorkspace(path, { ...needs.validate, versions: "rendered" }, {
+    ...options,
+    text: edited.source,
+  }, context);
+  const { definition } = workspace;
   const addons = selectAddons(definition, names);
-  await confirmOutsideFiles({ definition, path, assetsDir }, allowOutsideFiles, context);
+  await assertNoKeyIsNamed(workspace, context);
+  await confirmOutsideFiles(workspace, allowOutsideFiles, context);
   const secrets = await readUsableSecrets(definition, path, context);
   await using renderer = new AddonRenderer(definition, secrets, edited, options);
   const { results, errors } = await searchAll(addons, renderer, secrets);

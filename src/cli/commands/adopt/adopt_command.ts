@@ -1,12 +1,13 @@
 /** This folder has `hakube adopt`, which takes over a cluster of kubeadm. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { ignorePreflightOption, operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube adopt DEFINITION` */
 export function addAdoptCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "adopt", "cluster definition")
+  operationCommand(program, "adopt", needs.adopt, "cluster definition")
     .summary("take over a running cluster that kubeadm created")
     .description(
       "Take over a running cluster that kubeadm created, with etcd on its masters. This is " +

@@ -6,9 +6,11 @@ import { importCluster } from "../../../operations/adopt/import_cluster.ts";
 import { parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
 import { runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
+import { guardInputs } from "../../../workspace/inputs/guard_inputs.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
-import { checkDefinitionText, readDefinitionText } from "../../session/load_cluster.ts";
+import { checkDefinitionText, readDefinitionText } from "../../../workspace/load_definition.ts";
+import { printWarning } from "../../output/error_report.ts";
 import { type PrepareLogin, shareLogins } from "../../session/prepare_login.ts";
 import { runChange } from "../../session/run_change.ts";
 
@@ -55,16 +57,28 @@ async function importDefinition(
   path: string,
   assetsDir: string,
   logins: PrepareLogin,
-  { ports, readInput, startedBy, environment }: CommandContext,
+  context: CommandContext,
 ): Promise<string> {
+  const { ports, readInput, startedBy, environment, terminal } = context;
   const written = await readDefinitionText(path, ports.files, readInput);
   await using resources = new AsyncDisposableStack();
   return await importCluster({
     path,
     text: written.text,
     assetsDir,
-    check: (text, changesSettings) =>
-      checkDefinitionText({ ...written, text }, ports, { allowTwoMasters: true, changesSettings }),
+    async check(text, changesSettings) {
+      const loaded = await checkDefinitionText({ ...written, text }, ports, {
+        allowTwoMasters: true,
+        changesSettings,
+      });
+      // Only the complete definition is rendered.
+      for (
+        const warning of changesSettings
+          ? await guardInputs({ ...loaded, path, assetsDir }, context)
+          : []
+      ) printWarning(warning, terminal);
+      return loaded;
+    },
     connect: async (plan, master) =>
       await resources.use(await logins({ plan, assets: undefined }, [master])).connect(master),
     runner: runnerFromEnvironment(environment),

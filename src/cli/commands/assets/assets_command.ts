@@ -4,8 +4,9 @@ import { AssetsError, UsageError } from "../../../errors.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe } from "../../../safe_text.ts";
 import { formatCount } from "../../../text.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, GlobalOptions, ParentCommand, Program } from "../../cli_context.ts";
-import { assetsDirectoryOption, operationCommand } from "../../options.ts";
+import { assetsDirectoryOption, operationCommand, withNeeds } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { fileExistsError, writeOutput } from "../../output/write_output.ts";
@@ -30,8 +31,7 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .summary("back up the assets, restore them, or rebuild lost ones")
     .description("Back up all assets to an encrypted file, restore them, or rebuild lost ones.")
     .addHelpText("after", example(...exportExample, importExample));
-  assets
-    .command("export")
+  withNeeds(assets.command("export"), needs.exportAssets)
     .summary("back up all assets to an encrypted file")
     .description(
       "Back up all assets to an encrypted file. The program age can also decrypt it.\n\n" +
@@ -70,7 +70,7 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
 }
 
 function addRecoverCommand(assets: ParentCommand, context: CommandContext): void {
-  operationCommand(assets, "recover", "cluster definition")
+  operationCommand(assets, "recover", needs.recoverAssets, "cluster definition")
     .summary("rebuild lost assets from the running cluster")
     .description(
       "Rebuild lost assets from the running cluster. You need the definition, and your own SSH login.\n\n" +

@@ -1,11 +1,12 @@
 /** This folder has the commands that render, export and import the assets. */
 
-import { Option } from "@commander-js/extra-typings";
+import { type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
 import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import { formatCount } from "../../../text.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { clusterArguments } from "../../output/error_report.ts";
@@ -24,7 +25,7 @@ const maxListedFiles = 40;
 
 /** `hakube render DEFINITION` */
 export function addRenderCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "render")
+  const render = clusterCommand(program, "render", needs.render)
     .summary("generate the secrets and a boot script for each node")
     .description(
       "Generate the assets of a cluster: certificates, SSH keys, and a boot script for " +
@@ -44,8 +45,17 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
     .option("--prune", "delete files that the definition no longer needs")
     .option(
       "--allow-outside-files",
-      "allow hooks and secrets that are not in the definition's directory",
+      "allow files that are not in the definition's directory",
     )
+    .addHelpText("after", example("hakube render", "less assets/scripts/master0.sh"))
+    .action(async (path, _options, command) => {
+      await runRender(path, command.optsWithGlobals(), context);
+    });
+  addTeamOptions(render);
+}
+
+function addTeamOptions(render: CommandUnknownOpts): void {
+  render
     .option(
       "--merge-secrets",
       "if you and a colleague have both changed keys in secrets.age, keep the changes of both",
@@ -59,30 +69,33 @@ export function addRenderCommand(program: Program, context: CommandContext): voi
         "theirs",
       ]).implies({ mergeSecrets: true }),
     )
-    .addHelpText("after", example("hakube render", "less assets/scripts/master0.sh"))
-    .action(async (path, _options, command) => {
-      await runRender(path, command.optsWithGlobals(), context);
-    });
+    .addOption(
+      new Option(
+        "--take-secrets",
+        "use the keys in the checked-out secrets.age, and keep a copy of this computer's",
+      ).conflicts(["mergeSecrets", "prefer"]),
+    )
+    .option(
+      "--remove-recipients",
+      "confirm that secrets.age is deleted, because the definition has no recipients",
+    );
 }
 
-interface RenderCommandOptions extends RenderFlags, RecipientFlags {
+type RenderCommandOptions = RenderFlags & RecipientFlags & {
   readonly destroyCluster?: string | undefined;
   readonly overwriteScripts: boolean;
   readonly prune?: true | undefined;
-}
+};
 
 async function runRender(
   path: string,
   options: RenderCommandOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { ports, readInput, terminal } = context;
-  const { readDefinitionText } = await import("../../session/load_cluster.ts");
+  const { ports, terminal } = context;
   const { prepareRender } = await import("../../session/prepare_render.ts");
-  const text = await readDefinitionText(path, ports.files, readInput);
-  const { plan: { definition: { recipients } }, write } = await prepareRender(
+  const { workspace: { definition: { recipients } }, write } = await prepareRender(
     path,
-    text,
     options,
     context,
   );

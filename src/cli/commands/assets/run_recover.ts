@@ -7,9 +7,11 @@ import type { ClusterPlan } from "../../../plan/plan.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { Files } from "../../../ports.ts";
 import { runnerFromEnvironment } from "../../../runs/launcher.ts";
+import { writeApprovals } from "../../../workspace/inputs/approved_files.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import { assertNoSecretIsCopied } from "../../session/copied_secrets.ts";
-import { checkDefinitionText, readDefinitionText } from "../../session/load_cluster.ts";
+import { checkDefinitionText, readDefinitionText } from "../../../workspace/load_definition.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { confirmOutsideFiles } from "../../session/outside_files.ts";
 import { type PrepareLogin, shareLogins } from "../../session/prepare_login.ts";
 import { type ChangeOptions, runChange } from "../../session/run_change.ts";
@@ -39,13 +41,12 @@ export async function runRecover(
   if (!await areAssetsLost(plan, directory, ports.files)) {
     return await runChange(path, recoverAssets(undefined, keysOnly), options, context);
   }
-  const target = { definition: plan.definition, path, assetsDir: directory };
+  const workspace = await openFiles(path, { ...options, quiet: true }, context, needs.look);
   const outsideFiles = await confirmOutsideFiles(
-    target,
+    workspace,
     options.allowOutsideFiles ?? false,
     context,
   );
-  await assertNoSecretIsCopied(plan, path, directory, context);
   const logins = await shareLogins(options, context);
   const masters = await logInAndRead(plan, logins, context);
   const request = { plan, directory, planWith, startedBy: context.startedBy(), ports };
@@ -53,10 +54,11 @@ export async function runRecover(
 
   let files: Files = new OverlayFiles(ports.files);
   const staged = { ...ports, files: forwardTo(() => files) };
-  const copy = await writeRecoveredAssets(recovered, directory, staged, outsideFiles);
+  const copy = await writeRecoveredAssets(recovered, directory, staged);
   const write = async (): Promise<void> => {
     files = ports.files;
-    await writeRecoveredAssets(recovered, directory, ports, outsideFiles);
+    await writeRecoveredAssets(recovered, directory, ports);
+    await writeApprovals(files, directory, outsideFiles);
   };
   const pending = { sources: masters.map(({ node }) => node.nodeName), copy, write };
   const operation = recoverAssets(pending, keysOnly);

@@ -1,12 +1,13 @@
 /** This folder has `hakube cancel`, which stops the runs on nodes. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube cancel DEFINITION` */
 export function addCancelCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "cancel"))
+  withLoginOptions(clusterCommand(program, "cancel", needs.logIn))
     .summary("stop the scripts that are running on nodes")
     .description(
       "Stop the scripts that are running on nodes, also those of other users. A script finishes " +

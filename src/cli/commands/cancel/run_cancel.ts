@@ -21,7 +21,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { confirmChange } from "../../session/confirm.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
 export const cancellationDocument = jsonDocument("Cancellation", {
@@ -40,7 +40,7 @@ export async function runCancel(
   context: CommandContext,
 ): Promise<number> {
   const { terminal } = context;
-  const plan = await loadPlan(path, { ...options, allowTwoMasters: true }, context);
+  const { plan } = await openFiles(path, { ...options, allowTwoMasters: true }, context);
   const nodes = selectNodes(plan, options.node ?? []);
   await using access = await reachNodes(plan, nodes, options, context);
   await using connected = await connectNodes(nodes, access);

@@ -1,5 +1,6 @@
 /** This folder has the `certs` commands, which list and renew certificates. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, operationCommand, parseCount, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -17,7 +18,7 @@ export function addCertsCommand(program: Program, context: CommandContext): void
 }
 
 function addListCommand(certs: ParentCommand, context: CommandContext): void {
-  withLoginOptions(clusterCommand(certs, "list"))
+  withLoginOptions(clusterCommand(certs, "list", needs.useKeys))
     .summary("list certificates and when they expire")
     .description(
       "List all certificates in the assets and on the nodes, and when they expire.\n\n" +
@@ -34,7 +35,7 @@ function addListCommand(certs: ParentCommand, context: CommandContext): void {
 }
 
 function addRenewCommand(certs: ParentCommand, context: CommandContext): void {
-  operationCommand(certs, "renew")
+  operationCommand(certs, "renew", needs.operate)
     .summary("renew the certificates in the assets and on the nodes")
     .description(
       "Renew all certificates that expire soon, except the CAs.\n\n" +

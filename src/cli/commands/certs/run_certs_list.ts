@@ -16,7 +16,7 @@ import { safe, type TextPart } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled, type Terminal, warn } from "../../output/terminal.ts";
-import { loadRunningCluster } from "../../session/load_cluster.ts";
+import { openAssets } from "../../session/open_files.ts";
 import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
 export const certificateListDocument = jsonDocument("CertificateList", {
@@ -46,7 +46,7 @@ export async function runCertsList(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal, setExitCode } = context;
-  const cluster = await loadRunningCluster(path, { ...options, allowEdited: true }, context);
+  const cluster = await openAssets(path, options, context);
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
   const nodes = selectNodes(cluster.plan, names);
   const results = await queryCertificates(cluster, nodes, options, context);

@@ -59,7 +59,7 @@ async function runMigrate(
   const output = options.output === undefined ? undefined : parseOutputPath(options.output);
   const [load, { migrateDefinition }, { jsoncToYaml }, { releaseCatalog }, { bundledHooks }] =
     await Promise.all([
-      import("../../session/load_cluster.ts"),
+      import("../../../workspace/load_definition.ts"),
       import("../../../definition/migrate/migrate_definition.ts"),
       import("../../../definition/jsonc_to_yaml.ts"),
       import("../../../plan/release_catalog.ts"),

@@ -2,20 +2,15 @@
  * This folder has the commands that need only a definition: they check it, show it, or convert it.
  */
 
-import { join } from "node:path";
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";
 import { formatCount } from "../../../text.ts";
 import { HakubeError } from "../../../errors.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safeLines } from "../../../safe_text.ts";
+import { defaultDirectory, definitionName } from "../../../workspace/context.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { definitionDirectory } from "../../options.ts";
-import {
-  definitionName,
-  exitCodeOf,
-  reportError,
-  reportProblems,
-} from "../../output/error_report.ts";
+import { exitCodeOf, reportError, reportProblems } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, type Terminal } from "../../output/terminal.ts";
 import type { validationDocument } from "./definition_documents.ts";
@@ -31,16 +26,14 @@ export function addValidateCommand(program: Program, context: CommandContext): v
     .option("--allow-two-masters", "allow two masters (less reliable than one)")
     .addHelpText("after", example("hakube validate", "hakube validate prod.yaml test.yaml"))
     .action(async (paths, { allowTwoMasters = false }, command) => {
-      const { loadDefinition } = await import("../../session/load_cluster.ts");
+      const { openWorkspace } = await import("../../../workspace/open.ts");
       const { json = false, quiet } = command.optsWithGlobals();
       const codes = [0];
       for (const path of paths) {
         const file = definitionName(path);
         try {
-          const directory = join(definitionDirectory(path), "assets");
-          const assets = { directory, rendersAgain: true };
-          const options = { allowTwoMasters, changesSettings: true, assets };
-          const checked = await loadDefinition(path, context.ports, context.readInput, options);
+          const options = { allowTwoMasters, assetsDir: defaultDirectory(path, "assets") };
+          const checked = await openWorkspace(path, needs.validate, options, context);
           if (json) printJson(file, checked, terminal);
           else if (!quiet) printText(file, checked, terminal);
         } catch (error) {

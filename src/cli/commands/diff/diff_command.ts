@@ -1,13 +1,14 @@
 /** This folder has `hakube diff`, which compares a definition with its assets or with the nodes. */
 
 import { Option } from "@commander-js/extra-typings";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube diff DEFINITION [NODE...]` */
 export function addDiffCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "diff"))
+  withLoginOptions(clusterCommand(program, "diff", needs.look))
     .summary("show what render would change")
     .description(
       "Show what render would change, without writing anything.\n\n" +

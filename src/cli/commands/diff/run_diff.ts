@@ -33,7 +33,7 @@ import {
   wordsOfScripts,
 } from "../../output/diff_view.ts";
 import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import {
   observeReached,
   type ReachedNodes,
@@ -44,7 +44,7 @@ import {
 } from "../../session/reach_nodes.ts";
 import { readAddons } from "../../session/read_addons.ts";
 import { describeEditedFields } from "../../../cluster/addons/edited_objects.ts";
-import { readUsableSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 
 /** The options of `hakube diff`. */
 export type DiffOptions = ReadOptions & {
@@ -63,7 +63,7 @@ export async function runDiff(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const plan = await loadPlan(path, options, context, "next");
+  const { plan } = await openFiles(path, options, context);
   const nodes = selectNodes(plan, names);
 
   const renderScript = await assetScripts(plan, ports.files);

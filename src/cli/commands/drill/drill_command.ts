@@ -1,6 +1,7 @@
 /** This folder has `hakube drill`, which stops each master in turn, and its report. */
 
 import { InvalidArgumentError } from "@commander-js/extra-typings";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { operationCommand, parseCount } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -10,7 +11,7 @@ const maxSeconds = 60;
 
 /** `hakube drill DEFINITION` */
 export function addDrillCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "drill")
+  operationCommand(program, "drill", needs.operate)
     .summary("stop one master after another and measure the downtime")
     .description(
       "Test high availability: stop one master after another, and measure the downtime of the API.\n\n" +

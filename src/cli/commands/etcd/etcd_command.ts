@@ -1,5 +1,6 @@
 /** This folder has the `etcd` commands, which save, verify and restore the data of a cluster. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
 import { clusterCommand, operationCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -32,7 +33,7 @@ export function addEtcdCommand(program: Program, context: CommandContext): void 
 }
 
 function addDefrag(etcd: ParentCommand, context: CommandContext): void {
-  operationCommand(etcd, "defrag")
+  operationCommand(etcd, "defrag", needs.useKeys)
     .summary("free unused space in etcd")
     .description(
       "Free unused space in etcd, on one master after another. If etcd is full, hakube also " +
@@ -53,7 +54,7 @@ function addDefrag(etcd: ParentCommand, context: CommandContext): void {
 }
 
 function addSnapshot(etcd: ParentCommand, context: CommandContext): void {
-  withLoginOptions(clusterCommand(etcd, "snapshot"))
+  withLoginOptions(clusterCommand(etcd, "snapshot", needs.useKeys))
     .summary("save a snapshot of etcd on this machine")
     .description(
       "Save a snapshot of etcd on this machine. It is taken from the healthiest member and " +
@@ -74,7 +75,7 @@ const snapshotFile =
 const identityFile = "file with an age identity, mode 0600, to decrypt the snapshot";
 
 function addVerify(etcd: ParentCommand, context: CommandContext): void {
-  withLoginOptions(clusterCommand(etcd, "verify"))
+  withLoginOptions(clusterCommand(etcd, "verify", needs.useKeys))
     .summary("test whether a snapshot can be restored")
     .description(
       "Test whether a snapshot can be restored. hakube restores it into a temporary etcd on one " +
@@ -103,7 +104,7 @@ const takeOver =
   "start even if an earlier etcd restore or etcd recover was not finished, and give that one up";
 
 function addRestore(etcd: ParentCommand, context: CommandContext): void {
-  operationCommand(etcd, "restore")
+  operationCommand(etcd, "restore", needs.restore)
     .summary("replace the etcd data on all masters with a snapshot")
     .description(
       "Replace the etcd data on all masters with a snapshot. The masters can be new machines. " +
@@ -145,7 +146,7 @@ function addRestore(etcd: ParentCommand, context: CommandContext): void {
 }
 
 function addRecover(etcd: ParentCommand, context: CommandContext): void {
-  operationCommand(etcd, "recover")
+  operationCommand(etcd, "recover", needs.restore)
     .summary("rebuild etcd from one master after losing quorum")
     .description(
       "Rebuild etcd from the data of one master. Use this if etcd has lost its quorum for good, " +

@@ -16,7 +16,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import { reportProblems } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { connectMasters, plainWork } from "../../session/connect_masters.ts";
-import { loadRunningCluster } from "../../session/load_cluster.ts";
+import { openAssets } from "../../session/open_files.ts";
 import type { ReadOptions } from "../../session/reach_nodes.ts";
 
 export const etcdSnapshotDocument = jsonDocument("EtcdSnapshot", {
@@ -49,7 +49,7 @@ export async function runEtcdSnapshot(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const cluster = await loadRunningCluster(path, { ...options, allowEdited: true }, context);
+  const cluster = await openAssets(path, options, context);
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
   const { plan: { definition } } = cluster;
   const target = {

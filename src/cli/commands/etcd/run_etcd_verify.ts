@@ -26,9 +26,9 @@ import {
   type MasterConnections,
   plainWork,
 } from "../../session/connect_masters.ts";
-import { loadRunningCluster } from "../../session/load_cluster.ts";
+import { openAssets } from "../../session/open_files.ts";
 import type { ReadOptions } from "../../session/reach_nodes.ts";
-import { readUsableSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import { describeReport, type SnapshotReport, type snapshotReportDocument } from "./verify_view.ts";
 
 /** The options of `hakube etcd verify`. */
@@ -47,7 +47,7 @@ export async function runEtcdVerify(
   context: CommandContext,
 ): Promise<number> {
   const { ports, terminal } = context;
-  const cluster = await loadRunningCluster(path, { ...options, allowEdited: true }, context);
+  const cluster = await openAssets(path, options, context);
   const { snapshots } = context.directories();
   using work = plainWork(options, context);
   const needsCopy = isInBucket(file, cluster.plan.definition) || file.endsWith(".age");

@@ -3,6 +3,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument, safeLines } from "../../../safe_text.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, type ClusterFlags } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -14,7 +15,7 @@ const formats = ["list", "crane", "skopeo", "aria2"] as const;
 
 /** `hakube images DEFINITION` */
 export function addImagesCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "images")
+  clusterCommand(program, "images", needs.look)
     .summary("list everything that an air-gapped site must mirror")
     .description(
       "List all packages, files and images that an air-gapped site must mirror.\n\n" +
@@ -46,7 +47,7 @@ async function printSources(
   options: ClusterFlags & { readonly format?: typeof formats[number] | undefined },
   context: CommandContext,
 ): Promise<void> {
-  const { loadPlan } = await import("../../session/load_cluster.ts");
+  const { openFiles } = await import("../../session/open_files.ts");
   const { plannedSources } = await import("../../../plan/sources/planned_sources.ts");
   const view = await import("./images_view.ts");
   const { terminal } = context;
@@ -54,7 +55,7 @@ async function printSources(
   if (json && format !== undefined) {
     throw new UsageError("--format cannot be combined with --json", ["use only one of them"]);
   }
-  const plan = await loadPlan(path, options, context, "next");
+  const { plan } = await openFiles(path, options, context);
   const { definition } = plan;
   const sources = plannedSources(plan);
   if (json) {

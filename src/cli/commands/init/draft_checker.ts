@@ -4,7 +4,7 @@ import { DefinitionError, type Problem } from "../../../errors.ts";
 import { type Draft, shortenWorkers } from "../../../importers/draft.ts";
 import { withFreeRanges } from "../../../importers/free_ranges.ts";
 import type { Ports } from "../../../ports.ts";
-import { checkDefinitionText } from "../../session/load_cluster.ts";
+import { checkDefinitionText } from "../../../workspace/load_definition.ts";
 
 /** Checks drafts in the same way as complete definitions. */
 export class DraftChecker {

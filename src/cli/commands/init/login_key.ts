@@ -3,8 +3,8 @@ import { UsageError } from "../../../errors.ts";
 import type { Choice, Prompter } from "../../../ports.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import { defaultKeys } from "../../../ssh/login_keys.ts";
+import { homeDirectory } from "../../../workspace/context.ts";
 import type { CliContext } from "../../cli_context.ts";
-import { homeDirectory } from "../../session/prepare_login.ts";
 import type { Draft } from "../../../importers/draft.ts";
 import type { InitOptions } from "./init_options.ts";
 

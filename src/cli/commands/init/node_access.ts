@@ -17,9 +17,10 @@ import { LoginKeys } from "../../../ssh/login_keys.ts";
 import { LoginPasswords } from "../../../ssh/login_passwords.ts";
 import { askInTurn } from "../../../ssh/prompt_queue.ts";
 import type { NodeConnector } from "../../../ssh/node_connector.ts";
+import { homeDirectory } from "../../../workspace/context.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { styled, type Terminal } from "../../output/terminal.ts";
-import { approveHostKeys, homeDirectory } from "../../session/prepare_login.ts";
+import { approveHostKeys } from "../../session/prepare_login.ts";
 
 /** Connections opened at a time. */
 const concurrency = 50;

@@ -8,8 +8,8 @@ import { formatCount, listNames } from "../../../text.ts";
 import { ConnectionError, HakubeError, InterruptedError } from "../../../errors.ts";
 import type { Files, Prompter } from "../../../ports.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
+import { defaultDirectory } from "../../../workspace/context.ts";
 import type { CommandContext } from "../../cli_context.ts";
-import { defaultDirectory } from "../../options.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled } from "../../output/terminal.ts";
 import { definitionJsonSchemaText } from "../../reference/definition_json_schema.ts";
@@ -23,7 +23,7 @@ import {
 } from "../../../importers/draft.ts";
 import { DraftChecker } from "./draft_checker.ts";
 import { assertNodeNetwork } from "../../../importers/host_addresses.ts";
-import { ignoreSecrets, secretPatterns } from "../../session/git_ignore.ts";
+import { ignoreSecrets, secretPatterns } from "../../../workspace/secrets/git_ignore.ts";
 import { lookUpHosts } from "./host_lookup.ts";
 import type { definitionWrittenDocument } from "./init_documents.ts";
 import type { InitOptions } from "./init_options.ts";

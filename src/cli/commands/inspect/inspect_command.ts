@@ -1,12 +1,13 @@
 /** This folder has `hakube inspect`, which describes what an installation would do. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube inspect DEFINITION [NODE...]` */
 export function addInspectCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "inspect")
+  clusterCommand(program, "inspect", needs.look)
     .summary("show what install will do on each node, step by step")
     .description(
       "Show what install will do on each node, step by step. You can use it before or after " +

@@ -16,7 +16,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../output/write_output.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { addonFields } from "./addon_facts.ts";
 import { secretSource } from "./cluster_facts.ts";
 import type { inspectionDocument } from "./inspection_documents.ts";
@@ -40,7 +40,7 @@ export async function runInspect(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const plan = await loadPlan(path, options, context, "next");
+  const { plan } = await openFiles(path, options, context);
   const nodes = selectNodes(plan, names);
 
   const renderer = await assetScripts(plan, ports.files);

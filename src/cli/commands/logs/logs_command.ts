@@ -2,13 +2,14 @@
 
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../../errors.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube logs DEFINITION NODE`, `hakube logs --timeline DEFINITION [NODE...]` */
 export function addLogsCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "logs"))
+  withLoginOptions(clusterCommand(program, "logs", needs.logIn))
     .summary("show the log of a node's last run, or a timeline of all nodes")
     .description(
       "Show the log of a node's last run. With --timeline, show how long each step of the last " +

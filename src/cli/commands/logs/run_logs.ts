@@ -9,9 +9,9 @@ import { createNodeMask, findLastRun, readLog } from "../../../runs/read_log.ts"
 import { safe } from "../../../safe_text.ts";
 import type { CliContext, CommandContext } from "../../cli_context.ts";
 import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
-import { readUsableSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import type { logEventDocument } from "./logs_documents.ts";
 
 /** The options of `hakube logs`. */
@@ -28,7 +28,7 @@ export async function runLogs(
   context: CommandContext,
 ): Promise<number> {
   const { ports, terminal } = context;
-  const plan = await loadPlan(path, options, context);
+  const { plan } = await openFiles(path, options, context);
   const node = selectNode(plan, name);
   const userSecrets = await readUsableSecrets(plan.definition, path, context);
   const missing = new Set(userSecrets.unusable.map(({ file }) => file));

@@ -14,7 +14,7 @@ import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { printDocument, type Terminal, warn } from "../../output/terminal.ts";
 import { cutLine, lineWidth, padText, span } from "../../progress/live_screen.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, visitNodes } from "../../session/reach_nodes.ts";
 import type { timelineDocument } from "./logs_documents.ts";
 import type { LogsOptions } from "./run_logs.ts";
@@ -34,7 +34,7 @@ export async function runTimeline(
   context: CommandContext,
 ): Promise<number> {
   const { ports: { clock }, terminal } = context;
-  const plan = await loadPlan(path, options, context);
+  const { plan } = await openFiles(path, options, context);
   const nodes = selectNodes(plan, names);
   await using access = await reachNodes(plan, nodes, options, context);
   const { results: runs, failed: skipped, exitCode } = await visitNodes(

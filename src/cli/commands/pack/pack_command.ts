@@ -2,6 +2,7 @@
 
 import { Option } from "@commander-js/extra-typings";
 import { systems } from "../../../plan/sources/systems.ts";
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
@@ -10,7 +11,7 @@ import { example } from "../../output/help_configuration.ts";
 export function addPackCommand(program: Program, context: CommandContext): void {
   const names = systems.map(({ name }) => name).join(", ");
   const list = (text: string, earlier: string[] = []): string[] => [...earlier, ...text.split(",")];
-  clusterCommand(program, "pack")
+  clusterCommand(program, "pack", needs.look)
     .summary("download everything for an air-gapped site into one file")
     .description(
       "Download all packages and images that the nodes need into one tar file, for a site " +

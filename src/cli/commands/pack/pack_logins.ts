@@ -12,10 +12,10 @@ import type { ClusterPlan } from "../../../plan/plan.ts";
 import type { Credentials } from "../../../plan/site/mirror_access.ts";
 import { plannedSources } from "../../../plan/sources/planned_sources.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
+import { homeDirectory } from "../../../workspace/context.ts";
 import type { CliContext } from "../../cli_context.ts";
-import { homeDirectory } from "../../session/prepare_login.ts";
-import { readPasswordFile } from "../../session/secret_file.ts";
-import { parseCredentials, readCredentials } from "../../session/user_secrets.ts";
+import { readPasswordFile } from "../../../workspace/secrets/secret_file.ts";
+import { parseCredentials, readCredentials } from "../../../workspace/secrets/user_secrets.ts";
 
 /** The servers that `pack` asks, and the logins for them. */
 export interface PackAccess {

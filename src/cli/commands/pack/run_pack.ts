@@ -11,7 +11,7 @@ import type { ClusterFlags } from "../../options.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
 import { fileExistsError } from "../../output/write_output.ts";
 import { plainWork } from "../../session/connect_masters.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { readLogins } from "./pack_logins.ts";
 import { packScope, type ScopeFlags } from "./pack_scope.ts";
 import { withRoute } from "../../session/download_route.ts";
@@ -42,7 +42,7 @@ export async function runPack(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const plan = await loadPlan(definitionPath, options, context, "next");
+  const { plan } = await openFiles(definitionPath, options, context);
   const routed = withRoute(plan.definition, options, context);
   const scope = packScope(routed, options);
   const path = options.output ?? `${routed.clusterName}-${routed.kubernetesVersion}.tar`;

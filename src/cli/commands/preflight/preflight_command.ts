@@ -1,12 +1,13 @@
 /** This folder has `hakube preflight`, which checks machines before an installation. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, parseCount, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube preflight DEFINITION [NODE...]` */
 export function addPreflightCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "preflight"))
+  withLoginOptions(clusterCommand(program, "preflight", needs.look))
     .summary("check machines and network before an installation")
     .description(
       "Check the machines and the network between them. This changes nothing on the machines.\n\n" +

@@ -12,10 +12,10 @@ import { clusterArguments } from "../../output/error_report.ts";
 import { printPreflightReport } from "../../output/preflight_view.ts";
 import { warn } from "../../output/terminal.ts";
 import { plainWork } from "../../session/connect_masters.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
-import { packFile } from "../../session/pack_file.ts";
+import { packFile } from "../../../workspace/inputs/pack_file.ts";
+import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
-import { readCredentials } from "../../session/user_secrets.ts";
+import { readCredentials } from "../../../workspace/secrets/user_secrets.ts";
 
 /** The options of `hakube preflight`. */
 export type PreflightOptions = ReadOptions & { readonly ignorePreflight?: string | undefined };
@@ -29,7 +29,7 @@ export async function runPreflightCommand(
 ): Promise<void> {
   const { terminal, setExitCode } = context;
   const ignored = parseIgnoredChecks(options.ignorePreflight);
-  const plan = await loadPlan(path, options, context, "next");
+  const { plan } = await openFiles(path, options, context);
   const { definition } = plan;
   const nodes = selectNodes(plan, names);
   const credentials = await readCredentials(definition, path, context);

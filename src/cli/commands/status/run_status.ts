@@ -26,14 +26,14 @@ import type { UserSecrets } from "../../../runs/bundle.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { loadPlan } from "../../session/load_cluster.ts";
+import { openFiles } from "../../session/open_files.ts";
 import {
   observeReached,
   type ReachedNodes,
   reachNodes,
   type ReadOptions,
 } from "../../session/reach_nodes.ts";
-import { readUsableSecrets } from "../../session/user_secrets.ts";
+import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import { SigningKeyReader } from "./signing_key_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
 import { checkAddons } from "../../../cluster/addons/check_addons.ts";
@@ -59,7 +59,7 @@ export async function runStatus(
   context: CommandContext,
 ): Promise<number> {
   const { ports } = context;
-  const plan = await loadPlan(path, options, context, "rendered");
+  const { plan } = await openFiles(path, options, context);
   const { definition } = plan;
   await using access = await reachNodes(
     plan,

@@ -1,12 +1,13 @@
 /** This folder has `hakube status`, which reports the health of a cluster. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand, withLoginOptions } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube status DEFINITION` */
 export function addStatusCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "status"))
+  withLoginOptions(clusterCommand(program, "status", needs.monitor))
     .summary("check the health of the cluster")
     .description(
       "Check nodes, etcd, certificates and the load balancer, and compare the running settings, services and files with the definition.\n\n" +

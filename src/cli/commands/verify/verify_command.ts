@@ -1,12 +1,13 @@
 /** This folder has `hakube verify`, which tests a cluster with real pods. */
 
+import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { operationCommand } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 
 /** `hakube verify DEFINITION` */
 export function addVerifyCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "verify")
+  operationCommand(program, "verify", needs.operate)
     .summary("test that the cluster works and is highly available")
     .description(
       "Test that the cluster works and is highly available.\n\n" +

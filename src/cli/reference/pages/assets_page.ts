@@ -1,3 +1,4 @@
+import { localPaths } from "../../../assets/local_paths.ts";
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { assetPaths } from "../../../plan/plan.ts";
 import type { ReferencePage } from "../reference_page.ts";
@@ -36,8 +37,18 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
     "With `recipients`: all keys and certificates, encrypted for Git.",
   ],
   [sealedPaths.seen, "0600", "The version of these that this computer has last read or written."],
+  [
+    localPaths.approvals,
+    "0600",
+    "The files outside the definition's directory that you have allowed.",
+  ],
+  [localPaths.changes, "0600", "The changes of the cluster that this copy knows."],
   [sealedPaths.attributes, "0644", "With `recipients`: keeps Git from changing line endings."],
-  [assetPaths.gitignore, "0644", "Excludes the secrets from Git."],
+  [
+    assetPaths.gitignore,
+    "0644",
+    "Excludes the secrets from Git. Each directory with keys has another one, which Git does not track.",
+  ],
 ];
 
 const backup =

@@ -50,7 +50,7 @@ user_kubeconfigs() {
   local directory end
   for directory in /etc/kubernetes/users/*; do
     if [ ! -d "$directory" ]; then continue; fi
-    end=$(timeout 2 openssl verify -CAfile /etc/kubernetes/pki/ca.crt "$directory/config.crt" >/dev/null &&
+    end=$(timeout 2 openssl verify -partial_chain -CAfile /etc/kubernetes/pki/ca.crt "$directory/config.crt" >/dev/null &&
       timeout 2 openssl x509 -in "$directory/config.crt" -noout -enddate)
     printf '%s\t%s\n' "${directory##*/}" "$end"
   done

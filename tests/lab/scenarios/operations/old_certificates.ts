@@ -1,7 +1,7 @@
 import { denoFiles } from "../../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../../src/adapters/deno_random.ts";
 import { renewLeaves } from "../../../../src/assets/renew_leaves.ts";
-import { loadDefinition } from "../../../../src/cli/session/load_cluster.ts";
+import { loadDefinition } from "../../../../src/workspace/load_definition.ts";
 import type { ClusterPlan } from "../../../../src/plan/plan.ts";
 import { planCluster } from "../../../../src/plan/plan_cluster.ts";
 import type { Administrator } from "../../cluster/administrator.ts";

@@ -1,22 +1,15 @@
 import { resolve } from "node:path";
-import {
-  addonSecretReferences,
-  chartReferences,
-  fileReferences,
-  manifestReferences,
-} from "../../definition/file_references.ts";
-import { hookReferences, isHookPath } from "../../definition/hook_references.ts";
+import { type FileReference, pathsOfKind } from "../../definition/file_references.ts";
 import { maxFileSize } from "../../definition/limits.ts";
 import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
-import type { ParsedDefinition } from "../../definition/parse_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
-import { decodeText } from "./decode_text.ts";
+import { decodeText } from "../decode_text.ts";
+import type { FallbackFiles } from "./fallback_files.ts";
 import { readLocalCharts } from "./local_charts.ts";
-import { type Fallback, readFallbackFiles } from "./fallback_files.ts";
 import { readChartContents } from "../../definition/addons/chart_contents.ts";
 import { readManifestDirectories } from "./manifest_directories.ts";
-import { isAgeFile } from "./encrypted_file.ts";
+import { isAgeFile } from "../secrets/encrypted_file.ts";
 
 /** Reads the files that a definition names, so that its checks need no file system. */
 
@@ -29,27 +22,30 @@ export interface NamedFiles {
   readonly directories: Map<string, ManifestDirectory>;
 }
 
-/** Reads the files that a definition names, except those with secrets. */
+/**
+ * Reads the files that a definition names, except those with secrets.
+ * @param copies stand in for the user's files
+ */
 export async function readNamedFiles(
-  parsed: ParsedDefinition,
+  references: readonly FileReference[],
   directory: string,
   files: ReadableFiles,
-  fallback: Fallback | undefined,
+  copies: FallbackFiles | undefined,
 ): Promise<NamedFiles> {
-  const copies = fallback && await readFallbackFiles(parsed, fallback, files);
-  const hooks = hookReferences(parsed).map(({ reference }) => reference).filter(isHookPath);
-  const references = [...hooks, ...fileReferences(parsed)].filter((one) => !copies?.texts.has(one));
+  const paths = pathsOfKind(references, "text", "hook", "manifest", "setting", "certificates")
+    .filter((one) => !copies?.texts.has(one));
   return {
-    texts: new Map([...await readTexts(references, directory, files), ...copies?.texts ?? []]),
-    charts: copies?.charts ?? await readLocalCharts(chartReferences(parsed), directory, files),
+    texts: new Map([...await readTexts(paths, directory, files), ...copies?.texts ?? []]),
+    charts: copies?.charts ??
+      await readLocalCharts(pathsOfKind(references, "chart"), directory, files),
     directories: copies?.directories ??
-      await readManifestDirectories(manifestReferences(parsed), directory, files),
+      await readManifestDirectories(pathsOfKind(references, "manifest"), directory, files),
   };
 }
 
 /** Adds the metadata of charts, and the secret files that this machine has. */
 export async function readMoreOfAddons(
-  parsed: ParsedDefinition,
+  references: readonly FileReference[],
   { texts, charts }: NamedFiles,
   directory: string,
   files: ReadableFiles,
@@ -59,7 +55,12 @@ export async function readMoreOfAddons(
       charts.set(reference, { ...chart, contents: await readChartContents(chart.files) });
     }
   }
-  for (const reference of addonSecretReferences(parsed)) {
+  for (
+    const reference of pathsOfKind(
+      references.filter(({ path }) => path.at(-1) === "secretFile"),
+      "secret",
+    )
+  ) {
     // Another user may own it.
     const found = await readTexts([reference], directory, files).catch((error: unknown) => {
       if (!(error instanceof HakubeError)) throw error;
@@ -79,7 +80,7 @@ export async function findMissingFiles(
 ): Promise<Set<string>> {
   const missing = new Set<string>();
   for (const reference of references) {
-    if (reference.includes("\0") || reference.startsWith("~/")) continue;
+    if (reference.startsWith("~/")) continue;
     if (await files.stat(resolve(directory, reference)) === undefined) missing.add(reference);
   }
   return missing;
@@ -93,7 +94,6 @@ async function readTexts(
 ): Promise<Map<string, string | undefined>> {
   const texts = new Map<string, string | undefined>();
   for (const reference of new Set(references)) {
-    if (reference.includes("\0")) continue;
     const path = resolve(directory, reference);
     const kind = (await files.stat(path))?.kind;
     const bytes = kind === "file" || kind === "symlink"

@@ -3,7 +3,7 @@ import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { parseCredentials, readUserSecrets } from "./user_secrets.ts";
-import type { CliContext } from "../cli_context.ts";
+import type { CliContext } from "../../cli/cli_context.ts";
 
 Deno.test("parseCredentials() accepts a password with colons", () => {
   assert.deepEqual(parseCredentials("ann:a:b#\"'", "f"), { user: "ann", password: "a:b#\"'" });

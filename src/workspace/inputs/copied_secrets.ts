@@ -1,17 +1,17 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
-import { assetInventory, secretMode } from "../../assets/asset_inventory.ts";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { hookKinds } from "../../definition/hook_references.ts";
+import { walkTree } from "../../assets/assets_tree.ts";
+import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import type { CliContext } from "../cli_context.ts";
-import { relativeToDefinition } from "./secret_file.ts";
-import { maxConfigSize } from "./user_secrets.ts";
-import { secretFiles } from "../../plan/secret_files.ts";
+import { ifReadable } from "../../git/repository.ts";
+import type { Files } from "../../ports.ts";
+import type { WorkspaceContext } from "../context.ts";
+import { relativeToDefinition } from "../secrets/secret_file.ts";
+import { maxConfigSize } from "../secrets/user_secrets.ts";
 import { unpackTgz } from "../../formats/read_archive.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
-import { isAgeFile, readOrDecrypt } from "./encrypted_file.ts";
+import { isAgeFile, readOrDecrypt } from "../secrets/encrypted_file.ts";
+import type { RenderTarget } from "./input_files.ts";
 
 /** A shorter secret could be in another file by chance, so it only counts if it is the whole file. */
 const minContainedLength = 12;
@@ -19,16 +19,14 @@ const minContainedLength = 12;
 /**
  * Refuses a definition that would copy a secret into the part of the assets that people review and keep in Git. It
  * compares contents, so it also finds a copy, and a file behind a link.
- * @param path of the definition
  * @throws UsageError that names both files
  */
 export async function assertNoSecretIsCopied(
-  plan: ClusterPlan,
-  path: string,
-  assetsDir: string,
-  context: CliContext,
+  target: RenderTarget,
+  context: WorkspaceContext,
 ): Promise<void> {
-  const copies = (await copiedFiles(plan.definition)).map(([name, text]) => ({
+  const { inputs, path, assetsDir } = target;
+  const copies = (await copiedFiles(target)).map(([name, text]) => ({
     name,
     text: withoutSpaces(text),
   }));
@@ -36,12 +34,12 @@ export async function assertNoSecretIsCopied(
   const home = context.environment("HOME") ?? "";
   // The user's files are read even without copies, so that the warning about Git comes before the first commit.
   const paths = [
-    ...secretFiles(plan.definition).map(({ reference }) =>
+    ...inputs.filter(({ kind }) => kind === "secret" || kind === "login-key").map(({ reference }) =>
       relativeToDefinition(path, reference, home)
     ),
-    ...copies.length === 0 ? [] : keyPaths(plan, assetsDir),
+    ...copies.length === 0 ? [] : await keyPaths(context.ports.files, assetsDir),
   ];
-  for (const file of paths) {
+  for (const file of new Set(paths)) {
     const content = await readIfPossible(file, context);
     const secret = withoutSpaces(content);
     // A Secret has it in base64, whose last characters depend on a line feed at the end.
@@ -62,36 +60,25 @@ export async function assertNoSecretIsCopied(
   }
 }
 
-function keyPaths(plan: ClusterPlan, assetsDir: string): string[] {
-  return assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) =>
-    join(assetsDir, path)
-  );
+/** All private keys in the assets, including those of former nodes and of rotations. */
+async function keyPaths(files: Files, assetsDir: string): Promise<string[]> {
+  return (await ifReadable(Array.fromAsync(walkTree(files, assetsDir))) ?? [])
+    .filter(({ path }) => isPrivateAsset(path)).map(({ path }) => join(assetsDir, path));
 }
 
-/** The user's files that a render copies, each with a name for messages. */
+/** Everything that a render copies, each with a name for messages. */
 async function copiedFiles(
-  { addons, hooks, apiServerFiles }: ClusterDefinition,
+  { definition, inputs }: RenderTarget,
 ): Promise<[name: string, text: string][]> {
-  const ofAddons: [string, string][] = [];
-  for (const { name, kind, source, valuesFiles } of addons) {
-    for (const { reference, text } of valuesFiles) ofAddons.push([`values "${reference}"`, text]);
-    if (source.from === "manifest-file") ofAddons.push([`the manifest of ${name}`, source.text]);
-    if (source.from === "objects") {
-      ofAddons.push([`the manifest of ${name}`, toYaml(source.objects)]);
-    }
-    for (
-      const [path, bytes] of "files" in source ? await withUnpacked([...source.files]) : []
-    ) {
-      ofAddons.push([`"${path}" in the ${kind} of ${name}`, new TextDecoder().decode(bytes)]);
+  const copies = definition.addons.flatMap(({ name, source }): [string, string][] =>
+    source.from === "objects" ? [[`the manifest of ${name}`, toYaml(source.objects)]] : []
+  );
+  for (const { key, reference, copy } of inputs) {
+    for (const [path, bytes] of await withUnpacked(copy ? [[reference, copy]] : [])) {
+      copies.push([`"${path}" (${key})`, new TextDecoder().decode(bytes)]);
     }
   }
-  return [
-    ...ofAddons,
-    ...hookKinds.flatMap((kind): [string, string][] =>
-      hooks[kind]?.source === "file" ? [[`the hook ${kind}`, hooks[kind].text]] : []
-    ),
-    ...apiServerFiles.map(({ flag, text }): [string, string] => [`the file for ${flag}`, text]),
-  ];
+  return copies;
 }
 
 type ChartFile = readonly [path: string, bytes: Uint8Array];
@@ -109,7 +96,7 @@ async function withUnpacked(files: readonly ChartFile[], levels = 2): Promise<Ch
 }
 
 /** A machine that only renders may lack the secrets. Then it cannot copy them either. */
-async function readIfPossible(file: string, context: CliContext): Promise<string> {
+async function readIfPossible(file: string, context: WorkspaceContext): Promise<string> {
   const { files } = context.ports;
   try {
     const real = await files.realPath(file);

@@ -1,7 +1,7 @@
 import { type GitState, WorkTrees } from "../../git/work_trees.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { listNames } from "../../text.ts";
-import type { CliContext } from "../cli_context.ts";
+import type { WorkspaceContext } from "../context.ts";
 
 export interface GitWarning {
   readonly message: string;
@@ -16,7 +16,7 @@ export interface GitWarning {
 export async function gitWarnings(
   secrets: readonly string[],
   sealed: string | undefined,
-  { ports: { files }, environment }: CliContext,
+  { ports: { files }, environment }: WorkspaceContext,
 ): Promise<GitWarning[]> {
   const trees = new WorkTrees(files, environment);
   const paths: Record<GitState, string[]> = {
@@ -24,6 +24,7 @@ export async function gitWarnings(
     untracked: [],
     ignored: [],
     outside: [],
+    unknown: [],
   };
   for (const path of secrets.toSorted()) {
     const kind = (await files.stat(path).catch(() => undefined))?.kind;
@@ -33,6 +34,12 @@ export async function gitWarnings(
   }
   const { tracked, untracked } = paths;
   const warnings: GitWarning[] = [];
+  if (paths.unknown.length > 0) {
+    warnings.push({
+      message: "hakube cannot read Git's index, so it cannot tell whether Git has your secrets",
+      hint: "to see why: git status",
+    });
+  }
   if (untracked.length > 0) {
     warnings.push({
       message: `Git does not ignore the secrets in ${listNames(untracked, 4)}`,

@@ -4,7 +4,7 @@ import type { ManifestDirectory } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import type { Files } from "../../ports.ts";
 import { quote } from "../../text.ts";
-import { decodeText } from "./decode_text.ts";
+import { decodeText } from "../decode_text.ts";
 
 type Reader = Pick<Files, "read" | "stat" | "list">;
 
@@ -21,7 +21,6 @@ export async function readManifestDirectories(
 ): Promise<Map<string, ManifestDirectory>> {
   const found = new Map<string, ManifestDirectory>();
   for (const reference of new Set(references)) {
-    if (reference.includes("\0")) continue;
     const path = resolve(directory, reference);
     if ((await files.stat(path))?.kind !== "directory") continue;
     try {

@@ -23,7 +23,6 @@ export async function readLocalCharts(
 ): Promise<Map<string, LocalChart>> {
   const charts = new Map<string, LocalChart>();
   for (const reference of new Set(references)) {
-    if (reference.includes("\0")) continue;
     charts.set(reference, await readChart(resolve(directory, reference), files));
   }
   return charts;

@@ -4,11 +4,10 @@ import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
 import type { Credentials } from "../../plan/site/mirror_access.ts";
 import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
-import type { CliContext } from "../cli_context.ts";
-import { homeDirectory } from "./prepare_login.ts";
+import { homeDirectory, type WorkspaceContext } from "../context.ts";
 import { maxPasswordSize, parsePassword, relativeToDefinition } from "./secret_file.ts";
 import { type SecretFile, secretFiles } from "../../plan/secret_files.ts";
-import { decodeText } from "./decode_text.ts";
+import { decodeText } from "../decode_text.ts";
 import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
 
 /**
@@ -18,7 +17,7 @@ import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
 export async function readUsableSecrets(
   definition: ClusterDefinition,
   path: string,
-  context: CliContext,
+  context: WorkspaceContext,
 ): Promise<UserSecrets & { readonly unusable: readonly UnusableSecret[] }> {
   const [credentials, addonFiles] = [new Map<string, Credentials>(), new Map<string, Uint8Array>()];
   const unusable: UnusableSecret[] = [];
@@ -51,7 +50,7 @@ export async function readUsableSecrets(
 export async function readUserSecrets(
   definition: ClusterDefinition,
   path: string,
-  context: CliContext,
+  context: WorkspaceContext,
   isNeeded: (file: SecretFile) => boolean = ({ addon }) => addon === undefined,
 ): Promise<UserSecrets> {
   const secrets = await readUsableSecrets(definition, path, context);
@@ -68,7 +67,7 @@ export async function readUserSecrets(
 export async function readCredentials(
   definition: ClusterDefinition,
   path: string,
-  context: CliContext,
+  context: WorkspaceContext,
 ): Promise<ReadonlyMap<string, Credentials>> {
   return (await readUserSecrets(definition, path, context, ({ key }) => key === "credentialsFile"))
     .credentials;
@@ -78,7 +77,7 @@ export async function readCredentials(
 export async function readLogin(
   reference: string,
   path: string,
-  context: CliContext,
+  context: WorkspaceContext,
 ): Promise<Credentials> {
   const file = relativeToDefinition(path, reference, homeDirectory(context));
   const bytes = await readOrDecrypt(file, "credentialsFile", maxPasswordSize, context);
@@ -90,7 +89,7 @@ export function assertAddonSecrets(
   { addons }: ClusterDefinition,
   { addonFiles }: UserSecrets,
   path: string,
-  context: CliContext,
+  context: WorkspaceContext,
 ): void {
   for (const { name, kind, secretFile: reference = "" } of addons) {
     const bytes = addonFiles?.get(name);

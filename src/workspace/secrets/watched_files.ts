@@ -1,10 +1,19 @@
 import type { Sealer } from "../../assets/sealed/sealer.ts";
-import type { Files } from "../../ports.ts";
+import type { FileInfo, Files } from "../../ports.ts";
+import type { StandIns } from "./stand_ins.ts";
 
 /** Hears what a command does with files. */
 export interface FileWatcher {
   /** Gets the paths of the plain secrets that were read or written. */
   readonly secrets: Set<string>;
+  readonly onKeyWritten: (path: string) => void;
+  /** Each of them counts until the command writes that file. */
+  readonly standIns: StandIns;
+  /** Returns the content of a file that may be readable only once; undefined for other paths. */
+  readonly readOnce: (
+    path: string,
+    maxBytes?: number,
+  ) => Promise<Uint8Array | undefined> | undefined;
   /** undefined as long as the cluster has no recipients. */
   readonly sealer: () => Sealer | undefined;
 }
@@ -12,20 +21,28 @@ export interface FileWatcher {
 const decoder = new TextDecoder();
 
 /** The file system of all commands. */
-export function watchedFiles(files: Files, { secrets, sealer }: FileWatcher): Files {
+export function watchedFiles(
+  files: Files,
+  { secrets, sealer, standIns, readOnce, onKeyWritten }: FileWatcher,
+): Files {
   const changing = async <Result>(
     path: string,
     change: Promise<Result>,
     isSecret: boolean,
   ): Promise<Result> => {
     const result = await change;
-    if (isSecret && result !== false) secrets.add(path);
+    standIns.delete(path);
+    if (isSecret && result !== false) {
+      secrets.add(path);
+      onKeyWritten(path);
+    }
     await sealer()?.afterChange(path);
     return result;
   };
   return {
     async read(path, maxBytes) {
-      const bytes = await files.read(path, maxBytes);
+      if (standIns.has(path)) return standIns.get(path)?.bytes;
+      const bytes = await (readOnce(path, maxBytes) ?? files.read(path, maxBytes));
       if (bytes !== undefined && isPrivateKey(bytes)) secrets.add(path);
       return bytes;
     },
@@ -43,7 +60,7 @@ export function watchedFiles(files: Files, { secrets, sealer }: FileWatcher): Fi
     tryLock: (path) => (sealer() ?? files).tryLock(path),
     readChunks: (path, buffer) => files.readChunks(path, buffer),
     open: (path) => files.open(path),
-    stat: (path) => files.stat(path),
+    stat: (path) => standIns.has(path) ? Promise.resolve(infoOf(standIns, path)) : files.stat(path),
     realPath: (path) => files.realPath(path),
     list: (path) => files.list(path),
     makeDirectory: (path, mode) => files.makeDirectory(path, mode),
@@ -51,6 +68,11 @@ export function watchedFiles(files: Files, { secrets, sealer }: FileWatcher): Fi
     append: (path, mode) => files.append(path, mode),
     setMode: (path, mode) => files.setMode(path, mode),
   };
+}
+
+function infoOf(standIns: StandIns, path: string): FileInfo | undefined {
+  const file = standIns.get(path);
+  return file && { kind: "file", mode: file.mode, size: file.bytes.length };
 }
 
 function isPrivateKey(bytes: Uint8Array): boolean {

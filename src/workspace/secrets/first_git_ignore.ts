@@ -1,6 +1,6 @@
 import { dirname, join, relative } from "node:path";
 import { WorkTrees } from "../../git/work_trees.ts";
-import type { CliContext } from "../cli_context.ts";
+import type { WorkspaceContext } from "../context.ts";
 import { ignoreSecrets } from "./git_ignore.ts";
 
 /**
@@ -11,7 +11,7 @@ import { ignoreSecrets } from "./git_ignore.ts";
 export async function createGitIgnore(
   definitionPath: string,
   assetsDir: string,
-  { ports: { files }, environment }: Pick<CliContext, "ports" | "environment">,
+  { ports: { files }, environment }: Pick<WorkspaceContext, "ports" | "environment">,
 ): Promise<string | undefined> {
   const directory = dirname(definitionPath);
   if (definitionPath === "-" || relative(directory, dirname(assetsDir)) !== "") return undefined;

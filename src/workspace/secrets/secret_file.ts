@@ -1,10 +1,11 @@
 import { resolve } from "node:path";
-import { decodeText } from "./decode_text.ts";
+import { definitionDirectory, isPipe } from "../context.ts";
+import { decodeText } from "../decode_text.ts";
 import { hintsForMode, UsageError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { expandHome } from "../../ssh/expand_value.ts";
-import { definitionDirectory } from "../options.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { hiddenKey } from "./hidden_keys.ts";
 
 /**
  * Reads a file with a secret.
@@ -45,6 +46,37 @@ export async function readSecretFile(
 }
 
 /**
+ * Like {@link readSecretFile}, for a path on the command line. The user has chosen it, so it may be a link, a pipe, or `-`
+ * for standard input.
+ */
+export async function readSecretOption(
+  files: Files,
+  path: string,
+  option: string,
+  maxSize: number,
+): Promise<Uint8Array> {
+  if (path.endsWith(hiddenKey)) {
+    throw new UsageError(`${option} is a private key, but must be the path of its file`, [
+      `to keep the key off the disk, use a pipe: ${option} <(printenv VARIABLE)`,
+    ]);
+  }
+  const real = isPipe(path) ? path : await files.realPath(path) ?? path;
+  if (!isPipe(path) && (await files.stat(real))?.kind !== "other") {
+    return await readSecretFile(
+      files,
+      (await files.stat(path))?.kind === "symlink" ? real : path,
+      option,
+      maxSize,
+    );
+  }
+  const bytes = await files.read(path, maxSize) ?? new Uint8Array();
+  if (bytes.length <= maxSize) return bytes;
+  throw new UsageError(`${option}: "${path}" is larger than ${maxSize} bytes`, [
+    "check that it is the right file",
+  ]);
+}
+
+/**
  * Resolves a path in a definition. It is relative to the definition, or starts with `~/`.
  * @param definition path of the definition; `-` stands for the working directory
  */
@@ -65,7 +97,7 @@ export async function readPasswordFile(
   path: string,
   option: string,
 ): Promise<string> {
-  return parsePassword(await readSecretFile(files, path, option, maxPasswordSize), path, option);
+  return parsePassword(await readSecretOption(files, path, option, maxPasswordSize), path, option);
 }
 
 /** Like {@link readPasswordFile}, for a file that is read already. */

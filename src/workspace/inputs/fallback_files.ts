@@ -1,7 +1,7 @@
 import { RenderedInputs } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
 import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
-import { hostFileReferences } from "../../definition/file_references.ts";
+import { fileReferences, pathsOfKind } from "../../definition/file_references.ts";
 import { hookKinds, hookReferences, isHookPath } from "../../definition/hook_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";
@@ -42,8 +42,12 @@ export async function readFallbackFiles(
   files: Pick<Files, "read">,
 ): Promise<FallbackFiles> {
   const rendered = await RenderedInputs.open(files, assetsDir);
-  const found: FallbackFiles = { texts: new Map(), charts: new Map(), directories: new Map() };
-  for (const reference of new Set(hostFileReferences(parsed))) {
+  const found: FallbackFiles = {
+    texts: rendered.settingTexts(),
+    charts: new Map(),
+    directories: new Map(),
+  };
+  for (const reference of pathsOfKind(fileReferences(parsed.value), "text")) {
     found.texts.set(reference, await rendered.copyOf(reference) ?? "");
   }
   const hooks = hookReferences(parsed).filter(({ reference }) => isHookPath(reference));
@@ -80,4 +84,22 @@ async function addAddon(
   }
   const content = await rendered.manifestFilesOf(name);
   if (typeof manifest === "string" && content) found.directories.set(manifest, { content });
+}
+
+/**
+ * Leaves out the keys whose file is neither there nor in the manifest, as with the assets of hakube 0.3.0. The result no
+ * longer fits the assets, so only a command that changes no setting accepts it.
+ */
+export function withoutMissingSettings(
+  parsed: ParsedDefinition,
+  texts: ReadonlyMap<string, string | undefined>,
+): ParsedDefinition {
+  const value = structuredClone(parsed.value);
+  for (const { kind, path, reference } of fileReferences(value).toReversed()) {
+    if (kind !== "setting" && kind !== "certificates" || texts.has(reference)) continue;
+    const [parent, key = ""] = [valueAt(value, path.slice(0, -1)), path.at(-1)];
+    if (Array.isArray(parent)) parent.splice(Number(key), 1);
+    else Reflect.deleteProperty(parent as object, key);
+  }
+  return { ...parsed, value };
 }

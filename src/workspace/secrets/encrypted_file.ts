@@ -1,15 +1,15 @@
 import { identityHint } from "../../assets/sealed/sealed_paths.ts";
 import { UsageError } from "../../errors.ts";
-import type { CliContext } from "../cli_context.ts";
-import { readIdentities } from "./age_secrets.ts";
+import type { WorkspaceContext } from "../context.ts";
+import { readIdentities } from "./identities.ts";
 import { readSecretFile } from "./secret_file.ts";
 
 /** In bytes. It has room for the largest secret file in the text format, with many recipients. */
 const maxEncryptedSize = 1024 * 1024;
 
 /** What is needed to decrypt a file. */
-export type DecryptionContext = Pick<CliContext, "identityFile"> & {
-  readonly ports: Pick<CliContext["ports"], "files">;
+export type DecryptionContext = Pick<WorkspaceContext, "identityFile"> & {
+  readonly ports: Pick<WorkspaceContext["ports"], "files">;
 };
 
 /**

@@ -1,16 +1,15 @@
 import { join } from "node:path";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { defaultDefinitionNames } from "../../definition/file_format.ts";
-import { AssetsError, HakubeError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
-import type { Files } from "../../ports.ts";
-import { quoteForShell } from "../../quote_for_shell.ts";
-import type { CliContext } from "../cli_context.ts";
-import { defaultDirectory, definitionDirectory } from "../options.ts";
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { defaultDefinitionNames } from "../definition/file_format.ts";
+import { AssetsError, HakubeError } from "../errors.ts";
+import { assetPaths } from "../plan/plan.ts";
+import type { Files } from "../ports.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
 import { type AssetsOwner, findAssetsOwner } from "./assets_owner.ts";
-import { loadDefinition } from "./load_cluster.ts";
+import { defaultDirectory, definitionDirectory, type WorkspaceContext } from "./context.ts";
+import { loadDefinition } from "./load_definition.ts";
 
-/** The first hakube had these in the working directory. Now they are next to the definition. */
+/** These are next to the definition, but hakube 0.1.0 has left them in the working directory. */
 export type DirectoryName = "assets" | "logs" | "snapshots";
 
 export interface EarlierDirectories {
@@ -28,7 +27,7 @@ export interface DirectoryRequest {
   readonly createsAssets: boolean;
 }
 
-type ReadingContext = Pick<CliContext, "ports" | "readInput">;
+type ReadingContext = Pick<WorkspaceContext, "ports" | "readInput">;
 
 /**
  * Finds the directories of this cluster in the working directory.

@@ -1,0 +1,43 @@
+import type { ChangeableAssets } from "../../assets/change_assets.ts";
+import type { Needs } from "../../workspace/needs.ts";
+import { openWorkspace, type Workspace, type WorkspaceOptions } from "../../workspace/open.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { ClusterFlags } from "../options.ts";
+import { clusterArguments, printWarning, reportProblems } from "../output/error_report.ts";
+
+export type OpenFlags = ClusterFlags & WorkspaceOptions;
+
+/** Opens what the command needs, and prints the warnings. @param needed if it is not what the command has declared */
+export async function openFiles(
+  path: string,
+  options: OpenFlags,
+  context: CommandContext,
+  needed: Needs = context.needs(),
+): Promise<Workspace> {
+  const workspace = await openWorkspace(path, needed, options, context);
+  const isSilent = options.json || options.quiet;
+  for (const notice of workspace.notices) {
+    if (!(notice.isMinor && isSilent)) {
+      printWarning(notice, context.terminal, clusterArguments(path, options.assetsDir));
+    }
+  }
+  // A login prints nothing, and a command with assets decides itself when the time has come.
+  if (needed.versions && !needed.assets && !isSilent) {
+    reportProblems(path, workspace.warnings, context.terminal);
+  }
+  return workspace;
+}
+
+/** The files of a command that needs assets. */
+export type OpenedAssets = Workspace & { readonly assets: ChangeableAssets };
+
+/** Like {@link openFiles}, for such a command. */
+export async function openAssets(
+  path: string,
+  options: OpenFlags,
+  context: CommandContext,
+): Promise<OpenedAssets> {
+  const { assets, ...others } = await openFiles(path, options, context);
+  if (assets === undefined) throw new Error("the command has not declared that it needs assets");
+  return { ...others, assets };
+}

@@ -1,0 +1,57 @@
+import { join } from "node:path";
+import { isRenderedFrom } from "../assets/definition_digest.ts";
+import { sha256 } from "../assets/digest.ts";
+import { readManifest } from "../assets/manifest.ts";
+import { extractPublicKey } from "../assets/openssh_key.ts";
+import { scriptRenderer } from "../assets/render_script.ts";
+import { hasLibrary } from "../assets/scripts/runnable_scripts.ts";
+import { sshKeyComment } from "../assets/shared_secrets.ts";
+import { readTemplates } from "../assets/templates.ts";
+import { mayComeFromGit } from "../git/work_trees.ts";
+import {
+  assetPaths,
+  type ClusterPlan,
+  scriptPath,
+  sharedScriptPath,
+  sshKeyPath,
+} from "../plan/plan.ts";
+import type { Files } from "../ports.ts";
+import { hakubeVersion } from "../version.ts";
+
+/**
+ * Finds the scripts that were edited together with their checksums. Anyone who can push can do that, so a manifest from Git
+ * proves nothing. Only the release that has rendered the scripts can tell.
+ * @returns their paths in the assets
+ */
+export async function findForgedScripts(
+  plan: ClusterPlan,
+  directory: string,
+  files: Files,
+): Promise<string[]> {
+  if (!await mayComeFromGit(files, join(directory, assetPaths.manifest))) return [];
+  const { definition } = plan;
+  const manifest = await readManifest(files, directory);
+  if (manifest?.hakubeVersion !== hakubeVersion || !isRenderedFrom(manifest, definition)) return [];
+  const templates = await readTemplates(files);
+  if (!hasLibrary(manifest, plan, templates.library)) return [];
+  const renderer = scriptRenderer(plan, templates);
+  const differs = (path: string, text: string): string[] =>
+    manifest.files[path] === sha256(text) ? [] : [path];
+  const forged = [...renderer.sharedFiles].flatMap(([name, text]) =>
+    differs(sharedScriptPath(definition, name), text)
+  );
+  for (const node of plan.nodes) {
+    const { nodeName } = node.node;
+    // The public key comes from Git too.
+    const key = extractPublicKey(
+      new TextDecoder().decode(await files.read(join(directory, sshKeyPath(definition, nodeName)))),
+    );
+    forged.push(
+      ...differs(
+        scriptPath(definition, nodeName),
+        renderer.bootScript(node, `${key} ${sshKeyComment(definition, nodeName)}`),
+      ),
+    );
+  }
+  return forged;
+}

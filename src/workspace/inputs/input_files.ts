@@ -1,0 +1,93 @@
+import { join, relative } from "node:path";
+import { extractCertificates } from "../../definition/certificates.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { FileReference } from "../../definition/file_references.ts";
+import { type JsonPath, valueAt } from "../../definition/json_path.ts";
+import type { FileUse } from "../../definition/keys/file_key.ts";
+import { ifReadable } from "../../git/repository.ts";
+import type { WorkspaceContext } from "../context.ts";
+import { relativeToDefinition } from "../secrets/secret_file.ts";
+import type { NamedFiles } from "./named_files.ts";
+
+/** One file that leaves this computer because of a definition. A chart has many. */
+export interface InputFile extends FileUse {
+  /** Who names it, for messages: `hooks.preinstall`, `add-on shop`. */
+  readonly key: string;
+  /** Relative to the definition. */
+  readonly reference: string;
+  /** The directory or file that the definition names, if the user has to approve that and not this file. */
+  readonly approvedAs: string;
+  /** What a render copies into the assets; undefined for a secret. */
+  readonly copy?: Uint8Array;
+}
+
+/** Lists what the reader has read. All guards work on this list, so no key can miss one. */
+export function inputFiles(
+  definition: unknown,
+  references: readonly FileReference[],
+  named: NamedFiles,
+): InputFile[] {
+  // With an anchor, hundreds of nodes can name the same file.
+  const distinct = new Map(
+    references.map((one) => [`${keyOf(definition, one.path)} ${one.reference}`, one]),
+  );
+  return [...distinct.values()].flatMap((one): InputFile[] => {
+    const { kind, reference, path } = one;
+    const file = { ...one, key: keyOf(definition, path), approvedAs: reference };
+    if (kind === "secret" || kind === "login-key" || kind === "pack") return [file];
+    return copiesOf(one, named).map(([inner, copy]) => ({
+      ...file,
+      copy,
+      reference: inner === "" ? reference : join(reference, inner),
+      // A kustomization can lead out of its directory, and to hidden files.
+      ...kind === "manifest" && /(^|\/)\./.test(inner) && { approvedAs: join(reference, inner) },
+    }));
+  });
+}
+
+/** @returns by their path below the one that the definition names */
+function copiesOf(
+  { kind, reference }: FileReference,
+  { texts, charts, directories }: NamedFiles,
+): [string, Uint8Array][] {
+  if (kind === "chart") return [...charts.get(reference)?.files ?? []];
+  const { files, kustomization = "" } = directories.get(reference)?.content ?? {};
+  if (files !== undefined) {
+    return [...files].map(([path, bytes]) => [relative(`/${kustomization}`, `/${path}`), bytes]);
+  }
+  const text = texts.get(reference) ?? "";
+  return [[
+    "",
+    new TextEncoder().encode(kind === "certificates" ? extractCertificates(text) : text),
+  ]];
+}
+
+/** Stored approvals contain these names. */
+function keyOf(definition: unknown, path: JsonPath): string {
+  if (path.at(-1) === "credentialsFile") return "credentialsFile";
+  if (path[0] === "addons") return `add-on ${valueAt(definition, [...path.slice(0, 2), "name"])}`;
+  if (path.join(".") === "podNetwork.provider") return "hooks.networkProvider";
+  return path.includes("host")
+    ? "host.files"
+    : path.filter((part) => typeof part === "string").join(".");
+}
+
+/** A definition with its files, and the directory of its assets. */
+export interface RenderTarget {
+  readonly definition: ClusterDefinition;
+  readonly inputs: readonly InputFile[];
+  /** Of the definition. */
+  readonly path: string;
+  readonly assetsDir: string;
+}
+
+/** Where a file is on this computer, without symbolic links. */
+export async function realPathOf(
+  reference: string,
+  { path }: Pick<RenderTarget, "path">,
+  { ports, environment }: WorkspaceContext,
+): Promise<string> {
+  // A render needs no home directory. Without one, no file in it can be found.
+  const file = relativeToDefinition(path, reference, environment("HOME") ?? "");
+  return await ifReadable(ports.files.realPath(file)) ?? file;
+}

@@ -1,0 +1,212 @@
+import { join, resolve } from "node:path";
+import { catalogFor, type ExistingAssets } from "../assets/kept_defaults.ts";
+import { ignoresEmptyTaints } from "../assets/recorded_taints.ts";
+import { bundledHooks } from "../assets/templates.ts";
+import { checkDefinition, type CheckedDefinition } from "../definition/check_definition.ts";
+import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { definitionDefaults } from "../definition/definition_defaults.ts";
+import type { DefinitionFacts } from "../definition/definition_facts.ts";
+import { defaultDefinitionNames } from "../definition/file_format.ts";
+import { fileReferences, pathsOfKind } from "../definition/file_references.ts";
+import { valueAt } from "../definition/json_path.ts";
+import { maxFileSize } from "../definition/limits.ts";
+import { parseDefinition } from "../definition/parse_definition.ts";
+import { tooLarge } from "../definition/syntax_tree.ts";
+import { AssetsError, DefinitionError, UsageError } from "../errors.ts";
+import { checkMergedSettings } from "../plan/check_merged_settings.ts";
+import { knownNetworks } from "../plan/network/network_providers.ts";
+import { releaseCatalog } from "../plan/release_catalog.ts";
+import type { Ports } from "../ports.ts";
+import { checkIds } from "../preflight/preflight_checks.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
+import { definitionDirectory, definitionName, type ReadInput } from "./context.ts";
+import { decodeText } from "./decode_text.ts";
+import {
+  type Fallback,
+  readFallbackFiles,
+  withoutMissingSettings,
+} from "./inputs/fallback_files.ts";
+import { withPlaceholderChecksums } from "../definition/addons/unpinned.ts";
+import { type InputFile, inputFiles } from "./inputs/input_files.ts";
+import {
+  findMissingFiles,
+  type NamedFiles,
+  type ReadableFiles,
+  readMoreOfAddons,
+  readNamedFiles,
+} from "./inputs/named_files.ts";
+import { isExampleRecipient } from "../definition/example_recipients.ts";
+import { hasSnapshotRecipient } from "../assets/snapshot_recipient.ts";
+
+/** A checked definition, and the files that it names. */
+export interface LoadedDefinition extends CheckedDefinition {
+  readonly inputs: readonly InputFile[];
+}
+
+interface ReadingPorts {
+  readonly files: ReadableFiles;
+  readonly clock: Ports["clock"];
+}
+
+export interface DefinitionOptions {
+  readonly allowTwoMasters: boolean;
+  /** The command creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
+  readonly changesSettings?: boolean;
+  /** The command only edits the definition, so its add-ons may lack their checksums. */
+  readonly allowsUnpinned?: boolean;
+  /** They have the default versions. Without them, these are the defaults for a new cluster. */
+  readonly assets?: ExistingAssets | undefined;
+  readonly fallback?: Fallback | undefined;
+}
+
+/** The text of a definition, and where it comes from. */
+export interface DefinitionText {
+  readonly text: string;
+  /** The name of the file, for messages. */
+  readonly file: string;
+  /** The paths in the definition are relative to this directory. */
+  readonly directory: string;
+}
+
+/**
+ * Reads and checks a cluster definition and its hooks.
+ * @param path a file, or `-` for standard input; then hooks are relative to the working directory
+ * @throws DefinitionError with all problems; UsageError when the file does not exist
+ */
+export async function loadDefinition(
+  path: string,
+  ports: ReadingPorts,
+  readInput: ReadInput,
+  options: DefinitionOptions,
+): Promise<CheckedDefinition> {
+  const definition = await readDefinitionText(path, ports.files, readInput);
+  return await checkDefinitionText(definition, ports, options);
+}
+
+/** Reads a definition. @throws UsageError when the file does not exist */
+export async function readDefinitionText(
+  path: string,
+  files: ReadableFiles,
+  readInput: ReadInput,
+): Promise<DefinitionText> {
+  const bytes = path === "-" ? await readInput(maxFileSize) : await readFile(files, path);
+  if (bytes.length > maxFileSize) {
+    const { rule, message } = tooLarge;
+    const problem = { severity: "error", rule, line: 1, column: 1, path: "", message } as const;
+    throw new DefinitionError(definitionName(path), [problem]);
+  }
+  return {
+    text: decodeText(bytes, { ignoreBOM: true }),
+    file: definitionName(path),
+    directory: definitionDirectory(path),
+  };
+}
+
+/** Checks a definition and its hooks. @throws DefinitionError with all problems */
+export async function checkDefinitionText(
+  { text, file, directory }: DefinitionText,
+  { files, clock }: ReadingPorts,
+  options: DefinitionOptions,
+): Promise<LoadedDefinition> {
+  const written = parseDefinition(text, file);
+  const parsed = options.allowsUnpinned ? withPlaceholderChecksums(written) : written;
+  const references = fileReferences(parsed.value);
+  const copies = options.fallback && await readFallbackFiles(parsed, options.fallback, files);
+  const named = await readNamedFiles(references, directory, files, copies);
+  // These commands render, or show what a render would do.
+  const examinesAddons = Boolean(options.changesSettings || options.assets?.rendersAgain);
+  if (examinesAddons) await readMoreOfAddons(references, named, directory, files);
+  const missingSecrets = await findMissingFiles(
+    pathsOfKind(references, "secret"),
+    directory,
+    files,
+  );
+  const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
+  const checked = checkDefinition(copies ? withoutMissingSettings(parsed, named.texts) : parsed, {
+    releases: options.assets ? await catalogFor(options.assets, name, files) : releaseCatalog,
+    today: clock.now().toISOString().slice(0, 10),
+    allowTwoMasters: options.allowTwoMasters,
+    changesSettings: options.changesSettings ?? false,
+    addsExampleRecipient: await addsExampleRecipient(parsed.value, options, files),
+    examinesAddons,
+    checkMergedSettings,
+    bundledHooks,
+    networks: knownNetworks,
+    preflightChecks: checkIds,
+    ...lookUpIn(named),
+    hasSecretFile: (reference) => !missingSecrets.has(reference),
+    localPath: (reference) =>
+      reference.startsWith("~/") ? reference : resolve(directory, reference),
+  });
+  const isIgnored = options.assets && await ignoresEmptyTaints(options.assets.directory, files);
+  const inputs = inputFiles(parsed.value, references, named);
+  const definition = {
+    ...checked.definition,
+    ...settingTextsOf(inputs),
+    ...isIgnored && { ignoresEmptyTaints: isIgnored },
+  };
+  return { ...checked, definition, inputs };
+}
+
+function lookUpIn(
+  { texts, charts, directories }: NamedFiles,
+): Pick<
+  DefinitionFacts,
+  "hookText" | "fileText" | "localChart" | "manifestDirectory" | "isTooLarge"
+> {
+  return {
+    hookText: (reference) => texts.get(reference),
+    fileText: (reference) => texts.get(reference),
+    localChart: (reference) => charts.get(reference) ?? {},
+    manifestDirectory: (reference) => directories.get(reference),
+    isTooLarge: (reference) => texts.has(reference) && texts.get(reference) === undefined,
+  };
+}
+
+function settingTextsOf(inputs: readonly InputFile[]): Pick<ClusterDefinition, "settingTexts"> {
+  // If two keys name one file, the whole text counts.
+  const texts = ["certificates", "setting"].flatMap((wanted) =>
+    inputs.filter(({ kind }) => kind === wanted)
+  )
+    .map(({ reference, copy }) => [reference, new TextDecoder().decode(copy)]);
+  return texts.length === 0 ? {} : { settingTexts: Object.fromEntries(texts) };
+}
+
+async function readFile(files: ReadableFiles, path: string): Promise<Uint8Array> {
+  let bytes: Uint8Array | undefined;
+  try {
+    bytes = await files.read(path, maxFileSize);
+  } catch (error) {
+    if (!(error instanceof AssetsError)) throw error;
+    // The hints of the original error are for assets, and do not apply to a definition.
+    const isDirectory = (await files.stat(path))?.kind === "directory";
+    const hint = isDirectory
+      ? `name the file in it: ${quoteForShell(await defaultDefinition(files, path))}`
+      : `to see its owner and mode: ls -ld ${quoteForShell(path)}`;
+    throw new UsageError(error.message, [hint], { cause: error });
+  }
+  if (bytes !== undefined) return bytes;
+  throw new UsageError(`file not found: "${path}"`, [
+    "name a cluster definition, or create one: hakube init",
+  ]);
+}
+
+/** The path of the definition in a directory, or of the one that it could have. */
+async function defaultDefinition(files: ReadableFiles, directory: string): Promise<string> {
+  const paths = defaultDefinitionNames.map((name) => join(directory, name));
+  for (const path of paths) {
+    if (await files.stat(path) !== undefined) return path;
+  }
+  return join(directory, "cluster.yaml");
+}
+
+async function addsExampleRecipient(
+  definition: unknown,
+  { changesSettings, assets }: DefinitionOptions,
+  files: ReadableFiles,
+): Promise<boolean> {
+  const recipient = valueAt(definition, ["snapshots", "recipient"]);
+  if (typeof recipient !== "string" || !isExampleRecipient(recipient)) return false;
+  if (!changesSettings || assets === undefined) return false;
+  return !await hasSnapshotRecipient(files, assets.directory, recipient);
+}

@@ -1,0 +1,63 @@
+import type { AssetsScope } from "../assets/check_assets.ts";
+
+/** What a command needs of the user's files. Its options, and what can stop it, follow from this. */
+export interface Needs {
+  /**
+   * The files that the definition names:
+   * - `unused`: they may be missing or broken, and the copies in the assets stand in for them
+   * - `current`: they must be there
+   * - `guarded`: the command shows or makes their copies, so all guards apply
+   */
+  readonly inputs: "unused" | "current" | "guarded";
+  /** Whose default versions count: those of the assets as they are, or those of the next render. A login needs none. */
+  readonly versions?: "rendered" | "next";
+  /** How much of the assets has to be intact. Without it, the command also works without assets. */
+  readonly assets?: AssetsScope;
+  /**
+   * The keys in `secrets.age`:
+   * - `look`: if this computer has other keys, they are decrypted only in memory
+   * - `use`: they are decrypted. If that fails, the command warns, and tries the keys that are there
+   * - `change`: the command can change them or their recipients, so it stops unless they are current
+   * - `fetch`: the same, and it takes keys from the masters, which no recipient may get without a new approval
+   */
+  readonly keys: "unused" | "look" | "use" | "change" | "fetch";
+  /** It creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
+  readonly changesSettings?: boolean;
+  /** Boot scripts that were edited by hand need the user's consent. */
+  readonly runsBootScripts?: boolean;
+  /** It can start with a render, if the definition has changed. */
+  readonly offersRender?: boolean;
+  /** It also works in the middle of a merge, and with a damaged manifest. */
+  readonly survivesConflicts?: boolean;
+}
+
+const logIn: Needs = { inputs: "unused", keys: "look", survivesConflicts: true };
+const operate: Needs = { inputs: "unused", versions: "rendered", assets: "all", keys: "change" };
+const change: Needs = { ...operate, inputs: "current", changesSettings: true };
+
+/** Each command that opens a definition or assets declares one of these. */
+export const needs = {
+  validate: { inputs: "current", versions: "next", keys: "unused", changesSettings: true },
+  show: { inputs: "current", versions: "next", keys: "look" },
+  look: { inputs: "guarded", versions: "next", keys: "look" },
+  render: { inputs: "guarded", versions: "next", keys: "change", changesSettings: true },
+  logIn,
+  monitor: { ...logIn, versions: "rendered" },
+  /** Backups and kubeconfigs. */
+  useKeys: { ...logIn, versions: "rendered", assets: "used", keys: "use" },
+  restore: { ...operate, assets: "masters", keys: "use" },
+  operate,
+  recoverAssets: { ...operate, keys: "fetch" },
+  userData: { ...operate, inputs: "current", keys: "use" },
+  upgrade: { ...change, offersRender: true },
+  install: { ...change, runsBootScripts: true, offersRender: true },
+  adopt: { ...change, runsBootScripts: true, keys: "fetch" },
+  exportAssets: { inputs: "unused", keys: "use" },
+  /** An import brings its own keys, and the encrypted file that belongs to them. */
+  nothing: { inputs: "unused", keys: "unused" },
+} as const satisfies Record<string, Needs>;
+
+/** Whether a command can change the keys or their recipients. */
+export function changesKeys({ keys }: Needs): boolean {
+  return keys === "change" || keys === "fetch";
+}

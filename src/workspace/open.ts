@@ -1,0 +1,152 @@
+/**
+ * This folder opens the user's files: the definition, the files that it names, the assets and the secrets. A command
+ * declares what it needs (`needs.ts`), and nothing else can stop it. Nothing here prints or asks.
+ */
+
+import { type ChangeableAssets, changeableAssets } from "../assets/change_assets.ts";
+import { checkAssets, OutdatedAssetsError } from "../assets/check_assets.ts";
+import { repairRotations } from "../assets/repair_rotations.ts";
+import { AssetsError, DefinitionError, HakubeError } from "../errors.ts";
+import { conflictSides } from "../git/conflicts.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import { planCluster } from "../plan/plan_cluster.ts";
+import type { Warning, WorkspaceContext } from "./context.ts";
+import { findForgedScripts } from "./forged_scripts.ts";
+import { type Fallback, fallbacks } from "./inputs/fallback_files.ts";
+import { guardInputs } from "./inputs/guard_inputs.ts";
+import type { RenderTarget } from "./inputs/input_files.ts";
+import {
+  checkDefinitionText,
+  type DefinitionText,
+  type LoadedDefinition,
+  readDefinitionText,
+} from "./load_definition.ts";
+import type { Needs } from "./needs.ts";
+
+/** The options of the command line that affect this. */
+export interface WorkspaceOptions {
+  readonly assetsDir: string;
+  readonly allowTwoMasters?: boolean | undefined;
+  readonly allowEdited?: boolean | undefined;
+  /** New secrets are for a new cluster, so the versions in the assets do not count. */
+  readonly overwriteSecrets?: boolean | undefined;
+  /** If the definition is read already. A pipe can be read only once. */
+  readonly text?: DefinitionText;
+}
+
+export interface Workspace extends LoadedDefinition, RenderTarget {
+  readonly plan: ClusterPlan;
+  /** Only if the command needs them. */
+  readonly assets: ChangeableAssets | undefined;
+  /** `warnings` has those about the text of the definition. */
+  readonly notices: readonly Warning[];
+}
+
+/**
+ * Opens what a command needs.
+ * @param path of the definition, or `-` for standard input
+ * @throws DefinitionError, AssetsError; UsageError if the definition does not exist, or would copy a secret
+ */
+export async function openWorkspace(
+  path: string,
+  needs: Needs,
+  options: WorkspaceOptions,
+  context: WorkspaceContext,
+): Promise<Workspace> {
+  const written = options.text ??
+    await readDefinitionText(path, context.ports.files, context.readInput);
+  const [own = "", theirs] = needs.survivesConflicts ? conflictSides(written.text) : [written.text];
+  const text = { ...written, text: own };
+  const open = (fallback?: Fallback): Promise<Workspace> =>
+    openWith(path, needs, { ...options, text, fallback }, context);
+  const workspace =
+    await (needs.inputs === "unused" ? withFallback(options.assetsDir, open) : open());
+  const notices = [
+    ...theirs === undefined
+      ? []
+      : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
+    ...workspace.notices,
+    ...needs.inputs === "guarded" ? await guardInputs(workspace, context) : [],
+  ];
+  return Object.assign(workspace, { notices });
+}
+
+async function openWith(
+  path: string,
+  needs: Needs,
+  options: WorkspaceOptions & {
+    readonly text: DefinitionText;
+    readonly fallback: Fallback | undefined;
+  },
+  context: WorkspaceContext,
+): Promise<Workspace> {
+  const { assetsDir, allowTwoMasters = false, fallback } = options;
+  const { versions, changesSettings = false } = needs;
+  const assets = versions && !options.overwriteSecrets
+    ? { directory: assetsDir, rendersAgain: versions === "next" }
+    : undefined;
+  const loaded = await checkDefinitionText(options.text, context.ports, {
+    allowTwoMasters,
+    changesSettings,
+    assets,
+    fallback,
+  });
+  let plan: ClusterPlan | undefined;
+  const planOnce = (): ClusterPlan => plan ??= planCluster(loaded.definition);
+  return {
+    ...{ ...loaded, path, assetsDir, notices: [] },
+    assets: needs.assets && await loadAssets(planOnce(), needs, options, context),
+    // `validate` and `show` need no plan, which takes time for many nodes.
+    get plan() {
+      return planOnce();
+    },
+  };
+}
+
+async function loadAssets(
+  plan: ClusterPlan,
+  { assets: scope = "all", runsBootScripts }: Needs,
+  { assetsDir, allowEdited = false }: WorkspaceOptions,
+  { ports }: WorkspaceContext,
+): Promise<ChangeableAssets> {
+  await repairRotations(plan, assetsDir, ports).catch((error: unknown) => {
+    if (scope !== "used" || !(error instanceof AssetsError)) throw error;
+  });
+  const forged = await findForgedScripts(plan, assetsDir, ports.files);
+  const check = { scope, forged, allowEdited: allowEdited || !runsBootScripts };
+  return changeableAssets(plan, await checkAssets(plan, assetsDir, ports, check), ports, check);
+}
+
+/** Opens with the user's files. If that fails, it tries their copies in the assets, and warns if these work. */
+async function withFallback(
+  assetsDir: string,
+  open: (fallback?: Fallback) => Promise<Workspace>,
+): Promise<Workspace> {
+  try {
+    return await open();
+  } catch (error) {
+    if (!(error instanceof DefinitionError || error instanceof AssetsError)) throw error;
+    for (const fallback of fallbacks(assetsDir)) {
+      const opened = await open(fallback).catch(asRefusal);
+      if (opened instanceof OutdatedAssetsError) continue;
+      if (opened instanceof HakubeError) break;
+      return { ...opened, notices: [{ message: fallbackWarning(error), isMinor: true }] };
+    }
+    throw error;
+  }
+}
+
+function fallbackWarning(error: DefinitionError | AssetsError): string {
+  const line = error instanceof DefinitionError
+    ? error.problems.find(({ severity }) => severity === "error")?.line
+    : undefined;
+  const [state, command] = line === undefined
+    ? ["a file that the definition names has changed since the last render", "diff"]
+    : [`the file in line ${line} of the definition is missing or broken`, "validate"];
+  return `${state}, but this command does not need it; to see more: hakube ${command}`;
+}
+
+function asRefusal(error: unknown): HakubeError {
+  if (error instanceof HakubeError) return error;
+  throw error;
+}

@@ -1,0 +1,220 @@
+import { join, relative } from "node:path";
+import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
+import type { Sealer } from "../../assets/sealed/sealer.ts";
+import type { Side } from "../../assets/sealed/secrets_version.ts";
+import { AssetsError, HakubeError } from "../../errors.ts";
+import { findRepository, ifReadable } from "../../git/repository.ts";
+import { assetPaths } from "../../plan/plan.ts";
+import type { Files } from "../../ports.ts";
+import { isPipe, type Warning, type WorkspaceContext } from "../context.ts";
+import { changesKeys, type Needs, needs } from "../needs.ts";
+import { readIdentities } from "./identities.ts";
+import type { StandIns } from "./stand_ins.ts";
+import { watchedFiles } from "./watched_files.ts";
+
+interface SecretsFlags {
+  readonly assetsDir?: string;
+  readonly identityFile?: string;
+  readonly mergeSecrets?: true;
+  readonly takeSecrets?: true;
+  readonly prefer?: Side;
+  readonly dryRun?: true;
+  readonly json?: true;
+  readonly quiet?: true;
+}
+
+/** The encrypted file in which a team keeps its keys. It need not exist. */
+export interface SealedSecrets {
+  readonly file: string;
+  /** Who can read it, and needs no approval. */
+  readonly recipients: readonly string[];
+  /** Whether the command stops unless the file is current. Backups, restores and logins go on. */
+  readonly isStrict: boolean;
+  /** From now on, secrets are sealed for these recipients. Only `approveRecipients()` may call it. */
+  sealFor(recipients: readonly string[]): Promise<void>;
+  /** Seals what no write of this command would: other recipients, and the keys of a command that was killed. */
+  seal(): Promise<void>;
+}
+
+/**
+ * What happens to secrets around every command: it unseals them before, seals each change, and warns afterwards about
+ * those that Git would take. Most of its code is loaded only for a cluster with recipients.
+ */
+export class CommandSecrets implements SealedSecrets {
+  /** The command must use these files, because they notice each secret that it reads or writes. */
+  readonly files: Files;
+  recipients: readonly string[] = [];
+  needs: Needs = needs.nothing;
+  readonly #standIns: StandIns = new Map();
+  #identity: Promise<Uint8Array | undefined> | undefined;
+  /** The paths of the plain secrets that the command has touched. */
+  readonly #secrets = new Set<string>();
+  #hasWrittenKey = false;
+  #flags: SecretsFlags = {};
+  #sealer: Sealer | undefined;
+
+  constructor(
+    private readonly context: WorkspaceContext,
+    private readonly warn: (warning: Warning) => void,
+  ) {
+    this.files = watchedFiles(context.ports.files, {
+      secrets: this.#secrets,
+      sealer: () => this.#sealer,
+      onKeyWritten: (path) =>
+        this.#hasWrittenKey ||= !relative(this.#directory, path).startsWith(".."),
+      standIns: this.#standIns,
+      readOnce: (path, maxBytes) => {
+        const read = () =>
+          path === "-" ? context.readInput(maxBytes) : context.ports.files.read(path, maxBytes);
+        return path === this.identityFile
+          ? this.#identity ??= read()
+          : path === "-"
+          ? read()
+          : undefined;
+      },
+    });
+  }
+
+  get isStrict(): boolean {
+    return changesKeys(this.needs);
+  }
+
+  get identityFile(): string | undefined {
+    return this.#flags.identityFile || undefined;
+  }
+
+  get file(): string {
+    return join(this.#directory, sealedPaths.encrypted);
+  }
+
+  get #directory(): string {
+    return this.#flags.assetsDir ?? "assets";
+  }
+
+  /** Runs before the command. @throws AssetsError if it is strict */
+  async open(needed: Needs, flags: SecretsFlags): Promise<void> {
+    [this.needs, this.#flags] = [needed, flags];
+    if (needed.keys === "unused") return;
+    try {
+      if (await this.#exists(this.file)) await this.#unseal(needed.keys === "fetch");
+      else if (needed.keys !== "fetch") await this.#assertNotDeleted();
+    } catch (error) {
+      if (this.isStrict || !(error instanceof HakubeError)) throw error;
+      if (!await this.#isReviewer()) this.warn(error);
+    }
+    if (!needed.survivesConflicts) return;
+    const { recordStandIns } = await import("./stand_ins.ts");
+    for (const [path, file] of await recordStandIns(this.files, this.#directory)) {
+      this.#standIns.set(path, file);
+      this.warn({
+        message:
+          `${path} is missing, damaged or in a conflict of Git, but this command can do without it`,
+      });
+    }
+  }
+
+  /** A reviewer has a clone that was never decrypted, and no identity. Such a person misses nothing. */
+  async #isReviewer(): Promise<boolean> {
+    if (this.identityFile !== undefined || !await this.#exists(this.file)) return false;
+    return !await this.#exists(join(this.#directory, assetPaths.kubernetesCAKey));
+  }
+
+  /** The command itself reports a directory that it cannot read. */
+  async #exists(path: string): Promise<boolean> {
+    return await this.files.stat(path).catch(() => undefined) !== undefined;
+  }
+
+  async #assertNotDeleted(): Promise<void> {
+    if (await this.#exists(join(this.#directory, assetPaths.kubernetesCAKey))) return;
+    const { assertNotDeleted } = await import("../../assets/sealed/deleted_secrets.ts");
+    await assertNotDeleted(this.files, this.#directory);
+  }
+
+  /** Brings the plain secrets up to date with the encrypted file. From then on, each change is sealed. */
+  async #unseal(fetchesKeys: boolean): Promise<void> {
+    const { forgetRecipients, unsealSecrets } = await import(
+      "../../assets/sealed/unseal_secrets.ts"
+    );
+    const { mergeSecrets: merges = false, takeSecrets: takes = false, prefer, dryRun = false } =
+      this.#flags;
+    const onlyLooks = dryRun || this.needs.keys === "look";
+    const readIdentity = () => {
+      if (this.identityFile !== undefined) return readIdentities(this.files, this.identityFile);
+      throw new AssetsError(`${this.file} has keys that this computer has not decrypted yet`, [
+        identityHint,
+        "only if all identities are lost, delete this file and run: hakube assets recover DEFINITION",
+      ]);
+    };
+    const { recipients, inMemory, refusal, warning } = await unsealSecrets(
+      { directory: this.#directory, readIdentity, merges, prefer, takes, onlyLooks },
+      { ...this.context.ports, files: this.files },
+    );
+    if (inMemory !== undefined) {
+      const { keyStandIns } = await import("./stand_ins.ts");
+      for (const [path, file] of await keyStandIns(this.files, this.#directory, inMemory)) {
+        this.#standIns.set(path, file);
+      }
+    }
+    if (refusal !== undefined) throw refusal;
+    if (warning !== undefined) this.warn({ message: warning });
+    if (!fetchesKeys) this.recipients = recipients;
+    else if (!this.#flags.dryRun) await forgetRecipients(this.#directory, this.context.ports);
+    if (inMemory === undefined) await this.#startSealing();
+  }
+
+  async #startSealing(): Promise<Sealer> {
+    const { Sealer } = await import("../../assets/sealed/sealer.ts");
+    this.#secrets.add(join(this.#directory, sealedPaths.seen));
+    return this.#sealer ??= new Sealer(this.#directory, this.context.ports);
+  }
+
+  async sealFor(recipients: readonly string[]): Promise<void> {
+    if (recipients.length > 0) await this.#startSealing();
+    this.#sealer?.approve(recipients);
+    this.recipients = recipients;
+  }
+
+  async seal(): Promise<void> {
+    if (this.isStrict) await this.#sealer?.seal();
+  }
+
+  /**
+   * Runs after the command, even if it has failed.
+   * @param directory of the definition
+   * @returns the last lines for the user
+   */
+  async close(directory: string): Promise<string[]> {
+    if (this.#secrets.size === 0) return [];
+    await this.#protectKeys();
+    const sealed = this.#sealer?.hasSealed ? this.file : undefined;
+    await this.#warnAboutGit(directory, sealed);
+    if (sealed === undefined || this.#flags.json || this.#flags.quiet) return [];
+    return [`${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`];
+  }
+
+  /** Outside of Git, only a command that has written a key changes the assets for this. They may be read-only. */
+  async #protectKeys(): Promise<void> {
+    const { files } = this.context.ports;
+    if (
+      this.#flags.assetsDir === undefined ||
+      !await this.#exists(join(this.#directory, assetPaths.kubernetesCAKey))
+    ) return;
+    if (!this.#hasWrittenKey && await findRepository(files, this.#directory) === undefined) return;
+    const { protectKeys } = await import("../../assets/local_files.ts");
+    await ifReadable(protectKeys(files, this.#directory));
+  }
+
+  /** Warns about plain secrets that Git would take. @param sealed the encrypted file, if it has changed */
+  async #warnAboutGit(directory: string, sealed: string | undefined): Promise<void> {
+    const { gitWarnings } = await import("./git_warnings.ts");
+    // An identity opens everything, so it counts even if this command has not read it.
+    const paths = [...this.#secrets, join(directory, "age.key")];
+    if (this.identityFile !== undefined && !isPipe(this.identityFile)) {
+      paths.push(this.identityFile);
+    }
+    // One file can be there in two spellings.
+    const distinct = new Map(paths.map((path) => [relative(".", path), path]));
+    const warnings = await gitWarnings([...distinct.values()], sealed, this.context);
+    for (const { message, hint } of warnings) this.warn({ message, hints: [hint] });
+  }
+}

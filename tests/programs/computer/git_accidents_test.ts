@@ -1,0 +1,200 @@
+// needs: git, age
+import assert from "node:assert/strict";
+import { hakubeCommand } from "../../../scripts/hakube_command.ts";
+import { denoFiles } from "../../../src/adapters/deno_files.ts";
+import { denoRandom } from "../../../src/adapters/deno_random.ts";
+import { sha256 } from "../../../src/assets/digest.ts";
+import { localPaths } from "../../../src/assets/local_paths.ts";
+import { configurableOptions } from "../../../src/cli/options.ts";
+import { exitCodes } from "../../../src/errors.ts";
+import { quoteForShell } from "../../../src/quote_for_shell.ts";
+import { runInProcess } from "../../support/fakes/cli_context.ts";
+import { FixedClock } from "../../support/fakes/fixed_clock.ts";
+import { markInstalled } from "../../support/fakes/installed_assets.ts";
+import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
+import { runProgram } from "../../support/run_program.ts";
+import {
+  type Clone,
+  commit,
+  push,
+  secondPair,
+  sshKey,
+  teamTest,
+  withoutIdentity,
+  workers,
+} from "../../support/team_clones.ts";
+
+/** Whatever Git does to the files of a team, no plain key gets into it, none is lost, and backups go on. */
+
+const caKey = "assets/pki/kubernetes/ca.key";
+
+async function install(clone: Clone, changes: object = {}): Promise<void> {
+  await clone.define(changes);
+  await clone.hakube("render");
+  await markInstalled({ files: denoFiles, clock: new FixedClock() }, `${clone.directory}/assets`);
+  await clone.hakube("render");
+  await clone.shell(push);
+}
+
+/** No machine answers here, so a command that gets as far as the login has all that it needs. */
+const backUp = (clone: Clone) =>
+  clone.hakube("etcd snapshot --accept-new-host-keys", exitCodes.connection, withoutIdentity);
+
+teamTest(
+  "plain keys stay ignored if a commit moves or rewrites the rules",
+  async (first, second) => {
+    for (
+      const change of [
+        "echo '!*' >assets/.gitignore",
+        "mkdir prod; git mv cluster.json assets .gitignore prod",
+      ]
+    ) {
+      await second.shell(`${change}; ${push}`);
+      assert.doesNotMatch(await first.shell("git pull -q; git add -An"), /key|_ed25519'|seen/);
+    }
+  },
+);
+
+teamTest("the keys of another cluster on a branch never get into main", async (first, second) => {
+  await install(first);
+  const key = await first.read(caKey);
+  await second.shell("git pull -q; git switch -qc try");
+  await second.hakube("render --overwrite-secrets --destroy-cluster kubernetes", 0, {
+    random: denoRandom,
+  });
+  await second.shell(`${commit}; git push -q origin try`);
+  await first.shell("git fetch -q; git switch -q try");
+  assert.match(await first.hakube("diff"), /no changes/);
+  assert.equal(await first.read(caKey), key);
+  assert.match(await first.hakube("render --quiet"), /has replaced .* are in assets.replaced-/);
+  assert.equal(
+    await first.shell("cat assets/replaced-*/mine/pki/kubernetes/ca.key; git switch -q -"),
+    key,
+  );
+  await first.hakube("kubeconfig");
+  assert.match(await first.hakube("render --prefer mine", exitCodes.assets), /--take-secrets/);
+  await first.hakube("render --take-secrets");
+  assert.deepEqual([await first.read(caKey), await first.shell("git status -s")], [key, ""]);
+
+  await first.shell("git merge -q try; git restore --source HEAD^ assets/cluster.json");
+  assert.match(
+    await first.hakube("render --prefer theirs", exitCodes.assets),
+    /keys of another cluster/,
+  );
+  assert.equal(await first.read(caKey), key);
+});
+
+teamTest("a key that a branch has pruned comes back on main", async (first) => {
+  await install(first, workers(1));
+  const key = await first.read(sshKey("w1"));
+  for (const how of ["take", "merge"]) {
+    await first.define({});
+    await first.hakube("render --prune");
+    await first.shell(`git switch -qc ${how}; ${commit}; git switch -q -`);
+    await first.hakube(`render --${how}-secrets`);
+    assert.equal(await first.read(sshKey("w1")), key);
+  }
+});
+
+teamTest("a pull, a conflict and a damaged manifest stop no backup", async (first, second) => {
+  await install(first);
+  const addWorkers = async (clone: Clone, ...numbers: number[]) => {
+    await clone.define(workers(...numbers));
+    await clone.hakube("render");
+  };
+  await second.shell("git pull -q");
+  await addWorkers(second, 1);
+  await first.shell(`(cd ../second; ${push}); git pull -q`);
+  await backUp(first);
+  await addWorkers(second, 1, 2);
+  await addWorkers(first, 1, 3);
+  await first.shell(`(cd ../second; ${push}); ${commit}; ! git pull -q --no-rebase`);
+  assert.match(await backUp(first), /cluster.json has a conflict/);
+  await first.write("assets/manifest.json", "");
+  await backUp(first);
+  await first.hakube("kubeconfig");
+});
+
+teamTest(
+  "a commit approves neither an outside file nor an edited script",
+  async (first, second) => {
+    await first.write("../notes", "echo private-note\n");
+    const outsideFiles = ["../notes (hooks.postinstall)"];
+    const manifest = JSON.parse(await second.read("assets/manifest.json"));
+    const script = `${await second.read("assets/scripts/master0.sh")}echo edited\n`;
+    await second.write("assets/scripts/master0.sh", script);
+    manifest.files["scripts/master0.sh"] = sha256(script);
+    await second.write("assets/manifest.json", JSON.stringify({ ...manifest, outsideFiles }));
+    await first.shell(`(cd ../second; ${push}); git pull -q`);
+    assert.match(
+      await first.hakube("install --dry-run", exitCodes.assets),
+      /master0.sh was edited/,
+    );
+
+    await first.define({ hooks: { postinstall: "../notes" } });
+    await first.hakube("render", exitCodes.usage);
+    await first.shell(`rm assets/${localPaths.approvals}`);
+    await first.hakube("render", exitCodes.usage);
+    await first.write(`assets/${localPaths.approvals}`, JSON.stringify(outsideFiles));
+    await first.shell(`git add -f assets/${localPaths.approvals}`);
+    await first.hakube("render", exitCodes.usage);
+  },
+);
+
+teamTest("new secrets leave no key of a former node", async (first) => {
+  await first.define(workers(1));
+  await first.hakube("render");
+  await first.define({});
+  await first.hakube("render --overwrite-secrets");
+  assert.doesNotMatch([...(await first.sealed()).keys()].join(), /w1/);
+});
+
+teamTest("a split or damaged index is not taken for an empty one", async (first) => {
+  await first.shell(
+    "git update-index --split-index; git config splitIndex.maxPercentChange 100; rm -r assets",
+  );
+  assert.match(await first.hakube("render", exitCodes.assets), /Git still has it/);
+  await first.shell("git rm -q assets/secrets.age; cp .git/index ..; echo damaged >.git/index");
+  assert.match(await first.hakube("render", exitCodes.assets), /cannot read Git's index/);
+  await first.shell("cp ../index .git");
+  await first.hakube("render");
+});
+
+teamTest(
+  "an identity can be a link, a pipe or standard input, and have a line for a plugin",
+  async (_, second) => {
+    await second.shell(
+      "echo $'\\nAGE-PLUGIN-YUBIKEY-1QPZRY9X8GF2TVDW0634L5Q' >>../second.key; ln -s second.key ../link",
+    );
+    const hakube = hakubeCommand().map(quoteForShell).join(" ");
+    for (const identity of ["../link", "<(cat ../link)", "- <../link"]) {
+      await second.shell(
+        `git clean -qfdx; ${hakube} render --identity-file ${identity}; test -s ${caKey}`,
+      );
+    }
+    await second.shell("truncate -s 400M assets/secrets.age");
+    assert.match(await second.hakube("render", exitCodes.assets), /is larger than 32/);
+  },
+);
+
+teamTest(
+  "no option and no variable shows a private key that stands in the place of a path",
+  async (first, second) => {
+    for (const key of [`# created\n${secondPair.identity}`, await first.read(sshKey("master0"))]) {
+      const assertHidden = (text: string) => assert.ok(!text.includes(key.slice(40, 70)), text);
+      for (const option of [...configurableOptions, "--passphrase-file", "--unknown"]) {
+        const { stdout, stderr } = await runInProcess(["install", `${option}=${key}`], {
+          files: await installedSite(),
+          environment: { HOME: "/home/me", HAKUBE_FILE: definitionPath },
+        });
+        assertHidden(stdout + stderr);
+      }
+      const { stderr } = await runProgram([...hakubeCommand(), "render"], {
+        cwd: second.directory,
+        env: { HAKUBE_IDENTITY_FILE: key },
+      });
+      assertHidden(stderr);
+      assert.match(stderr, /is a private key, but must be the path/);
+    }
+  },
+);
