@@ -1,4 +1,5 @@
 import { sortKeys } from "../json.ts";
+import { findMounts, type HostMount, mountUnitFile, mountUnitName } from "./host_mounts.ts";
 import { hostFileSchema, type HostInput } from "./keys/host_keys.ts";
 import { defaultsOf } from "./keys/key.ts";
 
@@ -9,8 +10,10 @@ export interface HostSettings {
   readonly services: readonly string[];
   readonly modules: readonly string[];
   readonly sysctl: Readonly<Record<string, string | number>>;
-  /** Sorted by path. */
+  /** The user's files, sorted by path, and then the units for `host.mounts`. */
   readonly files: readonly HostFile[];
+  /** Their units are among `files` and `services`. */
+  readonly mounts: readonly HostMount[];
 }
 
 export interface HostFile {
@@ -32,24 +35,42 @@ export function completeHost(
   const both = (
     key: "packages" | "services" | "modules",
   ): string[] => [...shared[key] ?? [], ...own[key] ?? []];
-  const services = [...new Set(both("services").map(shortUnitName))];
-  const host: HostSettings = {
-    packages: [...new Set(both("packages"))],
-    services,
-    // The kernel makes no difference between the two characters.
-    modules: [...new Set(both("modules").map((name) => name.replaceAll("-", "_")))],
-    sysctl: sortKeys({ ...shared.sysctl, ...own.sysctl }),
-    files: Object.entries(sortKeys({ ...shared.files, ...own.files })).map(([path, written]) => {
+  // Sorted by path, a disk comes before those inside it.
+  const mounts = Object.values(
+    sortKeys(
+      Object.fromEntries(
+        [...shared.mounts ?? [], ...own.mounts ?? []].map((mount) => [mount.path, mount]),
+      ),
+    ),
+  );
+  const services = [
+    ...new Set([
+      ...mounts.map(({ path }) => mountUnitName(path)),
+      ...both("services").map(shortUnitName),
+    ]),
+  ];
+  const userFiles = Object.entries(sortKeys({ ...shared.files, ...own.files })).map(
+    ([path, written]): HostFile => {
       const { source, mode, restart } = typeof written === "string" ? { source: written } : written;
       return {
         path,
         reference: source,
         // Git may change line ends, and most programs on a node do not accept those of Windows.
         text: (fileText(source) ?? "").replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n"),
-        mode: mode ?? defaultsOf(hostFileSchema).mode,
+        mode: (mode ?? defaultsOf(hostFileSchema).mode) as HostFile["mode"],
         restart: restart ? shortUnitName(restart) : readerOf(path, services),
       };
-    }),
+    },
+  );
+  const files = [...userFiles, ...mounts.map(mountUnitFile)];
+  const host: HostSettings = {
+    packages: [...new Set(both("packages"))],
+    services,
+    // The kernel makes no difference between the two characters.
+    modules: [...new Set(both("modules").map((name) => name.replaceAll("-", "_")))],
+    sysctl: sortKeys({ ...shared.sysctl, ...own.sysctl }),
+    files,
+    mounts: findMounts(files, services),
   };
   return Object.values(host).some((part) => Object.keys(part).length > 0) ? { host } : {};
 }

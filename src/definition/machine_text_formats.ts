@@ -1,5 +1,5 @@
-/** One part of a path on a node. It cannot be `.` or `..`. */
-const fileName = "\\.?[\\w@+][\\w.@:+-]*";
+/** One part of a path on a node. It cannot be `.` or `..`. systemd writes a dash in the name of a mount as `\x2d`. */
+const fileName = "\\.?[\\w@+](?:[\\w.@:+-]|\\\\x[2-9a-f][0-9a-f])*";
 
 /** Formats for the keys of `host` and `etcd`. See `text_formats.ts`. */
 export const machineTextFormats = {
@@ -13,7 +13,7 @@ export const machineTextFormats = {
     ],
   },
   "unit": {
-    pattern: /^(?!.*@(?:\.\w+)?$)[A-Za-z0-9][\w.@:-]{0,99}$/,
+    pattern: /^(?!.*@(?:\.\w+)?$)[A-Za-z0-9](?:[\w.@:-]|\\x[2-9a-f][0-9a-f]){0,99}$/,
     expected: 'the name of a systemd unit such as "iscsid" or "fstrim.timer"',
     advice: [[/@(?:\.\w+)?$/, 'add the instance after the "@"']],
   },
@@ -44,6 +44,36 @@ export const machineTextFormats = {
       [/\/$/, "name each file: hakube does not copy directories"],
       [/^/, 'use only letters, digits and . _ @ : + - /, and no ".."'],
     ],
+  },
+  "file-mode": {
+    pattern: /^0[0-7]{2}[0145]$/,
+    expected: 'permissions such as "0640"',
+    advice: [
+      [/[2367]$/, "with this mode, every user could change the file"],
+      [/^[0-7]{3}$/, "start with a zero"],
+      [/^[1-7]...$/, "hakube does not set the bits setuid, setgid and sticky"],
+    ],
+  },
+  "device": {
+    pattern: /^(?=.{1,200}$)[\w/[](?:[\w.@:=/[\]+,%-]|\\x[0-9a-f]{2})*$/,
+    expected: 'a device such as "/dev/disk/by-label/data" or "UUID=…"',
+  },
+  "mount-path": {
+    pattern: /^(?=.{1,200}$)(?:\/(?!\.\.?(?:\/|$))[ -.0-[\]-~\u00a1-\u2027\u3001-\ud7ff]+)+(?<! )$/,
+    expected: 'a directory on the node, such as "/var/lib/etcd"',
+    advice: [[/^[^/]/, "start with a slash"], [/.\/$/, "remove the last slash"]],
+  },
+  "file-system": {
+    pattern: /^[a-z0-9][\w.-]{0,30}$/,
+    expected: 'the type of a file system, such as "ext4"',
+  },
+  "mount-options": {
+    pattern: /^(?!(?:.*,)?(?:pass(?:word2?)?|secret)=)[\w.,@:=/%+"-]{1,300}$/,
+    expected: 'options such as "noatime,nodev"',
+    advice: [[
+      /pass|secret/,
+      "boot scripts must not contain secrets: name a file on the node, with credentials=",
+    ], [/\s/, "remove the spaces"]],
   },
   "size": {
     pattern: /^[1-9]\d{0,5}[MG]i$/,

@@ -1,9 +1,11 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
-import { errorAt, errorAtKey, type Finding } from "../definition/finding.ts";
+import { errorAt, errorAtKey, type Finding, warningAt } from "../definition/finding.ts";
+import { mountUnitName } from "../definition/host_mounts.ts";
 import { type HostFile, shortUnitName } from "../definition/host_settings.ts";
-import { quote } from "../text.ts";
-import { containerdImportProblem } from "./containerd_imports.ts";
+import { linesIf, quote } from "../text.ts";
+import { containerdImportHarms, containerdImportProblem } from "./containerd_imports.ts";
+import { fileHarms, kernelNeeds, sysctlHarm } from "./harm_at_boot.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { nodePaths } from "./node_paths.ts";
 import { keepsSwap } from "./node_settings.ts";
@@ -26,6 +28,7 @@ export function checkHost(definition: ClusterDefinition): Finding[] {
       ...checkServices(located, definition, affected),
       ...checkSysctls(located, definition, affected),
       ...checkFiles(located, definition, affected),
+      ...checkMountEntries(located, affected),
     ];
   });
 }
@@ -96,19 +99,34 @@ function checkServices(
 function checkSysctls(
   { path, host }: LocatedHost,
   definition: ClusterDefinition,
-  [first]: readonly NodePlan[],
+  nodes: readonly NodePlan[],
 ): Finding[] {
-  const needed = first?.files.find((file) => file.path === nodePaths.sysctls)?.content ?? "";
+  const needed = nodes[0]?.files.find((file) => file.path === nodePaths.sysctls)?.content ?? "";
   // The last one is another name for `net.ipv4.ip_forward`.
   const names = [...needed.match(/(?<=^-?)\w\S+(?= =)/gm) ?? [], "net.ipv4.conf.all.forwarding"];
+  const needs = kernelNeeds(definition, nodes);
   const ofKubeProxy = /\.nf_conntrack_(?:max|tcp_timeout_(?:established|close_wait))$/;
-  return Object.keys(host.sysctl ?? {}).flatMap((name) => {
+  return Object.entries(host.sysctl ?? {}).flatMap(([name, value = ""]) => {
     const report = (
       message: string,
       hint: string,
     ): Finding[] => [errorAtKey([...path, "sysctl", name], rule, message, hint)];
     if (names.includes(name)) {
       return report(`hakube sets ${name}, because Kubernetes needs it`, "remove it");
+    }
+    if (
+      /^net\.ipv[46]\.route\.flush$|^vm\.(?:drop_caches|compact_memory|stat_refresh)$/.test(name)
+    ) {
+      return report(
+        `${name} is a command for the kernel, and has no value that hakube could read back`,
+        "remove it",
+      );
+    }
+    const harm = sysctlHarm(name, value, needs);
+    if (harm) {
+      return [
+        warningAt([...path, "sysctl", name], "harmful-setting", `${name} ${harm}`, "remove it"),
+      ];
     }
     if (!ofKubeProxy.test(name) || !usesKubeProxy(definition)) return [];
     return report(`kube-proxy sets ${name}`, "use conntrack in kubeadm.kubeProxyConfiguration");
@@ -118,7 +136,7 @@ function checkSysctls(
 const reservedPaths: Reserved = [
   [/^\/etc\/containerd\/config\.toml$/, "add a file to /etc/containerd/conf.d"],
   [/\/(?:etc|lib)\/sysctl\.|^\/proc\/sys\//, "use host.sysctl"],
-  [/^\/etc\/fstab$/, "write a mount unit for systemd, and list it in host.services"],
+  [/^\/etc\/fstab$/, "use host.mounts"],
   [/^\/etc\/etcd\/|\/etcd\.service/, "use the key etcd"],
   [/^\/etc\/(?:default|sysconfig)\/kubelet$|\/kubelet\.service/, "use kubeletConfiguration"],
   [/^\/(?:proc|sys|dev|run|tmp|var\/run)\//, "a file in this directory does not survive a boot"],
@@ -143,6 +161,7 @@ function checkFiles(
       })
     )),
   ];
+  const needs = kernelNeeds(definition, nodes);
   const files = nodes.flatMap(({ node }) => node.host?.files ?? []);
   return Object.entries(host.files ?? {}).flatMap(([target, entry]) => {
     const place = [...path, "files", target];
@@ -150,8 +169,11 @@ function checkFiles(
     if (hint !== undefined) return [errorAtKey(place, rule, `host cannot write ${target}`, hint)];
     const source = typeof entry === "object" ? entry.source : entry;
     const file = files.find((one) => one.path === target && one.reference === source);
-    const problem = file && containerdImportProblem(target, file.text);
-    return problem ? [errorAt(place, "host-file", `${quote(file.reference)} ${problem}`)] : [];
+    if (file === undefined) return [];
+    const problem = containerdImportProblem(target, file.text);
+    if (problem) return [errorAt(place, "host-file", `${quote(file.reference)} ${problem}`)];
+    return [...containerdImportHarms(target, file.text), ...fileHarms(file, needs)]
+      .map((harm) => warningAt(place, "harmful-setting", `${quote(file.reference)} ${harm}`));
   });
 }
 
@@ -170,4 +192,40 @@ function overlap(
     path.startsWith(`${target}/`)
   );
   return inside && `it is a directory, which contains ${inside}`;
+}
+
+/** The system or hakube writes there before a disk could be mounted. */
+const reservedMounts: Reserved = [
+  [
+    /^\/(?:(?:etc|proc|sys|dev|run|s?bin|lib|lib64)(?:\/|$)|(?:usr|var|var\/lib|root)$|var\/(?:lib|log)\/hakube)/,
+    "it is in use before hakube mounts disks, so set it up with the machine",
+  ],
+];
+
+/** hakube keeps a copy of the unit under a longer name, and a file name has at most 255 bytes. */
+const maxUnitLength = 230;
+
+function checkMountEntries({ path, host }: LocatedHost, nodes: readonly NodePlan[]): Finding[] {
+  const targets = (host.mounts ?? []).map((mount) => mount?.path ?? "");
+  return targets.flatMap((target, index) => {
+    const unit = mountUnitName(target);
+    const hasFile = nodes.some(({ node }) =>
+      (node.host?.files ?? []).filter((file) => file.path.endsWith(`/${unit}`)).length > 1
+    );
+    const [hint = hintFor(target, reservedMounts)] = linesIf(
+      [targets.indexOf(target) < index, "an earlier entry has the same path"],
+      [hasFile, `remove ${unit} from host.files`],
+      [unit.length > maxUnitLength, "the path is too long for the name of a systemd unit"],
+    );
+    return hint
+      ? [
+        errorAt(
+          [...path, "mounts", index, "path"],
+          rule,
+          `host cannot mount a disk at ${target}`,
+          hint,
+        ),
+      ]
+      : [];
+  });
 }

@@ -87,3 +87,104 @@ Deno.test("a file in host must not have a secret, but may speak of one", () => {
     assert.deepEqual(errors({ host }, text), [], text);
   }
 });
+
+function harms(host: object, text = ""): number {
+  assert.deepEqual(errors({ host }, text), [], text);
+  return brokenRules({ host }, { fileText: () => text }).filter((rule) =>
+    rule.includes("harmful-setting")
+  ).length;
+}
+
+Deno.test("checkHost() warns about harm at the next boot, so that a master can still be replaced", () => {
+  for (const name of ["default", "eth0", "flannel/1"]) {
+    assert.deepEqual(
+      [0, "00", "0x0", 1].map((value) =>
+        harms({ sysctl: { [`net.ipv4.conf.${name}.forwarding`]: value } })
+      ),
+      [1, 1, 1, 0],
+    );
+  }
+  const old = 'version = 2\n[plugins."io.containerd.grpc.v1.cri"';
+  const other = '.containerd.runtimes.other]\nruntime_type = "io.containerd.runc.v2"';
+  const harmful = {
+    "/etc/modprobe.d/a.conf": [
+      "install overlay /bin/false",
+      "blacklist br-netfilter",
+      "install \\\n vxlan /bin/true",
+    ],
+    "/etc/default/grub.d/a.cfg": ['GRUB_CMDLINE_LINUX="module_blacklist=udf,veth"'],
+    "/etc/ufw/sysctl.conf": ["net/ipv4/ip_forward=0"],
+    "/etc/tmpfiles.d/a.conf": ["w /proc/sys/net/ipv4/conf/*/forwarding - - - - 0"],
+    "/etc/containerd/conf.d/a.toml": [
+      `${old}.containerd.runtimes.runc.options]\nSystemdCgroup = false`,
+      `${old}.registry]\nconfig_path = "/a"`,
+      old + other,
+      `version = 3\n[plugins."io.containerd.cri.v1.runtime"${other}`,
+    ],
+  };
+  for (const [path, texts] of Object.entries(harmful)) {
+    for (const text of texts) assert.equal(harms(file(path), text), 1, text);
+  }
+  assert.equal(
+    harms(file("/etc/containerd/conf.d/a.toml"), `${old}${other}\noptions.SystemdCgroup = true`),
+    0,
+  );
+});
+
+/** The settings, modules and modes of the CIS benchmark for Ubuntu 24.04, as ansible-lockdown applies it. */
+Deno.test("checkHost() accepts a CIS list, except for what cannot work", () => {
+  const each = (version: number, names: string, value: number) =>
+    names.split(" ").flatMap((name) =>
+      ["all", "default"].map((part) => [`net.ipv${version}.conf.${part}.${name}`, value])
+    );
+  const sysctl = Object.fromEntries([
+    ...each(4, "accept_redirects accept_source_route secure_redirects send_redirects", 0),
+    ...each(4, "log_martians rp_filter", 1),
+    ...each(6, "accept_ra accept_redirects accept_source_route forwarding", 0),
+    ...each(6, "disable_ipv6", 1),
+    ...["icmp_echo_ignore_broadcasts", "icmp_ignore_bogus_error_responses", "tcp_syncookies"].map((
+      name,
+    ) => [`net.ipv4.${name}`, 1]),
+    ...Object.entries({
+      "fs.suid_dumpable": 0,
+      "kernel.randomize_va_space": 2,
+      "kernel.yama.ptrace_scope": 1,
+    }),
+  ]);
+  const blocked = "cramfs dccp freevxfs hfs hfsplus jffs2 rds sctp squashfs tipc udf usb-storage"
+    .replaceAll(/\S+/g, "install $& /bin/true\nblacklist $&\n");
+  for (const mode of ["0640", "0750", "0400", "0000", "0664"]) {
+    assert.equal(
+      harms(
+        { sysctl, ...file("/etc/modprobe.d/CIS.conf", { mode }) },
+        `${blocked}# blacklist overlay`,
+      ),
+      0,
+    );
+  }
+  for (const mode of ["0666", "4755"]) {
+    assert.equal(errors({ host: file("/etc/a", { mode }) }).length, 1);
+  }
+  for (const name of ["net.ipv4.route.flush", "net.ipv6.route.flush"]) {
+    assert.deepEqual(errors({ host: { sysctl: { [name]: 1 } } }), ["reserved-on-host"]);
+  }
+});
+
+Deno.test("a mount can have any path, but only once, and its text stays text", () => {
+  const mount = (path: string, more = {}) => ({ device: "LABEL=a", path, ...more });
+  const unit = { ...file("/etc/systemd/system/a\\x2db.mount"), services: ["a\\x2db.mount"] };
+  assert.deepEqual(
+    errors({ host: { ...unit, mounts: ["/data", "/srv/.a b-é"].map((path) => mount(path)) } }),
+    [],
+  );
+  const wrong = [
+    ...["/", "/a/", "/a/../etc", "/a\nType=x", "/etc/a", "/var", "/a-b"].map((
+      path,
+    ) => [mount(path)]),
+    [mount("/a"), mount("/a")],
+    [mount("/a", { options: "ro,password=a" })],
+  ];
+  for (const mounts of wrong) {
+    assert.equal(errors({ host: { ...unit, mounts } }).length, 1, JSON.stringify(mounts));
+  }
+});

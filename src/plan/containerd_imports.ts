@@ -1,5 +1,7 @@
+import { posix } from "node:path";
 import { parse, TomlError } from "smol-toml";
 import { valueAt } from "../definition/json_path.ts";
+import { linesIf, quote } from "../text.ts";
 import { nodePaths } from "./node_paths.ts";
 
 const images = ["plugins", "io.containerd.cri.v1.images"];
@@ -42,4 +44,43 @@ function settingsProblem(settings: Readonly<Record<string, unknown>>): string | 
   return settings["version"] === 2 || settings["version"] === 3
     ? undefined
     : 'must start with "version = 3"';
+}
+
+/** Version 2 has all settings for Kubernetes in this plugin. containerd converts them when it imports the file. */
+const oldPlugin = ["plugins", "io.containerd.grpc.v1.cri"];
+
+/**
+ * Finds what harms only new pods, in a file without a {@link containerdImportProblem}.
+ * @returns for each harm, the end of a sentence about the file
+ */
+export function containerdImportHarms(path: string, text: string): string[] {
+  if (posix.dirname(path) !== posix.dirname(nodePaths.containerdImports)) return [];
+  const settings = parse(text);
+  const isOld = settings["version"] === 2;
+  const has = (key: string): boolean => valueAt(settings, [...oldPlugin, key]) !== undefined;
+  const runtimes = [runc.slice(0, -1), ...isOld ? [[...oldPlugin, "containerd", "runtimes"]] : []]
+    .flatMap((place) => Object.entries(valueAt(settings, place) ?? {}));
+  return [
+    ...runtimes.filter(([name, runtime]) => lacksSystemdCgroup(name, runtime))
+      .map(([name]) =>
+        `lacks SystemdCgroup = true for the runtime ${quote(name)}, so its pods keep crashing`
+      ),
+    ...linesIf(
+      [isOld && has("registry"), "sets registry, which belongs to hakube; use mirrors.images"],
+      [
+        !isOld && ["containerd", "registry", "cni", "sandbox_image"].some(has),
+        "has settings of version 2, which containerd ignores in version 3",
+      ],
+      [
+        /\bcri\b/.test(JSON.stringify(settings["disabled_plugins"] ?? [])),
+        "disables the plugin cri, which the kubelet needs",
+      ],
+    ),
+  ];
+}
+
+/** hakube's own file turns it on for `runc`, and for no other runtime. */
+function lacksSystemdCgroup(name: string, runtime: unknown): boolean {
+  const isRunc = name === "runc" || valueAt(runtime, ["runtime_type"]) === "io.containerd.runc.v2";
+  return isRunc && (valueAt(runtime, ["options", "SystemdCgroup"]) ?? name === "runc") !== true;
 }

@@ -1,6 +1,7 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { HostSettings } from "../definition/host_settings.ts";
 import { proxyEnvironment } from "../plan/site/proxy.ts";
+import { type MeasuredMount, measureMounts } from "./host_disks.ts";
 import type { NodeFindings } from "./preflight_checks.ts";
 import type { PreflightSession } from "./preflight_protocol.ts";
 
@@ -13,6 +14,7 @@ export interface HostNeeds {
   readonly haveSourcesAnswered: boolean;
   /** Modules and kernel settings. */
   readonly notInKernel: readonly string[];
+  readonly mounts: readonly MeasuredMount[];
 }
 
 /** Asks a node about its entries. @param packed the packages of the distribution in the pack */
@@ -35,6 +37,7 @@ export async function measureHost(
     unavailable: needed.filter((name) => !offered?.packages.includes(name)),
     haveSourcesAnswered: offered?.answered ?? true,
     notInKernel: missing,
+    mounts: await measureMounts(host, session),
   };
 }
 

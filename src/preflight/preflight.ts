@@ -33,6 +33,7 @@ import {
 } from "./check_network.ts";
 import { checkPack } from "./check_pack.ts";
 import { checkRepositories } from "./check_repositories.ts";
+import { checkMounts } from "./host_disks.ts";
 import { checkHostKernel, checkHostPackages } from "./host_needs.ts";
 import {
   type MeasuredNode,
@@ -201,6 +202,7 @@ export function checkMeasurements(
     if (host && measurement.hostNeeds) {
       checkHostPackages(host, measurement.hostNeeds, context.pack !== undefined, always);
       checkHostKernel(host, measurement.hostNeeds, always);
+      checkMounts(measurement.hostNeeds.mounts, context.definition, host, always);
     }
     if (context.pack) checkPack(measurement.facts, context.definition, context.pack, always);
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");

@@ -56,6 +56,10 @@ export const preflightChecks = {
     "the modules of host.modules, and the settings of host.sysctl",
     "check the name, or add the package with this module to host.packages",
   ),
+  "host-mounts": error(
+    "each mount of host has its device, and hides no data",
+    "attach the disk, and create its file system; lsblk --fs lists the disks of a node",
+  ),
   "cgroup": error(
     "cgroup v2 with the controllers cpu, cpuset, memory and pids",
     "remove systemd.unified_cgroup_hierarchy=0 from the kernel command line; to keep cgroup v1, " +

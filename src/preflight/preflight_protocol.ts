@@ -157,6 +157,7 @@ export const answers = {
   /** `answered`: whether the node could ask all its sources. */
   offered: z.object({ packages: z.array(shortText).max(100), answered: z.boolean() }),
   kernel: z.object({ missing: z.array(shortText).max(100) }),
+  disk: z.object({ state: shortText.optional(), device: shortText.optional() }),
   resolve: z.object({ address: z.string().regex(/^[0-9a-f.:]{0,45}$/) }),
   listen: z.object({ listen: z.array(shortText).max(100) }),
   /** null: the node could not open connections. */

@@ -41,6 +41,8 @@ export interface RunSettings {
   readonly phase: string;
   /** The user that hakube logged in as. It receives the cluster's SSH key, and kubectl access on masters. */
   readonly loginUser: string;
+  /** How long the node waits until hakube confirms a change through a new login. */
+  readonly loginSeconds?: string;
   readonly startedBy: string;
 }
 

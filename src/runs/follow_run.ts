@@ -30,6 +30,8 @@ export interface FollowOptions {
   readonly log: NodeLog;
   readonly onEvent: OnProgress;
   readonly onFact: OnFact;
+  /** @returns why hakube could not log in again */
+  readonly onLoginRequest?: (request: string) => Promise<string | undefined>;
 }
 
 /** Keeps track of a run from its output, across any number of connections. */
@@ -108,9 +110,17 @@ export class RunFollower {
   }
 
   async #takeRecord(record: RunRecord): Promise<void> {
-    const { node, onEvent, onFact } = this.#options;
+    const { node, onEvent, onFact, onLoginRequest } = this.#options;
     if (record.event === "end") this.#end = record;
-    if (record.event === "fact") await onFact(record.name, record.value);
+    if (record.event === "fact" && record.name === "loginRequest") {
+      const failure = await onLoginRequest?.(record.value);
+      if (failure !== undefined) {
+        await this.#take({
+          kind: "line",
+          text: `a new login has failed: ${this.#options.mask.hide(failure)}`,
+        });
+      }
+    } else if (record.event === "fact") await onFact(record.name, record.value);
     if (record.event === "stopped") {
       this.#stopped = true;
       this.step = record.before;

@@ -12,13 +12,15 @@ import {
   type RunSettings,
   type UserSecrets,
 } from "./bundle.ts";
+import { confirmLogin } from "./confirm_login.ts";
 import {
   type ConnectedNode,
+  type ConnectOptions,
   pauseSeconds,
   reconnect,
   type ReconnectOptions,
 } from "./connect_nodes.ts";
-import { NodeLog, type RunEnd, RunFollower } from "./follow_run.ts";
+import { type FollowOptions, NodeLog, type RunEnd, RunFollower } from "./follow_run.ts";
 import type { CurrentRun, LauncherAnswer, RunSession } from "./launcher.ts";
 import {
   detachedOutcome,
@@ -35,7 +37,7 @@ import { createSecretMask, SecretMask } from "./secret_mask.ts";
 const maxRestarts = 5;
 
 /** What all runs of one command share. */
-export interface RunContext extends ReconnectOptions {
+export interface RunContext extends ReconnectOptions, Pick<ConnectOptions, "connect"> {
   readonly plan: ClusterPlan;
   readonly assets: CheckedAssets;
   readonly files: Files;
@@ -68,6 +70,7 @@ export interface NodeRun {
   /** See `SecretSources`. */
   readonly mayJoin?: boolean;
   readonly onFact: OnFact;
+  readonly onStepPassed?: (step: string) => void;
 }
 
 /**
@@ -84,7 +87,7 @@ export async function runOnNode(context: RunContext, run: NodeRun): Promise<Node
 }
 
 async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Promise<NodeOutcome> {
-  const { connected, settings, code, mayJoin = true, onFact } = run;
+  const { connected, settings, code, mayJoin = true } = run;
   const node = connected.node.nodeName;
   let follower: RunFollower | undefined;
   let mask = new SecretMask([]);
@@ -98,7 +101,7 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
     );
     const history = await context.secretGuard.admit(connected, settings().phase, run.secrets);
     mask = createSecretMask(secrets, context.userSecrets);
-    follower = new RunFollower({ node, mask, log, onFact, onEvent: context.onEvent });
+    follower = new RunFollower({ node, mask, log, ...listeners(context, run) });
     const resumable = new ResumableRun(context, {
       connected,
       follower,
@@ -120,6 +123,21 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
     // The node may repeat a secret when it says why it refused.
     return { ...outcome, message: outcome.message && mask.hide(outcome.message) };
   }
+}
+
+function listeners(
+  context: RunContext,
+  { connected, onFact, onStepPassed }: NodeRun,
+): Pick<FollowOptions, "onFact" | "onEvent" | "onLoginRequest"> {
+  return {
+    onFact,
+    onLoginRequest: (request) =>
+      context.connecting(() => confirmLogin(connected.node, request, context)),
+    onEvent(event) {
+      context.onEvent(event);
+      if (event.kind === "step-ended" && event.result !== "failed") onStepPassed?.(event.step);
+    },
+  };
 }
 
 /** Resolves when the signal is aborted. */

@@ -19,6 +19,7 @@ import {
   type RunSettings,
   type UserSecrets,
 } from "./bundle.ts";
+import { loginSeconds } from "./confirm_login.ts";
 import {
   type ConnectedNode,
   type ConnectedNodes,
@@ -175,6 +176,7 @@ export class ScriptRuns implements AsyncDisposable {
       node: nodeName,
       phase,
       loginUser: connected.user,
+      loginSeconds: `${loginSeconds}`,
       startedBy: this.#options.startedBy,
     });
     return await runOnNode(this.#shared.context, { ...script, connected, settings });

@@ -37,6 +37,20 @@ export async function* readBucket(file: FileReader, name: string): AsyncGenerato
   throw new BoltFormatError(`the bucket "${name}" is missing`);
 }
 
+/** Estimates the file that a defragmentation makes of entries with these sizes. It fills pages to 90%, with at least two each. */
+export function packedSize(sizes: Iterable<number>): number {
+  const pageSize = 4096;
+  let [pages, bytes, entries] = [0, headerSize, 0];
+  for (const size of sizes) {
+    if (entries >= 2 && bytes + elementSize + size > 0.9 * pageSize) {
+      [pages, bytes, entries] = [pages + Math.ceil(bytes / pageSize), headerSize, 0];
+    }
+    bytes += elementSize + size;
+    entries++;
+  }
+  return (pages + Math.ceil(bytes / pageSize)) * pageSize;
+}
+
 /** The first two pages describe the last two transactions. The newer one counts. */
 async function readMeta(file: FileReader): Promise<{ pageSize: number; root: number }> {
   const first = Buffer.from(await file.read(headerSize, 64));

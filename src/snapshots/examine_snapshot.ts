@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { encryptsSecrets } from "../assets/cluster_record.ts";
 import { EncryptionKeyAssets, oldEncryptionKeys } from "../assets/rotate_shared_keys.ts";
+import { etcdSettings } from "../definition/keys/etcd_keys.ts";
 import { assetPaths } from "../plan/plan.ts";
 import { frontProxyPaths } from "../plan/plan_certificates.ts";
 import type { EncryptionKey } from "../plan/secret_documents.ts";
@@ -54,6 +55,29 @@ export function describeMissingKeys(
       "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
       `if the snapshot is older, add its key to ${old}: copy that file from an old backup of the assets, or append the lines of that backup's encryption.key`,
       "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
+    ],
+  };
+}
+
+/** A cluster writes as soon as it starts, and the size of the data is an estimate. */
+const maxQuotaShare = 0.9;
+
+/** Says so if etcd would refuse all writes after a restore. */
+export function describeLackOfSpace(
+  { dataBytes }: SnapshotContents,
+  { plan }: Pick<LoadedCluster, "plan">,
+): { readonly problem: string; readonly hints: readonly string[] } | undefined {
+  const { quotaBytes } = etcdSettings(plan.definition.etcd);
+  if (dataBytes <= maxQuotaShare * quotaBytes) return undefined;
+  const inMiB = (bytes: number): number => Math.ceil(bytes / 2 ** 20);
+  return {
+    problem: `its data needs ${
+      inMiB(dataBytes)
+    } MiB, which leaves etcd no room within its quota of ${inMiB(quotaBytes)} MiB`,
+    hints: [
+      `set etcd.quotaBytes to "${
+        2 * inMiB(dataBytes)
+      }Mi" or more, and run: hakube render DEFINITION`,
     ],
   };
 }

@@ -1,6 +1,6 @@
 import type { EncryptionKey } from "../plan/secret_documents.ts";
-import type { Files } from "../ports.ts";
-import { BoltFormatError, readBucket } from "./bolt_file.ts";
+import type { FileReader, Files } from "../ports.ts";
+import { BoltFormatError, packedSize, readBucket } from "./bolt_file.ts";
 import { fieldValues, objectData } from "./protobuf.ts";
 import { examineSecret, type StoredSecret } from "./stored_secret.ts";
 
@@ -12,6 +12,10 @@ export interface SnapshotContents {
   readonly secrets: ReadonlyMap<string, StoredSecret>;
   /** The data of the ConfigMaps that hakube compares, by name. */
   readonly configMaps: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** The size of a database that has only the last revision of each key. */
+  readonly dataBytes: number;
+  /** For example `NOSPACE`. */
+  readonly alarms: readonly string[];
 }
 
 const comparedConfigMap =
@@ -34,11 +38,14 @@ export async function readSnapshotContents(
   const objects = new Set<string>();
   const secrets = new Map<string, StoredSecret>();
   const configMaps = new Map<string, ReadonlyMap<string, string>>();
+  const sizes = new Map<string, number>();
   using file = await files.open(path);
   try {
     // The bucket has all changes since the last compaction, oldest first.
     for await (const [revision, change] of readBucket(file, "key")) {
       const key = `${fieldValues(change, 1)[0] ?? ""}`;
+      sizes.delete(key);
+      if (revision.length !== deletionSize) sizes.set(key, revision.length + change.length);
       if (!key.startsWith("/registry/")) continue;
       const [value = change.subarray(0, 0)] = fieldValues(change, 5);
       const configMap = comparedConfigMap.exec(key)?.[1];
@@ -56,7 +63,30 @@ export async function readSnapshotContents(
     if (error instanceof BoltFormatError) return undefined;
     throw error;
   }
-  return { objects, secrets, configMaps };
+  return {
+    objects,
+    secrets,
+    configMaps,
+    dataBytes: packedSize(sizes.values()),
+    alarms: await readAlarms(file),
+  };
+}
+
+/** The key of an alarm ends with its type: `AlarmMember` in etcd's rpc.proto. */
+async function readAlarms(file: FileReader): Promise<string[]> {
+  try {
+    return [
+      ...new Set(
+        await Array.fromAsync(
+          readBucket(file, "alarm"),
+          ([key]) => key.at(-1) === 1 ? "NOSPACE" : "CORRUPT",
+        ),
+      ),
+    ];
+  } catch (error) {
+    if (error instanceof BoltFormatError) return [];
+    throw error;
+  }
 }
 
 /** Counts the objects of each resource, most frequent first. */

@@ -51,17 +51,10 @@ export const programParts = {
     ...["facts", "run", "main"].map((name) => `launcher/${name}.sh`),
   ],
   preflight: [
-    "json",
-    "facts",
-    "host",
-    "disk",
-    "sources",
-    "reach",
-    "firewall",
-    "firewall_changes",
-    "main",
-  ]
-    .map((name) => `preflight/${name}.sh`),
+    "shared/mount_state.sh",
+    ...["json", "facts", "host", "disk", "sources", "reach", "firewall", "firewall_changes", "main"]
+      .map((name) => `preflight/${name}.sh`),
+  ],
   state: [
     "sessions/shared_keys.sh",
     ..."etcd master cluster certificates versions settings in_effect adoption recovery workloads"

@@ -171,7 +171,7 @@ Deno.test("a list of steps has only commands that list_steps replaces, and names
     for (const line of lines) {
       assert.match(
         line,
-        /^ +(?:(?:step|hook|wait_step|check|report|trap|if|for|addon=\S+ (?:step|hook)) |fi$|done$)/,
+        /^ +(?:(?:step|hook|wait_step|check|report|trap|steps_before|if|for|addon=\S+ (?:step|hook)) |else$|fi$|done$)/,
         run.title,
       );
       const called = /^ {2}(?:step|hook|wait_step|check) +\S+ +\d+ +(.*)/.exec(line)?.[1];
@@ -196,7 +196,7 @@ const optional = new Set([
     "helm_sha256",
   ],
   ...["kubelet_files", "network_namespace", "cas_are_trusted", "trust_cas", "load_balancer_runs"],
-  ...["start_load_balancer", "configure_load_balancer"],
+  ...["start_mount", "start_load_balancer", "configure_load_balancer"],
   ...["mirror_files", "mirror_secrets", "mirror_lists", "mirror_is_usable", "use_mirrors"],
   ...["install_from_pack", "write_mirror_lists", "pack_apt_options", "machines_may_join"],
   ...["mirror_server_runs", "start_mirror_server"],

@@ -10,6 +10,8 @@ export interface MasterState {
   readonly etcdWaits: EtcdWaits | undefined;
   /** The size in bytes at which its etcd refuses changes. 0: unknown. */
   readonly etcdQuota: number;
+  /** The file system with the data of etcd. */
+  readonly etcdDisk: { readonly freeBytes: number; readonly path: string } | undefined;
   /** `KIND:SHA256 ` for each key that masters share. */
   readonly sharedKeys: string;
   /** The version of containerd; empty when not installed. */
@@ -62,6 +64,7 @@ export function parseMasterState(answer: StateAnswer<"status">["master"]): Maste
   return {
     etcdWaits: parseEtcdWaits(answer.etcdWaits),
     etcdQuota: Number(answer.etcdQuota) || 0,
+    etcdDisk: parseDisk(answer.etcdDisk ?? ""),
     sharedKeys: answer.sharedKeys,
     versions: Object.fromEntries(parsePairs(answer.versions, " ")),
     certificates: parsePairs(answer.certificates, "\t").map(([path, text]) => ({
@@ -150,4 +153,9 @@ export function bestReadyz(masters: MasterStates, hostAndPort: string): number {
 /** Fingerprints of the certificates that answered through the load balancer. */
 export function balancedFingerprints(masters: MasterStates): ReadonlySet<string> {
   return new Set(masters.values().flatMap(({ seenFingerprints }) => seenFingerprints));
+}
+
+function parseDisk(text: string): MasterState["etcdDisk"] {
+  const [, free, path] = /^ *(\d+) (\/[\w./-]{0,100})$/m.exec(text) ?? [];
+  return path === undefined ? undefined : { freeBytes: Number(free), path };
 }

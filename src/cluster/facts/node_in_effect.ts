@@ -118,7 +118,7 @@ export function parseNodeInEffect(answer: StateAnswer<"in_effect">): NodeInEffec
 
 function parseHostEntries(text: string): HostEntry[] {
   return text.matchAll(
-    /^(package|file|module|sysctl|service) ([\w./@:+-]{1,200}) ?([ -~]{0,200})/gm,
+    /^(package|file|module|sysctl|service) ([\w./@:+\\-]{1,300}) ?([ -~]{0,200})/gm,
   ).take(1000)
     .map(([, kind, name = "", value = ""]) => ({ kind: kind as HostEntry["kind"], name, value }))
     .toArray();
@@ -148,7 +148,10 @@ function parseUnit(text: string): [string, Unit][] {
 
 function parseFiles(text: string): Map<string, NodeFile> {
   const digests = new Map(
-    text.matchAll(/^([0-9a-f]{64}) {2}(.+)$/gm).map(([, sha256 = "", path]) => [path, sha256]),
+    // If a name has a backslash, sha256sum writes it twice, and one more before the line.
+    text.matchAll(/^\\?([0-9a-f]{64}) {2}(.+)$/gm).map((
+      [, sha256 = "", path],
+    ) => [path?.replaceAll("\\\\", "\\"), sha256]),
   );
   return new Map(
     text.matchAll(/^([0-7]{4}) ([\w.-]{1,32}) (\d+) {2}(.+)$/gm)

@@ -40,6 +40,8 @@ const master = z.object({
   /** What etcd has waited for, before and after it answered a read. Only in `status`; see `etcd_waits`. */
   etcdWaits: output,
   etcdQuota: output,
+  /** `FREE-BYTES MOUNT-POINT`, below a heading. Older libraries do not send it. */
+  etcdDisk: output.optional(),
   /** See `shared_keys.sh`. */
   sharedKeys: output,
   /** `PROGRAM VERSION`, one per line. */

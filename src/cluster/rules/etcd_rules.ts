@@ -87,6 +87,12 @@ export const etcdRules: readonly Rule[] = [
     ({ members }) => findingIf(isFull(members), { message: fullMessage }),
   ),
   memberRule({ id: "etcd-space", blocks: [] }, findLittleSpace),
+  rule({
+    id: "etcd-disk",
+    reads: { masters },
+    blocks: [],
+    find: ({ masters }) => findFullDisks(masters),
+  }),
   memberRule({ id: "etcd-ghost", blocks: ["new-keys", "defrag"] }, ({ members, plan }) => {
     const urls = plan.definition.masters.map(peerUrl);
     return members.filter((member) => !urls.includes(member.peerUrl)).map((member) => // A member that has never started has no name, and no API server that could miss a key.
@@ -208,5 +214,20 @@ function findLittleSpace({ members, masters }: Etcd): Finding[] {
     const message = `its etcd database has reached ${percent} % of its limit; to free space: ` +
       "hakube etcd defrag";
     return [{ node: name, message }];
+  });
+}
+
+/** etcd stops if it cannot create its next two log files. */
+const minFreeBytes = 128 * 2 ** 20;
+
+function findFullDisks(masters: Etcd["masters"]): Finding[] {
+  return [...masters].flatMap(([node, { etcdDisk }]) => {
+    if (etcdDisk === undefined || etcdDisk.freeBytes >= minFreeBytes) return [];
+    const message =
+      `its disk for etcd is full, with ${
+        etcdDisk.freeBytes >> 20
+      } MiB left; enlarge it, or delete files that are not in ` +
+      `/var/lib/etcd/member, and etcd goes on by itself; to find large ones: hakube ssh DEFINITION ${node} -- sudo du -axht50M ${etcdDisk.path}`;
+    return [{ node, message }];
   });
 }

@@ -9,8 +9,9 @@ export const hostFileSchema = object({
     meaning: "Your file, relative to the definition.",
     example: "./multipath.conf",
   }),
-  mode: optional(z.enum(["0644", "0600", "0440", "0755", "0700"]), {
-    meaning: "Permissions of the file, which belongs to root.",
+  mode: optional(text("file-mode"), {
+    meaning:
+      "Permissions of the file, which belongs to root. Other users must not be able to write it.",
     default: "0644",
     example: "0755",
   }),
@@ -20,6 +21,30 @@ export const hostFileSchema = object({
     example: "multipathd",
   }),
 });
+
+const mountSchema = object({
+  device: required(text("device"), {
+    meaning:
+      "What to mount, as in `/etc/fstab`. It must have a file system, because hakube formats nothing.",
+    example: "/dev/disk/by-label/data",
+  }),
+  path: required(text("mount-path"), {
+    meaning: "Where to mount it. hakube refuses a directory that has files.",
+    example: "/opt/local-path-provisioner",
+  }),
+  type: optional(text("file-system"), {
+    meaning: "The type of the file system.",
+    otherwise: "the node finds it out",
+    example: "ext4",
+  }),
+  options: optional(z.union([text("mount-options"), z.array(text("mount-options")).max(50)]), {
+    meaning:
+      "Options for `mount`, as a list or with commas. With `nofail`, pods also start without this disk.",
+    example: "noatime",
+  }),
+});
+
+export type MountInput = z.infer<typeof mountSchema>;
 
 /** The keys of `host`, for the cluster and for one node. */
 export const hostSchema = object({
@@ -43,6 +68,11 @@ export const hostSchema = object({
     meaning: "Text files, by their path on the node. They become part of the boot scripts, so " +
       "they must not contain secrets.",
     example: { "/etc/multipath.conf": "./multipath.conf" },
+  }),
+  mounts: optional(z.array(mountSchema).max(50), {
+    meaning:
+      "Disks that have to be mounted, also after a boot. A node's own entry replaces that of the cluster for the same path.",
+    example: [{ device: "/dev/disk/by-label/data", path: "/opt/local-path-provisioner" }],
   }),
 });
 

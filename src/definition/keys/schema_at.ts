@@ -16,7 +16,7 @@ export function formsOf(schema: Schema): Schema[] {
 export function innerSchema(outer: Schema | undefined, part: string | number): Schema | undefined {
   for (const form of outer === undefined ? [] : formsOf(outer)) {
     if (form instanceof z.ZodArray && typeof part === "number") return form.element;
-    if (form instanceof z.ZodRecord) return form.valueType;
+    if (form instanceof z.ZodRecord && typeof part === "string") return form.valueType;
     if (form instanceof z.ZodObject && Object.hasOwn(form.shape, part)) return form.shape[part];
   }
   return undefined;

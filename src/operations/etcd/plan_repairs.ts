@@ -3,8 +3,12 @@ import { type ClusterSettings, hasOtherSettings } from "../../assets/cluster_set
 import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster, LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
 import { type SnapshotDifferences, storedSettings } from "../../snapshots/compare_snapshot.ts";
-import { describeMissingKeys, examineSnapshot } from "../../snapshots/examine_snapshot.ts";
-import { AssetsError } from "../../errors.ts";
+import {
+  describeLackOfSpace,
+  describeMissingKeys,
+  examineSnapshot,
+} from "../../snapshots/examine_snapshot.ts";
+import { AssetsError, PreconditionError } from "../../errors.ts";
 import type { EncryptionKey } from "../../plan/secret_documents.ts";
 import { neededRepairs } from "./repair_restored.ts";
 
@@ -21,7 +25,7 @@ export interface RepairPlan {
 /**
  * Compares a snapshot with the cluster that it returns to.
  * @returns undefined if hakube cannot read it. Then etcd decides, because a restore must stay possible
- * @throws AssetsError if the API servers could not read its Secrets
+ * @throws AssetsError if the API servers could not read its Secrets, PreconditionError if etcd would be full
  */
 export async function planRepairs(
   file: string,
@@ -34,6 +38,10 @@ export async function planRepairs(
   const missing = describeMissingKeys(differences, cluster);
   if (missing !== undefined) {
     throw new AssetsError(`${file} cannot be restored: ${missing.problem}`, missing.hints);
+  }
+  const lack = describeLackOfSpace(contents, cluster);
+  if (lack !== undefined) {
+    throw new PreconditionError(`${file} cannot be restored: ${lack.problem}`, lack.hints);
   }
   const needsApply = differences.settings.length > 0 &&
     hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);

@@ -46,6 +46,7 @@ import {
 } from "./restore_etcd.ts";
 import { describeRestore, describeResumed, restoreFields } from "./restore_plan.ts";
 import { planClaims, runClaimed } from "./run_claimed.ts";
+import { waitForRestored } from "./wait_for_restored.ts";
 
 export interface RestoreRequest extends OpenOptions {
   /** Calls the handler for a signal, instead of ending the process. @returns a function that removes the handler */
@@ -130,6 +131,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
       inputs.bare === "yes" ? finishRestoreLater(cluster) : finishRestore(sequence, cluster, bare);
     isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
     if (isComplete) await recordTrustedCAs(cluster.ports, cluster.assets.directory);
+    if (isComplete && inputs.bare === "no") await waitForRestored(cluster);
   };
   const scripts = [
     ...restoreScripts(inputs),

@@ -5,6 +5,7 @@ import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { hostEntries, type HostEntry } from "../../plan/parts/host_settings.ts";
 import type { NodePlan } from "../../plan/plan.ts";
+import type { HostSettings } from "../../definition/host_settings.ts";
 
 /** Describes what the key `host` and the hooks will change on a node that has joined. One node tries these first. */
 export function hostChanges(
@@ -21,13 +22,20 @@ export function hostChanges(
     return last !== undefined && digest === sha256(file.text) && mode === file.mode;
   };
   return [
-    ...wanted.filter((entry) => !isDone(entry)).map(describeNew),
+    ...wanted.filter((entry) => !isDone(entry)).map((entry) =>
+      describeMount(entry, host) ?? describeNew(entry)
+    ),
     ...found.host.filter((entry) => !findEntry(wanted, entry)).map((entry) =>
       describeDropped(entry, found.host, wanted)
     ),
     ...found.files.has(nodePaths.hostChange) ? ["tries an interrupted change of host again"] : [],
     ...changedHooks(definition, found).map((kind) => `tries the changed hook ${kind}`),
   ];
+}
+
+function describeMount({ name }: HostEntry, host: HostSettings | undefined): string | undefined {
+  const mount = host?.mounts.find(({ unit }) => unit === name);
+  return mount && `mounts ${mount.device || "a disk"} at ${mount.path}`;
 }
 
 function describeNew({ kind, name, value }: HostEntry): string {

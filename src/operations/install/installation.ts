@@ -8,11 +8,13 @@ import type { Observation } from "../../cluster/observation.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
+import { hostSettings } from "../../plan/parts/host_settings.ts";
 import { getNodePlan } from "../../plan/plan.ts";
 import type { BootInputs } from "../../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
+import { FirstTrials } from "./first_trials.ts";
 import { type BootstrapPlan, type BootstrapRequest, planForNodes } from "./plan_bootstrap.ts";
 import { findSettledNodes } from "./settled_nodes.ts";
 
@@ -46,11 +48,17 @@ export class Installation {
   /** What the API has said about the nodes, if some of them have joined before. */
   observed: Observation<{ kubernetesNodes: typeof kubernetesNodes }> | undefined;
   #settledNodes: ReadonlySet<string> = new Set();
+  readonly #trials: FirstTrials;
 
   private constructor(options: InstallationOptions, bootstrap: BootstrapPlan, changed: string[]) {
     this.changed = changed;
     this.#options = options;
     this.bootstrap = bootstrap;
+    this.#trials = new FirstTrials(
+      options.nodes.filter(({ nodeName }) =>
+        options.runs.nodes.get(nodeName)?.facts.joined === false
+      ),
+    );
   }
 
   /**
@@ -149,12 +157,14 @@ export class Installation {
     how: BootRuns,
   ): Promise<NodeOutcome> {
     const { runs, plan, onEvent } = this.#options;
-    const outcome = (await before).every(({ state }) => state === "ok")
-      ? await this.#runPhase(node, "node")
-      : skippedOutcome(
-        node,
-        "not started: another node has tried the change first, and has failed",
-      );
+    const outcome =
+      (await before).every(({ state }) => state === "ok") && await this.#trials.mayStart(node)
+        ? await this.#runPhase(node, "node")
+        : skippedOutcome(
+          node,
+          "not started: another node has tried the change first, and has failed",
+        );
+    this.#trials.report(node, outcome.state === "ok");
     onEvent({ kind: "run-ended", node, outcome });
     const isWorker = getNodePlan(plan, node).node.role === "worker";
     if (how.isLastForWorkers && isWorker && outcome.state === "ok") await runs.disconnect(node);
@@ -174,6 +184,7 @@ export class Installation {
       mayJoin: phase === "node" && (node.role === "master" || !this.#settledNodes.has(nodeName)),
       // A compromised worker must not decide whether the cluster exists.
       onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
+      onStepPassed: (step) => step === hostSettings.name && this.#trials.report(nodeName, true),
     });
   }
 

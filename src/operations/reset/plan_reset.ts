@@ -117,7 +117,10 @@ function assertMasterRemains({ definition, names }: ResetFacts): void {
   const removed = quoteAll(namesOf(masters));
   throw new PreconditionError(
     `without ${removed} the cluster "${clusterName}" would have no master`,
-    [`to destroy the whole cluster: hakube reset --all --confirm ${clusterName} DEFINITION`],
+    [
+      "to replace its only master, first add another one to the definition, and run: hakube apply DEFINITION",
+      `only to destroy the whole cluster: hakube reset --all --confirm ${clusterName} DEFINITION`,
+    ],
   );
 }
 

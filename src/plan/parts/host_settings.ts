@@ -1,3 +1,4 @@
+import { programsUsing } from "../../definition/host_mounts.ts";
 import type { HostSettings } from "../../definition/host_settings.ts";
 import { nodePaths } from "../node_paths.ts";
 import type { PlannedFile } from "../plan.ts";
@@ -5,8 +6,9 @@ import { type NodePart, plannedFile } from "./node_part.ts";
 
 export const hostSettings: NodePart = {
   name: "host-settings",
-  does: "Gives the machine the packages, files, kernel modules, sysctls and services of the key " +
-    "host. If a node that has joined does not work afterwards, it undoes the change.",
+  does:
+    "Gives the machine the packages, files, kernel modules, sysctls, mounts and services of the key " +
+    "host. It undoes the change if hakube cannot log in again, or if a node that has joined does not work afterwards.",
   decides: "In a running cluster, hakube lets one node try a change before the others get it.",
   appliesTo: (_, { host }) => host !== undefined,
   step: (_, { joinsItself }) =>
@@ -15,14 +17,11 @@ export const hostSettings: NodePart = {
       : { seconds: 1800, probe: "host_has_settings", action: "apply_host_settings" },
   // The node puts back the files that it had before.
   keepsFilesAtReset: true,
-  library: (
-    _,
-    { joinsItself },
-  ) => [
+  // On other nodes, the step `host` loads the library, because it also undoes the settings of an earlier definition.
+  library: (_, { joinsItself, host }) =>
     joinsItself
-      ? "steps/host_settings_once"
-      : "steps/host_settings shared/saved_paths repair/host_trial",
-  ],
+      ? ["steps/host_settings_once", host?.mounts.length !== 0 && "steps/mounts shared/mount_state"]
+      : [],
   files: (_, { host }) => host ? hostFiles(host) : [],
   packages: (_, { host }) => host?.packages ?? [],
 };
@@ -68,6 +67,12 @@ function hostFiles(host: HostSettings): PlannedFile[] {
       nodePaths.hostSysctls,
       Object.entries(host.sysctl).map((setting) => setting.join(" = ")),
     ),
+    ...["etcd", "containerd", "kubelet"].flatMap((program) =>
+      list(
+        `/etc/systemd/system/${program}.service.d/hakube-mounts.conf`,
+        mountConditions(program, host),
+      )
+    ),
     ...host.files.map(({ path, mode, text, reference }) => ({
       step,
       path,
@@ -76,4 +81,19 @@ function hostFiles(host: HostSettings): PlannedFile[] {
       reference,
     })),
   ];
+}
+
+/** Without its disk, a program would start with an empty directory, and write data that the disk hides later. */
+function mountConditions(program: string, { mounts, services }: HostSettings): string[] {
+  return mounts.filter((mount) =>
+    services.includes(mount.unit) && programsUsing(mount).includes(program)
+  )
+    .flatMap((
+      { unit, path },
+    ) => [
+      "[Unit]",
+      `Requires=${unit}`,
+      `After=${unit}`,
+      `AssertPathIsMountPoint=${path.replaceAll("%", "%%")}`,
+    ]);
 }

@@ -166,7 +166,7 @@ facts() {
 describe() { # PATTERN...
   local text
   text=$(exec 2>/dev/null </dev/null; unit_states "$@"; echo; describe_files "$@"; host_entries) || true
-  text=${text//[^[:print:]$'\n']/?} text=${text//[\"\\]/?} # JSON would have to escape these, and hakube expects none
+  text=${text//[^[:print:]$'\n']/?} text=${text//\"/?} text=${text//\\/\\\\} # for JSON
   answer described "\"text\":\"${text//$'\n'/\\n}\""
 }
 

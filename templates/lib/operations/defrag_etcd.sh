@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Frees space in etcd. run.json contains the `task`: compact and disarm for the whole cluster, or defrag for this member.
 
+use operations/parts/compact_etcd.sh
+
 defrag_etcd_steps() {
   if [ "$(decision task)" = compact ]; then
     hook compact  900 compact_etcd
@@ -11,18 +13,6 @@ defrag_etcd_steps() {
   if [ "$(decision task)" = disarm ]; then
     hook disarm   120 disarm_etcd
   fi
-}
-
-member_status() { # FIELD
-  etcd_client "$etcd_endpoint" endpoint status --write-out=fields | awk -v field="\"$1\"" '$1 == field { print $3 }'
-}
-
-# API servers do this every five minutes, but they have to write for it.
-compact_etcd() {
-  local revision output
-  revision=$(member_status Revision)
-  output=$(etcd_client "$etcd_endpoint" compact --physical --command-timeout=10m "$revision" 2>&1) ||
-    [[ $output == *'has been compacted'* ]] || die "$output"
 }
 
 # A full etcd cannot store a lock. But then no other change of the members can start.

@@ -9,20 +9,45 @@
 use operations/parts/etcd_data.sh
 use operations/parts/etcd_new_data.sh
 
+# An empty machine starts as in an installation, so its disks are there before the data. A master that has a control plane
+# gets no change of the definition, because that could fail while the cluster is down.
 restore_prepare_steps() {
   report keep_own_logins
-  step host           900 host_is_prepared        prepare_host
-  if declare -F mirror_secrets >/dev/null && [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
-    step mirror         900 mirror_is_usable        use_mirrors
+  if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
+    step disks        300 disks_are_mounted       mount_disks
+  else
+    steps_before containerd node_steps
   fi
-  if declare -F ca_files >/dev/null; then
-    step trust          120 cas_are_trusted         trust_cas
-  fi
-  step packages       900 packages_are_installed  install_packages
   step pki             60 secrets_are_installed   install_secrets
   step etcd           300 etcd_is_in_place        put_etcd_in_place
   wait_step snapshot 1800 check_snapshot
   step new-data      3600 new_data_is_ready       create_new_data
+}
+
+# steps_before NAME LIST: runs the first steps of another list
+steps_before() {
+  local lines line words
+  mapfile -t lines < <(list_steps "${2%_steps}")
+  for line in "${lines[@]}"; do
+    read -ra words <<<"$line"
+    if [ "${words[1]}" = "$1" ]; then return 0; fi
+    "${words[@]}"
+  done
+}
+
+# A disk may have been replaced since the last boot.
+missing_disks() {
+  local unit
+  for unit in $(last_entries service | only_mounts); do
+    if [[ /var/lib/etcd == "$(mount_path "$unit")"* ]] && ! mountpoint --quiet "$(mount_path "$unit")"; then echo "$unit"; fi
+  done
+}
+
+disks_are_mounted() { [ -z "$(missing_disks)" ] || die "not mounted: $(missing_disks)"; }
+
+mount_disks() {
+  local unit
+  for unit in $(missing_disks); do start_mount "$unit"; done
 }
 
 # A restore must work even if the user's computer lacks a credentialsFile. A master then goes on with its own copy.
@@ -43,6 +68,7 @@ keep_own_login() { # BUNDLED FILE MODE OWNER
 etcd_is_in_place() {
   [ "$(installed_etcd)" = "$etcd_version" ] || die "etcd $etcd_version is not installed"
   etcd_files file_matches
+  [ "$(stat --format=%U "$data")" = etcd ] || die "$data does not belong to etcd"
 }
 
 put_etcd_in_place() {

@@ -2,6 +2,7 @@
 # Starts etcd with the restored data, and then the control plane, on a master. run.json contains the name of the
 # restore (`token`) and whether no master has a control plane (`bare`).
 
+use operations/parts/compact_etcd.sh
 use operations/parts/etcd_data.sh
 use operations/parts/running.sh
 use operations/parts/restart.sh
@@ -9,7 +10,8 @@ use operations/parts/restart_flannel.sh
 
 restore_start_steps() {
   step etcd           60 restored_etcd_is_running  start_restored_etcd
-  wait_step quorum   600 wait_for_quorum
+  wait_step quorum   600 wait_for_restored_quorum
+  hook space        1500 make_room_for_writes
   step initialised    60 initialized_key_is_right  delete_initialized_key
   report report_etcd_cluster
   report report_revision
@@ -27,6 +29,24 @@ start_restored_etcd() {
   systemctl daemon-reload
   systemctl enable --quiet etcd
   systemctl start --no-block etcd
+}
+
+# A snapshot has the alarms of its cluster. With one of them, etcd refuses writes or even reads.
+wait_for_restored_quorum() {
+  wait_for 400 'the other members of etcd' etcd_client "$etcd_endpoint" alarm disarm
+  wait_for_quorum
+}
+
+# The file of a full etcd is as large as the quota, even if it has mostly old revisions. An API server on a faster master can
+# raise the alarm again, so each master clears it when its own file is small.
+make_room_for_writes() {
+  local quota
+  quota=$(sed -n 's/^ETCD_QUOTA_BACKEND_BYTES=//p' /etc/etcd/etcd.env)
+  if [ "$(member_status DBSize)" -lt $((${quota:-2147483648} / 2)) ]; then return 0; fi
+  retry_for 120 in_new_shell compact_etcd
+  etcd_client "$etcd_endpoint" defrag --command-timeout=10m
+  retry_for 120 etcd_client "$etcd_endpoint" alarm disarm
+  note_change
 }
 
 # The restored data says that the cluster is initialized. If no master has a control plane, that is wrong.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Part of preflight: whether the machine can get the packages, modules and kernel settings of the key host. See main.sh.
+# Part of preflight: whether the machine can get the packages, modules, kernel settings and disks of the key host. See main.sh.
 
 kernel() { # MODULE|SYSCTL…
   local name missing=()
@@ -38,4 +38,27 @@ offered_after_update() {
   offered_by_apt "${options[@]}" "${packages[@]}"
   rm -rf "$lists"
   return $code
+}
+
+disk() { # UNIT [DEVICE-IN-BASE64]
+  local device
+  device=$(base64 --decode <<<"${2-}")
+  printf '{"state":"%s","device":"%s"}\n' "$(mount_state "$1" "$device")" "$(device_state "$device")"
+}
+
+# Other sources, such as a server for NFS, show only when the node mounts them.
+device_state() { # DEVICE
+  local file=$1
+  case $1 in
+    *LABEL=* | *UUID=*) file=$(findfs "$1" 2>/dev/null) ;;
+    /dev/*) ;;
+    *) echo unknown && return ;;
+  esac
+  if [ ! -e "$file" ]; then
+    echo missing
+  elif [ -z "$(blkid --probe --match-tag TYPE --output value "$file" 2>/dev/null)" ]; then
+    echo unformatted
+  else
+    echo present
+  fi
 }

@@ -20,6 +20,7 @@
 #              absent PACKAGE…                         those that are not installed
 #              offered [VARIABLE=PROXY…] PACKAGE…      those that the sources of this machine have
 #              kernel MODULE|SYSCTL…                   those that this kernel lacks
+#              disk UNIT DEVICE                        whether this mount has its device (in base64), and hides no data
 #              resolve HOST                            its address
 #              listen NAME TOKEN PROTOCOL/PORT…        listens until the end, and answers with the token and the name
 #              probe TOKEN PROTOCOL/ADDRESS/PORT…      whether something answers there
@@ -31,7 +32,7 @@
 #              quit
 #   preflight  one line of JSON per request
 #
-# hakube sends the parts in preflight/ (json, facts, host, disk, sources, reach, firewall) and then this file as one text.
+# hakube sends ../shared/mount_state.sh, the other parts in preflight/ and then this file as one text.
 set -uo pipefail
 umask 077
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -43,7 +44,7 @@ main() {
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
       clock) printf '{"clock":%s}\n' "$EPOCHREALTIME" ;;
-      facts | fsync | fetch | exchange | get | versions | keys | absent | offered | kernel | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
+      facts | fsync | fetch | exchange | get | versions | keys | absent | offered | kernel | disk | resolve | listen | probe | mtu | routers | accepted | firewall | forget) "${words[0]}" "${words[@]:1}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # A node with pods tries a changed hook. hakube cannot know how to undo a script, so if the node does not work
-# afterwards, it runs the last hook that has worked. That sets back whatever both hooks set.
+# afterwards, it puts back what a login needs, and runs the last hook that has worked. That sets back whatever both set.
 
 try_hook() { # NAME TEXT
   local last=/var/lib/hakube/hooks/$1 code=0
@@ -12,7 +12,9 @@ try_hook() { # NAME TEXT
   # A node that has joined in this run has nothing to compare with.
   if runs_pods && ! has_joined_in_this_run; then
     note_node_state
-    run_hook_text "$2" && watch_machine || code=$?
+    save_way_in
+    run_hook_text "$2" && watch_machine && login_is_confirmed || code=$?
+    if [ $code != 0 ]; then restore_login_settings && restore_firewall; fi
   else
     run_hook_text "$2"
   fi
@@ -21,7 +23,7 @@ try_hook() { # NAME TEXT
   elif [ -f "$last" ] && run_hook_text "$(cat "$last")"; then
     echo "the node did not work with the new hook $1, so the old one has run again" >&2
   else
-    echo "the node did not work with the new hook $1, and hakube cannot undo it" >&2
+    echo "the node did not work with the new hook $1, and hakube cannot undo it, except for sshd, sudo and the firewall" >&2
   fi
   return $code
 }

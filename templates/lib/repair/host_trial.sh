@@ -1,23 +1,26 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
-# Part of the step host-settings: a node with pods tries a change, and undoes it if it does not work afterwards.
+# Part of the step host-settings: a node tries a change, and undoes it if it does not work afterwards.
 # The change may cut the node off, so the undo needs neither hakube nor the network.
 
 try_host_change() {
-  local services saved
-  assert_data_disks_stay
-  if ! runs_pods; then
-    change_host
-    return
-  fi
+  local services saved is_watched=no problem
+  assert_disks_hide_nothing
   services=$(service_states) saved=$(saved_paths "$originals")
-  note_node_state
+  if runs_pods; then is_watched=yes && note_node_state; fi
+  save_way_in
   if ! in_new_shell change_host; then
-    undo_host_change "$services" "$saved"
-    die 'the node could not use the new settings of host, so it has the old ones again; the reason is above'
-  elif ! watch_machine || ! in_new_shell host_still_works; then
-    undo_host_change "$services" "$saved"
-    die 'the node did not work with the new settings of host, so it has the old ones again'
+    problem='the node could not use the new settings of host, so it has the old ones again; the reason is above'
+  elif [ $is_watched = yes ] && ! { watch_machine && in_new_shell host_still_works; }; then
+    problem='the node did not work with the new settings of host, so it has the old ones again'
+  elif ! login_is_confirmed; then
+    problem='no new login has confirmed the new settings of host, so the node has the old ones again'
+  else
+    return 0
   fi
+  restore_login_settings
+  undo_host_change "$services" "$saved"
+  restore_firewall # last, because a service may change it when it stops
+  die "$problem"
 }
 
 # systemd reports the start of most services before they have read their settings.
@@ -31,9 +34,12 @@ host_still_works() {
 }
 
 service_states() {
-  local unit
+  local unit state
   for unit in $({ last_entries service && wanted_entries service; } | only_names | sort --unique); do
-    echo "$unit $(entry_state service "$unit")"
+    state=$(entry_state service "$unit")
+    # A disk that a person has mounted has no unit yet, and has to stay.
+    if [ "$state" = missing ] && systemctl is-active --quiet "$unit"; then state='active and disabled'; fi
+    echo "$unit $state"
   done
 }
 
@@ -49,8 +55,8 @@ undo_host_change() { # SERVICE-STATES SAVED-PATHS
   systemctl daemon-reload
   if [ -e "$changed_units.restarted" ]; then
     # systemd refuses to start a service that has just failed several times.
-    xargs systemctl reset-failed <"$changed_units.restarted" || true
-    xargs systemctl restart <"$changed_units.restarted" || true
+    xargs --delimiter='\n' systemctl reset-failed <"$changed_units.restarted" || true
+    xargs --delimiter='\n' systemctl restart <"$changed_units.restarted" || true
   fi
   while read -r unit state; do
     if [ "$state" = 'active and enabled' ]; then may_fail systemctl enable --quiet --now "$unit" || true; fi
@@ -58,26 +64,14 @@ undo_host_change() { # SERVICE-STATES SAVED-PATHS
   rm -r "$before_change"
 }
 
-# Another disk would hide the data of etcd, of containerd or of the pods, now or after the next boot.
-assert_data_disks_stay() {
-  local directory
+assert_disks_hide_nothing() {
+  local unit path
+  for unit in $({ wanted_entries file && wanted_entries service; } | only_mounts); do assert_mount_hides_nothing "$unit"; done
   if [ ! -e /etc/kubernetes/kubelet.conf ] && [ ! -d /var/lib/etcd/member ]; then return 0; fi
-  for directory in /var /var/lib /var/lib/{etcd,containerd,kubelet}; do
-    if gets_other_disk "$directory"; then
-      die "$directory cannot move to another disk while $node_name is in the cluster; run first: hakube reset $node_name"
+  for unit in $(dropped_paths | only_mounts); do
+    path=$(mount_path "$unit")
+    if [[ $path =~ ^/var(/lib(/etcd|/containerd|/kubelet)?)?$ ]] && mountpoint --quiet "$path"; then
+      die "without its disk, $path would be empty after the next boot; keep the mount, or copy the data and unmount it first"
     fi
   done
-}
-
-gets_other_disk() { # DIRECTORY
-  local name=${1#/} file old new
-  name=${name//\//-}.mount file=/etc/systemd/system/$name
-  if grep --quiet "^$name " <(wanted_entries service) && ! mountpoint --quiet "$1"; then
-    # A disk that the node has had before may return, unless etcd has new data in its place.
-    if ! grep --quiet "^$name " <(last_entries service) || [ -d "$1/member" ]; then return 0; fi
-  fi
-  grep --quiet --line-regexp "$file" <(wanted_paths && dropped_paths) || return 1
-  old=$(grep --no-messages '^ *What *=' "$file") new=$(wanted_text "$file" | grep '^ *What *=')
-  # A unit for the disk that is already mounted is harmless: see assert_no_other_disk.
-  [ "$old" != "$new" ] && { [ -n "$old" ] || ! mountpoint --quiet "$1"; }
 }

@@ -9,6 +9,9 @@ with_file() { if [ -f "$here/files$2" ]; then "$@" <"$here/files$2"; else "$@"; 
 # if_listed LIST FUNCTION: a script has no empty lists
 if_listed() { if declare -F "$1" >/dev/null; then "$@"; fi; }
 
+listed_text() { wanted_path=$2 if_listed "$1" print_if_wanted; } # LIST FILE
+print_if_wanted() { if [ "$1" = "$wanted_path" ]; then cat; fi; } # FILE MODE
+
 print_file_path() { echo "$1"; } # FILE MODE
 
 print_secret_path() { echo "$2"; } # BUNDLED FILE MODE OWNER
@@ -23,7 +26,7 @@ write() {
 
 # file_matches FILE MODE: fails the step unless the file has this mode and the content of standard input
 file_matches() {
-  if ! cmp --silent - "$1" || [ "0$(stat --format=%a "$1")" != "$2" ]; then
+  if ! cmp --silent - "$1" || [ "$(stat --format=%04a "$1")" != "$2" ]; then
     cat >/dev/null # otherwise the program that prints the text could fail first
     die "$1 is missing, or its content or mode is wrong"
   fi

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
-# host-settings: the packages, files, kernel modules, sysctls and services of the key `host`
+# host-settings: the packages, files, kernel modules, sysctls, mounts and services of the key `host`
 #
 # The node's script has them as the text of $host_list, one per line: KIND NAME STATE. That file is written last, so it
 # says what the last successful run has set. $originals has what the machine had before hakube changed it.
@@ -22,19 +22,25 @@ host_has_settings() {
 }
 
 apply_host_settings() {
+  local had_data=no
+  if [ -d /var/lib/etcd/member ]; then had_data=yes; fi
   try_host_change
   keep_host_change
+  # hakube has decided how etcd starts before it could see this disk. A restore replaces the data anyway.
+  if [ $had_data = no ] && [ -d /var/lib/etcd/member ] && [ -z "$hakube_operation" ]; then
+    die 'the new disk has data of etcd; run hakube again, so that it checks them'
+  fi
 }
 
 # ---------------------------------------------------------------------------------------------------------
 # What the node should have, and what it has
 
-wanted_text() { wanted_path=$1 if_listed host_settings_files print_if_wanted; } # FILE
-print_if_wanted() { if [ "$1" = "$wanted_path" ]; then cat; fi; } # FILE MODE
+wanted_text() { listed_text host_settings_files "$1"; } # FILE
 
 wanted_entries() { wanted_text $host_list | sed -n "s/^$1 //p"; } # KIND
 last_entries() { if [ -f $host_list ]; then sed -n "s/^$1 //p" $host_list; fi; } # KIND
 only_names() { cut --delimiter=' ' --fields=1; }
+only_mounts() { only_names | sed -n 's,^/etc/systemd/system/,,; /^[^/]*\.mount$/p'; }
 
 wanted_paths() {
   local name
@@ -116,6 +122,7 @@ keep_host_change() {
     restore_path $originals "$path"
     forget_path $originals "$path"
   done
+  systemctl daemon-reload
   rm -r $before_change
 }
 
@@ -126,30 +133,48 @@ write_package_source() { # FILE MODE
 
 write_user_file() { # FILE MODE
   local unit
-  if [[ $1 == *hakube* ]]; then return 0; fi
+  if is_hakube_file "$1" || waits_for_disk "$1"; then return 0; fi
   [ ! -d "$1" ] || die "$1 is a directory"
-  if [[ $1 == /etc/systemd/system/*.mount ]]; then assert_no_other_disk "$1"; fi
   unit=$(wanted_entries file | unit_of "$1")
   save_path $originals "$1"
   if ! (wanted_text "$1" | file_matches "$@") 2>/dev/null || needs_restart "$unit" "$1"; then
     save_path $before_change "$1"
-    echo "$unit" >>"$changed_units"
+    note_readers "$1" "$unit"
     write "$@"
   fi
 }
 
+write_file_on_disk() { if [[ $1 == "$disk"/* ]]; then write_user_file "$@"; fi; } # FILE MODE
+
 write_hakube_file() { # FILE MODE
-  if [[ $1 != *hakube* ]]; then return 0; fi
+  if ! is_hakube_file "$1"; then return 0; fi
   save_path $originals "$1"
   write "$@"
 }
 
-unit_of() { awk -v path="$1" '$1 == path { print $2 }'; } # FILE
+is_hakube_file() { [[ $1 == *hakube* && $1 != *.mount ]]; } # FILE
+
+waits_for_disk() { # FILE
+  local unit
+  for unit in $(wanted_entries service | only_mounts); do
+    if [[ $1 == "$(mount_path "$unit")"/* ]] && ! mountpoint --quiet "$(mount_path "$unit")"; then return 0; fi
+  done
+  return 1
+}
+
+# With -v, awk would replace the backslash in the name of a mount.
+unit_of() { path=$1 awk '$1 == ENVIRON["path"] { print $2 }'; } # FILE
+
+# sshd has to read its files before hakube tries the login, and not at the next boot.
+note_readers() { # FILE UNIT
+  echo "$2" >>"$changed_units"
+  if [[ $1 == /etc/ssh/sshd_config* ]]; then sshd_unit >>"$changed_units"; fi
+}
 
 drop_path() { # PATH
-  if [[ $1 == *hakube* ]]; then return 0; fi
+  if is_hakube_file "$1"; then return 0; fi
   save_path $before_change "$1"
-  last_entries file | unit_of "$1" >>"$changed_units"
+  note_readers "$1" "$(last_entries file | unit_of "$1")"
   disable_unit_in "$1"
   restore_path $originals "$1"
 }
@@ -165,19 +190,11 @@ disable_unit_in() { # FILE
   [ $is_busy = no ] || die "$unit does not stop; reboot this machine, and run hakube again"
 }
 
-# systemd would take any disk at that place for the one of the unit, until the next boot.
-assert_no_other_disk() { # UNIT-FILE
-  local disk place
-  disk=$(wanted_text "$1" | sed -n 's/^ *What *= *//p') place=$(wanted_text "$1" | sed -n 's/^ *Where *= *//p')
-  if [[ $disk =~ ^(/dev/|[A-Z]+=) ]] && mountpoint --quiet "$place"; then
-    findmnt --source="$disk" --mountpoint="$place" >/dev/null || die "another disk than $disk is mounted at $place"
-  fi
-}
-
 set_sysctl() { # NAME VALUE
   local path
   path=$(sysctl_path "$1")
   [ -f "$path" ] || die "this kernel has no setting $1; if a module adds it, list that in host.modules"
+  cat "$path" &>/dev/null || die "the kernel does not tell the value of $1, so hakube can neither check nor undo it"
   save_path $originals "$path"
   if [ "$(entry_state sysctl "$1")" = "$2" ]; then return 0; fi
   save_path $before_change "$path"
@@ -198,15 +215,15 @@ restart_changed_units() {
 }
 
 start_host_service() { # UNIT
-  local had_data=no
-  case $(entry_state service "$1") in
-    missing) die "this machine has no service $1; add its package to host.packages" ;;
-    *disabled) systemctl unmask --quiet "$1" && systemctl enable --quiet "$1" ;;
-  esac
-  if [ -d /var/lib/etcd/member ]; then had_data=yes; fi
+  local state
+  state=$(entry_state service "$1")
+  [ "$state" != missing ] || die "this machine has no service $1; add its package to host.packages"
+  if [[ $1 == *.mount ]]; then
+    start_mount "$1"
+    disk=$(mount_path "$1") if_listed host_settings_files write_file_on_disk
+  fi
+  if [[ $state == *disabled ]]; then systemctl unmask --quiet "$1" && systemctl enable --quiet "$1"; fi
   control_unit start "$1"
-  # hakube has decided how etcd starts before it could see this disk.
-  if [ $had_data = no ] && [ -d /var/lib/etcd/member ]; then die "$1 has data of etcd; run hakube again, so that it checks them"; fi
 }
 
 control_unit() { # start|restart UNIT

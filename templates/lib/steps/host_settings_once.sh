@@ -12,7 +12,10 @@ set_up_host() {
       file) if systemctl is-active --quiet "${value:-none}"; then systemctl restart "$value"; fi ;;
       module) modprobe "$name" ;;
       sysctl) sysctl --quiet --write "$name=$value" ;;
-      service) systemctl enable --quiet --now "$name" ;;
+      service)
+        if [[ $name == *.mount ]]; then start_mount "$name"; fi
+        systemctl enable --quiet --now "$name"
+        ;;
     esac
   done </etc/hakube/host.list
 }

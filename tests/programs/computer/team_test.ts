@@ -31,7 +31,7 @@ teamTest("a clone and an identity are enough, for hakube and for age", async (fi
   }
   assert.doesNotMatch(await second.hakube("render"), /other users|has changed|Git/);
   assert.equal(
-    await second.shell("diff -r assets/pki ../first/assets/pki; git status --short"),
+    await second.shell("diff -r -x .gitignore assets/pki ../first/assets/pki; git status --short"),
     "",
   );
   await first.shell(

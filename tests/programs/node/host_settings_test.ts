@@ -57,7 +57,8 @@ Deno.test("host writes files and settings as they are, and puts the originals ba
     worker,
     `
     call 'watch_machine() { :; }; apply_host_settings; host_has_settings; host_state' && cat /etc/new/file
-    call 'unset -f host_settings_files; runs_pods() { false; }; apply_host_settings'
+    sed -i 's/^host_settings_files/unused/' /run/script.sh
+    call 'runs_pods() { false; }; apply_host_settings'
     ${show}; ls /run/ran; grep --count 'restart reader' /run/systemctl`,
   );
   const state =
@@ -82,15 +83,55 @@ Deno.test("a node undoes a change of host that fails, or after which it does not
 });
 
 Deno.test("a node that has joined refuses a disk that would hide its data", async () => {
+  for (const path of ["/var/lib/containerd", "/var/lib/my volumes-é.%d"]) {
+    await using worker = await workerWith({ mounts: [{ device: "/dev/sdb", path }] });
+    const { stdout, stderr } = await run(
+      worker,
+      `mkdir -p '${path}/db'; touch '${path}/db/a'; call apply_host_settings; find /etc -name '*.mount'`,
+    );
+    assert.equal(stdout, "");
+    assert.ok(stderr.includes(`would hide the data in ${path};`), stderr);
+  }
+});
+
+Deno.test("containerd stops for its disk, and files for that disk come after the mount", async () => {
+  const path = "/var/lib/containerd";
   await using worker = await workerWith({
-    files: { "/etc/systemd/system/var-lib-containerd.mount": "disk" },
+    mounts: [{ device: "tmpfs", path }],
+    files: { [`${path}/file`]: { source: "a", mode: "0040" } },
   });
+  await worker.addProgram(
+    "systemctl",
+    `echo "$@" >>/run/systemctl
+    case $* in
+      is-enabled*) echo enabled ;;
+      is-active*.mount) echo active ;;
+      start*.mount) mountpoint -q ${path} || { mkdir ${path}; mount -t tmpfs tmpfs ${path}; } ;;
+    esac`,
+  );
   const { stdout, stderr } = await run(
     worker,
-    "call apply_host_settings; find /etc -name '*.mount'",
+    `rm /etc/kubernetes/*; mkdir ${path}; touch ${path}/meta.db; call 'apply_host_settings; host_has_settings' && ls ${path}; grep -m 3 ^st /run/systemctl`,
   );
-  assert.equal(stdout, "");
-  assert.match(stderr, /containerd cannot move to another disk/);
+  assert.equal(
+    stdout,
+    "file\nstop containerd\nstart var-lib-containerd.mount\nstart containerd\n",
+    stderr,
+  );
+});
+
+Deno.test("a node keeps a change only if a new login confirms it, also before it has joined", async () => {
+  await using worker = await workerWith(host);
+  await worker.writeDecisions({ loginSeconds: "0" });
+  const refused = await run(worker, `rm /etc/kubernetes/*; call apply_host_settings >&2; ${show}`);
+  assert.equal(refused.stdout, asBefore, refused.stderr);
+  assert.match(refused.stderr, /no new login has confirmed/);
+  await worker.writeDecisions({ loginSeconds: "30" });
+  const confirmed = await run(
+    worker,
+    "call apply_host_settings | while read -r _; do rm /run/hakube/bundle/login-*; done; cat /etc/old",
+  );
+  assert.equal(confirmed.stdout, text, confirmed.stderr);
 });
 
 Deno.test("the next run tries an interrupted change again, and can still undo it", async () => {
@@ -131,7 +172,7 @@ Deno.test("a reset unmounts and disables a disk, also after a run that did not f
 
 Deno.test("no disk is mounted over data, or in place of another disk", async () => {
   const cases: [HostInput, string, RegExp][] = [
-    [{ services: ["var-lib-etcd.mount"] }, "", /etcd cannot move/],
+    [{ services: ["var-lib-etcd.mount"] }, "touch /var/lib/etcd/db;", /would hide the data/],
     [
       { files: { "/etc/systemd/system/var-lib-etcd.mount": "disk" } },
       "mount -t tmpfs other /var/lib/etcd;",

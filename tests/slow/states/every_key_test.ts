@@ -38,15 +38,21 @@ const otherValues: Record<string, unknown> = {
   "source": "./values.yaml",
   "etcdVersion": "3.6.15",
   "containerdVersion": "2.3.8",
-  "helmVersion": 3,
+  "masterLoadBalancerAddress": "10.88.0.8",
+  "keyFingerprint": "A".repeat(40),
   "serviceCIDR": "10.97.0.0/16",
   "dnsDomain": "other.local",
   "etcdClientCommonName": "other",
   "etcdPKIDir": "pki/other",
   "sshKeysDir": "pki/other",
   "namePrefix": "other-",
-  "every": "6h",
+  "every": "12h",
   "keep": 3,
+  "podNetworkMTU": 1300,
+  "path": "/other",
+  "device": "LABEL=other",
+  "mounts.0.type": "xfs",
+  "acceptExpiredKeys": ["DE15B14486CD377B9E876E1A234654DA9A296436"],
   "key": "example.com/other",
   "effect": "PreferNoSchedule",
   "type": "external",
@@ -71,7 +77,33 @@ const withoutEffect: Record<string, string> = {
   "etcdCACertExpiry": "it is for the next CA",
   "etcdCACommonName": "it is for the next CA",
   "ignorePreflight": "it is for checks",
+  "workers.0.publicIP": "it is for the login",
+  "workers.0.schedulable": "validate refuses it",
+  "onlyAtJoin": "it says what later runs do with a taint",
+  "etcdClientCommonName":
+    "it is for the next certificates, and etcd gives all clients the same rights",
+  ...Object.fromEntries(
+    [
+      "helmVersion",
+      "helmReleases.url",
+      "helmReleases.sha256.amd64",
+      "helmReleases.sha256.arm64",
+      ...["images", "parallel", "wait", "skipSchemaValidation", "timeout"].map((key) =>
+        `addons.0.${key}`
+      ),
+    ]
+      .map((key) => [key, "it says how the next change of an add-on is installed"]),
+  ),
+  ...Object.fromEntries(
+    ["repository", "url", "ca", "credentialsFile"].flatMap((
+      key,
+    ) => [`chart.${key}`, `manifest.${key}`])
+      .map((key) => [key, "the checksum says that the download is the same"]),
+  ),
 };
+
+/** No node keeps these logins. Each run that downloads gets them again. */
+const sentWithEachRun = /^mirrors\.(?:etcdReleases|helmReleases|manifests\.\w+)\.credentialsFile$/;
 
 /** The simulated nodes run no scripts, so this does what those for the add-ons and the pod network do. */
 function followRuns(cluster: SimulatedCluster): void {
@@ -140,7 +172,7 @@ async function assertApplied(cluster: SimulatedCluster): Promise<void> {
     return;
   }
   assert.equal(first.code, 0, first.stderr.slice(-600));
-  assert.notEqual(cluster.runs.length, 0, "apply has ignored the change");
+  assert.notEqual(cluster.runs.length, 0, `apply has ignored the change: ${first.stderr}`);
   const second = await cluster.hakube("apply", "--yes");
   assert.deepEqual([second.code, cluster.runs], [0, []], second.stderr);
 }
@@ -171,7 +203,7 @@ for (const { path, value, definition, isParent } of sampleKeys()) {
 }
 
 for (const { path, definition, name } of sampleFileKeys()) {
-  if (entryFor(withoutEffect, path) !== undefined) continue;
+  if (entryFor(withoutEffect, path) !== undefined || sentWithEachRun.test(path.join("."))) continue;
   Deno.test(`apply makes or refuses a change in the file of ${path.join(".")}`, async () => {
     const cluster = await installed(definition);
     await writeSiteFile(cluster.files, name, otherContent(name, sampleFiles[name] ?? ""));

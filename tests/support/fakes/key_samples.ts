@@ -67,6 +67,13 @@ const surroundings: Record<string, object> = {
 
 /** Other keys that have to be there, or to be absent, before a key can get its sample. */
 const besides: Record<string, object> = {
+  "podNetwork.sha256": {
+    podNetwork: { provider: "flannel", version: "0.99.0", sha256: "2".repeat(64) },
+  },
+  "replaceKubeProxy": { podNetwork: { provider: "cilium" } },
+  "etcdVersion": {
+    mirrors: { etcdReleases: { url: "https://files.example", sha256: { amd64: "1".repeat(64) } } },
+  },
   "helmVersion": { addons: [chart] },
   "addons.0.manifest": { addons: [{ name: "web" }] },
   "cloudProviderConfig": { hooks: { cloudProvider: "external" } },

@@ -464,6 +464,7 @@ export class SimulatedCluster {
       if (command.endsWith(" hakube-state")) return this.#state(name);
       if (command.endsWith(" hakube-preflight")) return this.#preflight(name);
       if (command.endsWith(" hakube-addons")) return this.#addons();
+      if (command.endsWith(" hakube-pack")) return packProgram();
       assert.match(command, / hakube-snapshot$/);
       return snapshotProgram(this.bucket);
     };
@@ -520,6 +521,7 @@ export class SimulatedCluster {
       facts,
       keys: { ...facts, kubernetesPackages: "", containerdPackages: "", ...this.answers["keys"] },
       get: { download: null },
+      disk: { state: "free", device: "present", ...this.answers["disk"] },
       kernel: { missing: [], ...this.answers["kernel"] },
       offered: { packages: [], answered: true, ...this.answers["offered"] },
       resolve: { address: "10.88.0.9" },
@@ -769,3 +771,12 @@ export function channelTo({ greeting, answer }: Program, received: string[]): Ss
   };
   return { stdout, stderr: Readable.from([]), exit, end, write };
 }
+
+/** A master without any pack. This answer fits both questions that hakube asks before it checks its own file. */
+const packProgram = (): Program => ({
+  greeting: { hakube: "pack", protocol: 1 },
+  answer: () =>
+    Promise.resolve({
+      pieces: [{ packs: "", isComplete: false, status: "", parts: "", damaged: "", free: 1e12 }],
+    }),
+});

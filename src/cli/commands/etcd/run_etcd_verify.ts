@@ -3,6 +3,7 @@ import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { LoadedCluster, WorkContext } from "../../../cluster/live_cluster.ts";
 import {
+  describeLackOfSpace,
   describeMissingKeys,
   type ExaminedSnapshot,
   examineSnapshot,
@@ -77,9 +78,7 @@ async function verifySnapshot(
 ): Promise<SnapshotReport> {
   const { ports } = context;
   const { definition } = cluster.plan;
-  const readKey: ReadKey = (kind, name) => readDecryptionKey(kind, name, options, ports);
-  const how = { ...options, readKey, allowsOtherCluster: options.otherCluster ?? false };
-  const open = (each: string) => openSnapshot(each, cluster, how, ports.files);
+  const open = snapshotOpener(cluster, options, context);
   const local = isInBucket(file, definition) ? undefined : await open(file);
   await using nodes = await connectMasters(path, cluster, options, context);
   const master = pickMaster(nodes);
@@ -97,11 +96,20 @@ async function verifySnapshot(
   if (examined === undefined || examined.contents.objects.size === 0) {
     throw new PreconditionError(`${name} contains no Kubernetes objects`, ["use another snapshot"]);
   }
-  const missing = describeMissingKeys(examined.differences, cluster);
+  const obstacles = [
+    describeMissingKeys(examined.differences, cluster) ?? [],
+    describeLackOfSpace(examined.contents, cluster) ?? [],
+  ].flat();
   const trial = await runTrial(master, snapshot, examined, cluster);
   const { keyMismatch } = nodes;
-  const problems = [missing?.problem ?? [], keyMismatch?.message ?? [], trial.problems].flat();
-  const hints = missing?.hints ?? keyMismatch?.hints ?? [];
+  const problems = [
+    obstacles.map(({ problem }) => problem),
+    keyMismatch?.message ?? [],
+    trial.problems,
+  ].flat();
+  const hints = obstacles.length > 0
+    ? obstacles.flatMap(({ hints }) => hints)
+    : keyMismatch?.hints ?? [];
   const { size, sha256, record } = snapshot;
   return {
     kind: "SnapshotReport",
@@ -111,10 +119,26 @@ async function verifySnapshot(
     restorable: problems.length === 0,
     problems,
     hints: withDefinition(hints, clusterArguments(path, options.assetsDir)),
-    objects: countObjects(examined.contents).map(([resource, count]) => ({ resource, count })),
     secret: trial.secret,
-    differences: examined.differences,
+    ...contentFields(examined),
   };
+}
+
+function snapshotOpener(
+  cluster: LoadedCluster,
+  options: VerifyOptions & { readonly directory: string },
+  { ports }: CommandContext,
+): (file: string) => Promise<CheckedSnapshot> {
+  const readKey: ReadKey = (kind, name) => readDecryptionKey(kind, name, options, ports);
+  const how = { ...options, readKey, allowsOtherCluster: options.otherCluster ?? false };
+  return (file) => openSnapshot(file, cluster, how, ports.files);
+}
+
+function contentFields(
+  { contents, differences }: ExaminedSnapshot,
+): Pick<SnapshotReport, "objects" | "differences" | "dataBytes" | "alarms"> {
+  const objects = countObjects(contents).map(([resource, count]) => ({ resource, count }));
+  return { objects, differences, dataBytes: contents.dataBytes, alarms: contents.alarms };
 }
 
 /** The first master is busy with most other commands. @throws ConnectionError, PreconditionError */

@@ -27,6 +27,12 @@ export const snapshotReportDocument = jsonDocument("SnapshotReport", {
     name: z.string().describe("`NAMESPACE/NAME`."),
     keyName: z.string().optional().describe("Key that decrypts it. Absent if it is not encrypted."),
   }).optional().describe("The Secret that was read from the temporary etcd. Absent if none was."),
+  dataBytes: z.int().describe(
+    "Estimated size of the data without old revisions. It has to fit etcd's quota.",
+  ),
+  alarms: z.array(z.string()).describe(
+    "Alarms in the snapshot, which a restore clears: `NOSPACE` or `CORRUPT`.",
+  ),
   differences: differencesSchema.describe("What has changed since the snapshot."),
 });
 
@@ -46,6 +52,7 @@ export function describeReport(report: SnapshotReport): SafeText {
       100,
     ),
     ...describeSecret(report),
+    ...report.alarms.map((alarm) => `etcd had the alarm ${alarm}. A restore clears it.`),
     ...(differences.length === 0 ? [] : ["A restore would also:", ...limitLines(differences)]),
     ...report.problems.map((problem) => `problem: ${problem}`),
     ...report.hints.map((hint) => `  hint: ${hint}`),

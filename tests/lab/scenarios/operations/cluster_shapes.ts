@@ -19,3 +19,11 @@ export const keepalivedCluster: ClusterShape = {
   ...defaultCluster,
   changes: { masterLoadBalancerAddress: virtualIp, loadBalancer: { type: "keepalived" } },
 };
+
+/** One master and one worker. Its etcd is quick to fill. */
+export const twoNodeCluster: ClusterShape = {
+  names: ["m0", "w0"],
+  changes: {
+    etcd: { quotaBytes: "128Mi" },
+  },
+};

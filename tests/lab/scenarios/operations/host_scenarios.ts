@@ -196,7 +196,7 @@ async function removeEntries(admin: Administrator, definition: Definition): Prom
   const rest = { ...without(definition), workers: definition.workers.map(without) };
   const refused = await applyDefinition(admin, { ...rest, masters: rest.masters.map(without) });
   assert.match(refused.stderr, /the package nfs-common is no longer listed, but stays installed/);
-  assert.match(refused.stdout + refused.stderr, /etcd cannot move to another disk/);
+  assert.match(refused.stdout + refused.stderr, /etcd would be empty after the next boot/);
   await expectSuccess(applyDefinition(admin, rest));
   await onEach(names, `type mount.nfs && [ $(sysctl --values ${setting}) = 7200 ]`);
   await onEach(

@@ -3,14 +3,17 @@ import { adoptScenarios } from "./adopt_scenarios.ts";
 import { applyScenarios } from "./apply_scenarios.ts";
 import { compatibilityScenarios } from "./compatibility_scenarios.ts";
 import { differenceScenarios } from "./difference_scenarios.ts";
+import { diskScenarios } from "./disk_scenarios.ts";
 import { dnfScenarios } from "./dnf_scenarios.ts";
 import { dnsScenarios } from "./dns_scenarios.ts";
 import { drainScenarios } from "./drain_scenarios.ts";
 import { drillScenarios } from "./drill_scenarios.ts";
 import { etcdSettingScenarios } from "./etcd_setting_scenarios.ts";
+import { everythingScenarios } from "./everything_scenarios.ts";
 import { expiredKeyScenarios } from "./expired_key_scenarios.ts";
 import { hostScenarios } from "./host_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
+import { lockOutScenarios } from "./lock_out_scenarios.ts";
 import { lostWorkerScenarios } from "./lost_worker_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
@@ -56,6 +59,9 @@ const all: readonly Scenario[] = [
   ...addonMoveScenarios,
   ...namedChartScenarios,
   ...hostScenarios,
+  ...lockOutScenarios,
+  ...diskScenarios,
+  ...everythingScenarios,
   ...etcdSettingScenarios,
   ...dnsScenarios,
   ...sizeScenarios,
@@ -104,6 +110,7 @@ const chains = [
     "restore-s3",
   ],
   ["rotate", "old-assets", "rotate-ca", "restore-rotated", "apply-undo"],
+  ["disks", "lock-out", "full-etcd"],
   ["move-to-local", "move-from-local", "replace-virtual-ip-holder"],
   ["move-from-external", "replace-at-new-address"],
   ["difficult-pods", "cpu-policy", "grow-from-one-master"],

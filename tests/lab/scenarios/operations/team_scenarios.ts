@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { exitCodes } from "../../../../src/errors.ts";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import { addMachines, addressOf, inNetwork } from "../../cluster/lab.ts";
-import { agePair } from "../../../support/fakes/team.ts";
-import { outputOf } from "../../../support/run_program.ts";
+import { addMachines, addressOf } from "../../cluster/lab.ts";
 import { measureSeconds } from "./running_cluster.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
 import { readSecret } from "./stored_secrets.ts";
+import { cloneOrigin, pushAll, teamMember } from "./team_member.ts";
 
 /** Tests a cluster that two people share through Git. */
 export const teamScenarios: readonly Scenario[] = [{
@@ -22,33 +20,13 @@ export const teamScenarios: readonly Scenario[] = [{
   run: shareCluster,
 }];
 
-/** A person with a home directory, a clone, and an identity that is next to it. */
-async function join(home: string) {
-  const { identity, recipient } = await agePair();
-  const cwd = `${home}/cluster`;
-  await Deno.mkdir(cwd, { recursive: true });
-  await Deno.writeTextFile(`${home}/age.key`, identity, { mode: 0o600 });
-  const env = ["env", "SSH_AUTH_SOCK=", `HAKUBE_IDENTITY_FILE=${home}/age.key`];
-  return {
-    recipient,
-    definition: `${cwd}/cluster.yaml`,
-    shell: (script: string) => outputOf(["sh", "-ec", script], { cwd }),
-    hakube: (line: string) =>
-      inNetwork([...env, ...hakubeCommand(), ...line.split(" ")], { cwd, seconds: 600 }),
-  };
-}
-
-const clone = "git clone -q ../../origin .";
-const push =
-  "git add -A; git -c user.name=admin -c user.email=admin@example.org commit -qm change; git push -q";
-
 async function shareCluster(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(["m0"]);
   const [first, second] = [
-    await join(`${admin.directory}/first`),
-    await join(`${admin.directory}/second`),
+    await teamMember(`${admin.directory}/first`),
+    await teamMember(`${admin.directory}/second`),
   ];
-  await first.shell(`git init -q --bare ../../origin; ${clone}; cp -p ../../key ..`);
+  await first.shell(`git init -q --bare ../../origin; ${cloneOrigin}; cp -p ../../key ..`);
   const recipients = [first.recipient, second.recipient];
   const masters = [{ nodeName: "m0", privateIP: addressOf("m0"), schedulable: true }];
   await Deno.writeTextFile(
@@ -67,10 +45,10 @@ async function shareCluster(addMetric: AddMetric): Promise<void> {
   await expectSuccess(
     admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
   );
-  await first.shell(push);
+  await first.shell(pushAll);
 
   // Each person's own SSH key opens only the machine that this person installs.
-  await second.shell(`${clone}; ssh-keygen -q -t ed25519 -N '' -f ../key`);
+  await second.shell(`${cloneOrigin}; ssh-keygen -q -t ed25519 -N '' -f ../key`);
   await expectSuccess(second.hakube("ssh m0 -- true"));
   await addMachines(`${admin.directory}/second/key.pub`, ["w0"]);
   const workers = [{ nodeName: "w0", privateIP: addressOf("w0") }];
@@ -82,7 +60,7 @@ async function shareCluster(addMetric: AddMetric): Promise<void> {
     addMetric(name, await measureSeconds(() => expectSuccess(second.hakube(line))));
   await measure("worker added", "apply --render --yes --accept-new-host-keys");
   await measure("key replaced", "rotate encryption-key --yes");
-  await second.shell(push);
+  await second.shell(pushAll);
 
   const refused = await first.hakube("apply --yes");
   assert.equal(refused.code, exitCodes.assets, refused.stderr);

@@ -1,0 +1,24 @@
+import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
+import { inNetwork } from "../../cluster/lab.ts";
+import { agePair } from "../../../support/fakes/team.ts";
+import { outputOf } from "../../../support/run_program.ts";
+
+/** A person with a home directory, a clone, and an identity that is next to it. */
+export async function teamMember(home: string) {
+  const { identity, recipient } = await agePair();
+  const cwd = `${home}/cluster`;
+  await Deno.mkdir(cwd, { recursive: true });
+  await Deno.writeTextFile(`${home}/age.key`, identity, { mode: 0o600 });
+  const env = ["env", "SSH_AUTH_SOCK=", `HAKUBE_IDENTITY_FILE=${home}/age.key`];
+  return {
+    recipient,
+    definition: `${cwd}/cluster.yaml`,
+    shell: (script: string) => outputOf(["sh", "-ec", script], { cwd }),
+    hakube: (line: string) =>
+      inNetwork([...env, ...hakubeCommand(), ...line.split(" ")], { cwd, seconds: 1200 }),
+  };
+}
+
+export const cloneOrigin = "git clone -q ../../origin .";
+export const pushAll =
+  "git add -A; git -c user.name=admin -c user.email=admin@example.org commit -qm change; git push -q";
