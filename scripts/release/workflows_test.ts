@@ -78,7 +78,9 @@ Deno.test("the daily workflow packs a definition with all presets", async () => 
   const created = await runInProcess(init, { files });
   assert.equal(created.code, 0, created.stderr);
   const { stdout } = await runInProcess(["images", "--json"], { files });
-  for (const { file } of Object.values(presetPins)) assert.ok(stdout.includes(file.url), file.url);
+  for (const { file } of Object.values(presetPins)) {
+    assert.ok(stdout.includes(file.sha256), file.url);
+  }
   const asked: string[] = [];
   const get = (url: string): Promise<never> => {
     asked.push(url);

@@ -1,4 +1,6 @@
+import type { IncomingMessage } from "node:http";
 import { type Http, HttpFailure, type HttpOptions, type HttpResponse } from "../ports.ts";
+import { getAsStored, mayBeUnpacked } from "./unpacked_downloads.ts";
 
 /** Downloads with Deno's own client, which reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
 export const denoHttp: Http = { get };
@@ -39,7 +41,7 @@ async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
   trustSystemCAs();
   // A damaged file of CAs shows here, and is a reason like any other why a download fails.
   const client = await wait(Promise.resolve(options).then(clientFor));
-  const { status, headers, body } = await wait(fetch(url, {
+  const response = await wait(fetch(url, {
     ...(client && { client }),
     method: options.method ?? "GET",
     // A checksum is that of the file as it is stored.
@@ -47,6 +49,11 @@ async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
     redirect: "manual",
     signal: transfer.signal,
   }));
+  const { status, headers, body } = response;
+  if (mayBeUnpacked(url, response, options)) {
+    await body?.cancel();
+    return withTimeLimit(await wait(getAsStored(url, options, transfer.signal)), headers, wait);
+  }
   const reader = body?.getReader({ mode: "byob" });
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for (let buffer = new ArrayBuffer(chunkSize); reader !== undefined;) {
@@ -58,6 +65,21 @@ async function get(url: string, options: HttpOptions): Promise<HttpResponse> {
   }
   const cancel = (): void => void reader?.cancel().catch(() => {});
   return { status, headers, body: chunks(), [Symbol.dispose]: cancel };
+}
+
+function withTimeLimit(
+  message: IncomingMessage,
+  headers: Headers,
+  wait: <Result>(work: Promise<Result>) => Promise<Result>,
+): HttpResponse {
+  const pieces = message[Symbol.asyncIterator]();
+  const body = { [Symbol.asyncIterator]: () => ({ next: () => wait(pieces.next()) }) };
+  return {
+    status: message.statusCode ?? 0,
+    headers,
+    body,
+    [Symbol.dispose]: () => void message.destroy(),
+  };
 }
 
 /** Waits for a step of a transfer. It does not rely on the abort, which does not end a read into a given buffer. */

@@ -1,6 +1,10 @@
 /** The chart or manifest of a preset, and the images that it needs. */
 export interface PresetPin {
   readonly file: { readonly url: string; readonly sha256: string };
+  /** Where its other versions are: a Helm repository that has this chart, or the releases of a project on GitHub. */
+  readonly home: { readonly repository: string; readonly name: string } | {
+    readonly github: string;
+  };
   readonly images: string[];
 }
 
@@ -14,6 +18,10 @@ export const traefikTag = "v3.7.20";
  */
 export const presetPins = {
   metricsServer: {
+    home: {
+      repository: "https://kubernetes-sigs.github.io/metrics-server",
+      name: "metrics-server",
+    },
     file: {
       url:
         "https://github.com/kubernetes-sigs/metrics-server/releases/download/metrics-server-helm-chart-3.13.1/metrics-server-3.13.1.tgz",
@@ -22,6 +30,7 @@ export const presetPins = {
     images: ["registry.k8s.io/metrics-server/metrics-server:v0.8.1"],
   },
   localPath: {
+    home: { github: "rancher/local-path-provisioner" },
     file: {
       url:
         "https://raw.githubusercontent.com/rancher/local-path-provisioner/v0.0.37/deploy/local-path-storage.yaml",
@@ -34,6 +43,7 @@ export const presetPins = {
     ],
   },
   metallb: {
+    home: { repository: "https://metallb.github.io/metallb", name: "metallb" },
     file: {
       url:
         "https://github.com/metallb/metallb/releases/download/metallb-chart-0.16.1/metallb-0.16.1.tgz",
@@ -42,6 +52,7 @@ export const presetPins = {
     images: ["quay.io/metallb/controller:v0.16.1", "quay.io/metallb/speaker:v0.16.1"],
   },
   gatewayApi: {
+    home: { github: "kubernetes-sigs/gateway-api" },
     file: {
       url:
         "https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.6.1/standard-install.yaml",
@@ -50,6 +61,7 @@ export const presetPins = {
     images: [],
   },
   traefik: {
+    home: { repository: "https://traefik.github.io/charts", name: "traefik" },
     file: {
       url: "https://traefik.github.io/charts/traefik/traefik-41.5.0.tgz",
       sha256: "30f8db73182019b2764179d7fc0a7efc9505670204f847ffc3a779bacaae3a1a",
@@ -57,6 +69,7 @@ export const presetPins = {
     images: [`docker.io/library/traefik:${traefikTag}`],
   },
   certManager: {
+    home: { repository: "https://charts.jetstack.io", name: "cert-manager" },
     file: {
       url: "https://charts.jetstack.io/charts/cert-manager-v1.21.3.tgz",
       sha256: "9ec67938b2981d8b333af61b3fcf53e26b4f6f5deb7ccda3de4ea116bb373a17",
@@ -71,6 +84,7 @@ export const presetPins = {
     ],
   },
   flux: {
+    home: { github: "fluxcd/flux2" },
     file: {
       url: "https://github.com/fluxcd/flux2/releases/download/v2.9.5/install.yaml",
       sha256: "cc3dcd743af16215838b6937e1fce83745bf24c0dcc6c59737c59df15429caaf",
@@ -86,3 +100,17 @@ export const presetPins = {
     ],
   },
 } satisfies Record<string, PresetPin>;
+
+const versionPattern = /v?\d+\.\d+\.\d+/g;
+
+/** Finds the version in the URL of a preset. */
+export function presetVersion(url: string): string {
+  return url.match(versionPattern)?.at(-1) ?? "";
+}
+
+/** Finds the preset that has this URL, in any version. */
+export function presetWithUrl(url: string): PresetPin | undefined {
+  return Object.values(presetPins).find(({ file }) =>
+    file.url.replaceAll(versionPattern, "*") === url.replaceAll(versionPattern, "*")
+  );
+}

@@ -68,7 +68,9 @@ export interface LocalChart {
 /** A directory with manifests on this machine. It has either its content or a problem. */
 export interface ManifestDirectory {
   readonly content?: ManifestFiles;
-  /** The directories in it that kubectl does not read, although they have manifests. */
+  /** The files of a kustomization that have objects. */
+  readonly resources?: readonly string[];
+  /** What kubectl does not read in it, although it looks like manifests. A directory ends with a slash. */
   readonly skipped?: readonly string[];
   /** The end of the sentence `manifest "x" ...`. */
   readonly problem?: string;

@@ -1,9 +1,10 @@
 import { z } from "zod";
+import { parseJson } from "../formats/read_json.ts";
 import { isObject } from "../json.ts";
 import { isIpv6 } from "./address.ts";
 import { errorAt, errorAtKey, type Finding, maxProblems } from "./finding.ts";
 import { type JsonPath, pathLabel, valueAt } from "./json_path.ts";
-import { formsAt, keysAt } from "./keys/schema_at.ts";
+import { exampleAt, formsAt, keysAt } from "./keys/schema_at.ts";
 import { extraSignHint, oddCharacterHint, spaceHint } from "./odd_characters.ts";
 import { listAlternatives, quote, quoteAll } from "../text.ts";
 import { closestMatch } from "./suggest.ts";
@@ -81,7 +82,8 @@ function formatFinding(
   const text = String(input);
   const secret = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
   const message = `${subject} ${quote(secret ? `${secret}...` : text)} is not ${expected}`;
-  const hint = addonValueHint(path) ?? (format && formatHint(text, format));
+  const hint = addonValueHint(path) ?? (format && formatHint(text, format)) ??
+    (formatName === "duration" ? exampleHint(path) : undefined);
   return makeFinding(path, format?.rule ?? formatName, message, hint);
 }
 
@@ -107,7 +109,7 @@ export function typeFinding(path: JsonPath, expected: string, input: unknown): F
     return errorAt(path, "missing-key", `${label} is missing`, hint);
   }
   const hint = addonValueHint(path) ?? quotesHint(path, expected, input) ??
-    listHint(expected, input) ??
+    listHint(path, expected, input) ??
     commaHint(path, expected, input) ?? keysHint(path, expected, input);
   return mustBe(path, "wrong-type", expected, input, hint);
 }
@@ -160,11 +162,13 @@ function keysHint(path: JsonPath, expected: string, input: unknown): string | un
 }
 
 /** YAML needs no brackets around a single text, so users forget them. */
-function listHint(expected: string, input: unknown): string | undefined {
+function listHint(path: JsonPath, expected: string, input: unknown): string | undefined {
   if (expected !== typeNames["array"] || typeof input !== "string") return undefined;
   if (/^[-–—]/.test(input)) return 'start each entry with a hyphen and a space: "- "';
   const items = input.slice(0, 300).split(/[\s,]+/).filter((item) => item !== "");
-  return input.length > 300 || items.length === 0 ? undefined : `write [${quoteAll(items)}]`;
+  return input.length > 300 || items.length === 0 || !accepts(path, items)
+    ? undefined
+    : `write [${quoteAll(items)}]`;
 }
 
 /** Some texts can have several parts, for example the two addresses of a dual-stack node. */
@@ -190,16 +194,30 @@ function quotesHint(path: JsonPath, expected: string, input: unknown): string | 
     if (expected === typeNames["boolean"] && /^(?:yes|on|no|off)$/i.test(input)) {
       return `write ${/^(?:yes|on)$/i.test(input)}`;
     }
-    const isOther = expected !== typeNames["string"] && /^(?:true|false|\d+)$/.test(input);
+    const isOther = expected !== typeNames["string"] && /^(?:true|false|\d+)$/.test(input) &&
+      accepts(path, parseJson(input));
     return isOther ? "remove the quotes" : undefined;
   }
   const isPlain = typeof input === "number" || typeof input === "boolean";
   if (!isPlain || expected !== typeNames["string"]) return undefined;
-  if (path[0] === "etcd" && typeof input === "number") return `add the unit: ${input}ms`;
+  if (path[0] === "etcd" && accepts(path, `${input}ms`)) return `add the unit: ${input}ms`;
   // In YAML, 1.36 is a number.
-  return /[vV]ersion$/.test(String(path.at(-1)))
-    ? 'write all three parts, such as "1.2.3"'
-    : putInQuotes;
+  if (/[vV]ersion$/.test(String(path.at(-1)))) return "write all three parts of the version";
+  if (path.at(-1) === "mode" && typeof input === "number") {
+    return "write four digits in double quotes";
+  }
+  return accepts(path, `${input}`) ? putInQuotes : exampleHint(path);
+}
+
+function accepts(path: JsonPath, value: unknown): boolean {
+  const forms = formsAt(path);
+  return forms.length === 0 || forms.some((form) => z.safeParse(form, value).success);
+}
+
+/** Shows a number with its unit. Keys with the same format can have other limits, so the example is that of the key. */
+function exampleHint(path: JsonPath): string | undefined {
+  const example = exampleAt(path);
+  return !/^\d+[A-Za-z]+$/.test(example ?? "") ? undefined : `for example, write ${quote(example)}`;
 }
 
 function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown): Finding {
@@ -215,7 +233,9 @@ function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown
   }
   if (typeof input !== "string") return mustBe(path, "unknown-value", expected, input);
   const match = closestMatch(input, values.map(String));
-  const similar = match === input ? "remove the quotes" : match && `did you mean ${quote(match)}?`;
+  const similar = match === input
+    ? "remove the quotes"
+    : match && `did you mean ${quote(values.find((one) => `${one}` === match))}?`;
   const hint = spaceHint(input) ?? oddCharacterHint(input) ?? similar;
   return mustBe(path, "unknown-value", expected, input, hint);
 }

@@ -361,7 +361,7 @@ export const textFormats = {
   },
   "version": {
     pattern: /^(?:0|[1-9]\d{0,4})\.(?:0|[1-9]\d{0,4})\.(?:0|[1-9]\d{0,4})$/,
-    expected: 'a version such as "1.2.3"',
+    expected: "a version with three numbers",
     advice: [
       [/^v\d/, 'remove the "v"'],
       [/^\d+\.\d+(?:\.[x*])?$/, "add the patch version (the third number)"],
@@ -390,8 +390,7 @@ export const textFormats = {
   },
   "duration": {
     pattern: /^(?=\d)(?:\d{1,9}h)?(?:\d{1,9}m)?(?:\d{1,9}s)?$/,
-    expected: 'a duration such as "87600h"',
-    advice: [[/^\d+[dwy]$/, "use hours: a year has 8760h"]],
+    expected: "a duration in h, m and s",
   },
   "ssh-user": {
     pattern: new RegExp(`^${sshUser}$`),

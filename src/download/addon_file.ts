@@ -12,6 +12,7 @@ export interface AddonFile {
   readonly sha256: string;
   /** What the repository says the checksum is. */
   readonly listedSha256: string | undefined;
+  readonly isDeprecated: boolean;
 }
 
 /** Downloads the file of an add-on, whatever its checksum is. @throws DownloadError, PreconditionError */
@@ -21,7 +22,12 @@ export async function downloadCurrent(
 ): Promise<AddonFile> {
   const archive = lookup && await findArchive(lookup, servers);
   const { content } = await servers.read(archive?.source ?? { url, mirror }, {}, maxAddonBytes);
-  return { content, sha256: sha256(content), listedSha256: archive?.listedSha256 };
+  return {
+    content,
+    sha256: sha256(content),
+    listedSha256: archive?.listedSha256,
+    isDeprecated: await archive?.isDeprecated() ?? false,
+  };
 }
 
 /** Downloads a file, and checks it. @throws DownloadError, PreconditionError */

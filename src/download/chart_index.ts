@@ -8,6 +8,7 @@ const entryShape = z.object({
   version: z.string(),
   urls: z.tuple([z.string()], z.string()),
   digest: z.string().optional().catch(undefined),
+  deprecated: z.boolean().optional().catch(undefined),
 });
 
 /** What the `index.yaml` of a Helm repository says about one chart. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { valueAt } from "../definition/json_path.ts";
 import { didYouMean } from "../definition/suggest.ts";
 import { textFormats } from "../definition/text_formats.ts";
 import { PreconditionError } from "../errors.ts";
@@ -6,8 +7,8 @@ import { parseJson } from "../formats/read_json.ts";
 import { type ChartPlace, lookupUrl } from "../plan/addons/chart_place.ts";
 import { listNames, quote } from "../text.ts";
 import { type ChartIndex, readChartIndex } from "./chart_index.ts";
-import { newestFirst } from "./chart_versions.ts";
-import { DownloadError } from "./download_error.ts";
+import { isStable, newestFirst } from "./chart_versions.ts";
+import { DownloadError, ifPresent } from "./download_error.ts";
 import { ociManifest } from "./repository.ts";
 import type { Servers, Source } from "./servers.ts";
 
@@ -27,9 +28,11 @@ const chartLayers: readonly string[] = [
   "application/tar+gzip",
 ];
 
+const digestShape = z.string().regex(/^sha\d+:[0-9a-f]+$/);
 const manifestShape = z.object({
+  config: z.object({ digest: digestShape }).optional().catch(undefined),
   layers: z.array(
-    z.object({ mediaType: z.string(), digest: z.string().regex(/^sha\d+:[0-9a-f]+$/) }),
+    z.object({ mediaType: z.string(), digest: digestShape }),
   ),
 });
 const tagsShape = z.object({ tags: z.array(z.string()).nullable() });
@@ -37,11 +40,19 @@ const tagsShape = z.object({ tags: z.array(z.string()).nullable() });
 /** A server has answered, but not with an index. */
 export class NoIndexError extends PreconditionError {}
 
+/** An index lacks the chart. */
+export class UnlistedChartError extends PreconditionError {
+  constructor(readonly listed: readonly string[], message: string, hints: readonly string[]) {
+    super(message, hints);
+  }
+}
+
 /** The archive of a chart. */
 export interface ChartArchive {
   readonly source: Source;
   /** The SHA-256 that the server names for it. Helm does not check that of an index, so it can be wrong. */
   readonly listedSha256: string | undefined;
+  readonly isDeprecated: () => Promise<boolean>;
 }
 
 /** Looks up the archive of a version. */
@@ -64,7 +75,11 @@ export async function findArchive(place: ChartPlace, servers: Servers): Promise<
   const mirror = isSameServer
     ? place.mirror
     : place.mirror && { ...place.mirror, credentialsFile: undefined };
-  return { source: { url: url.href, mirror }, listedSha256: sha256In(entry.digest) };
+  return {
+    source: { url: url.href, mirror },
+    listedSha256: sha256In(entry.digest),
+    isDeprecated: () => Promise.resolve(hasEnded(entries)),
+  };
 }
 
 /** The versions that a definition can name, newest first. */
@@ -74,6 +89,44 @@ export async function listVersions(place: ChartPlace, servers: Servers): Promise
       ? (await listTags(place, servers)).map((tag) => tag.replace("_", "+"))
       : (await readEntries(place, servers)).map(({ version }) => version),
   );
+}
+
+/** The versions of a chart, newest first, and whether its authors have given it up. */
+export interface ChartHistory {
+  readonly versions: readonly string[];
+  readonly isDeprecated: boolean;
+}
+
+/** Looks up what has become of a chart. */
+export async function readHistory(place: ChartPlace, servers: Servers): Promise<ChartHistory> {
+  if (place.server === "repository") {
+    const entries = await readEntries(place, servers);
+    return {
+      versions: usableVersions(entries.map(({ version }) => version)),
+      isDeprecated: hasEnded(entries),
+    };
+  }
+  const versions = await listVersions(place, servers);
+  const [version] = versions;
+  // A tag can also be an image or a signature.
+  const newest = version === undefined
+    ? undefined
+    : await findLayer({ ...place, version }, servers).catch((error: unknown) => {
+      if (!(error instanceof PreconditionError)) throw error;
+    });
+  return { versions, isDeprecated: await newest?.isDeprecated() ?? false };
+}
+
+/** The newest version speaks for the whole chart: https://helm.sh/docs/topics/charts/#deprecating-a-chart */
+function hasEnded(entries: ChartIndex["entries"]): boolean {
+  const versions = newestFirst(entries.map(({ version }) => version));
+  const newest = versions.find(isStable) ?? versions[0];
+  return entries.some(({ version, deprecated }) => deprecated && version === newest);
+}
+
+/** The warning about a chart that has ended. */
+export function deprecationNotice(addon: string): string {
+  return `the chart of ${addon} is deprecated, so it gets no more fixes; its README may name a successor`;
 }
 
 /** Asks whether the server answers, without a large download and without spending one of a registry's pulls. */
@@ -123,7 +176,7 @@ async function readEntries(place: ChartPlace, servers: Servers): Promise<ChartIn
     ]);
   }
   if (index.names.includes(name)) return index.entries;
-  throw new PreconditionError(`${repository} has no chart ${quote(name)}`, [
+  throw new UnlistedChartError(index.names, `${repository} has no chart ${quote(name)}`, [
     didYouMean(
       name,
       index.names.filter((one) => textFormats["chart-name"].pattern.test(one)).slice(0, 500),
@@ -142,11 +195,15 @@ async function findLayer(place: ChartPlace, servers: Servers): Promise<ChartArch
         ? noChartError(place)
         : noVersionError(place, versions);
     });
-  const found = manifestShape.safeParse(parseJson(content)).data?.layers.find(({ mediaType }) =>
-    chartLayers.includes(mediaType)
-  );
+  const { layers = [], config } = manifestShape.safeParse(parseJson(content)).data ?? {};
+  const found = layers.find(({ mediaType }) => chartLayers.includes(mediaType));
   if (found === undefined) throw noChartError(place);
-  return { source: layer(place, found.digest), listedSha256: sha256In(found.digest) };
+  // The configuration has the content of Chart.yaml.
+  const isDeprecated = async (): Promise<boolean> => {
+    const answer = config && await ifPresent(servers.read(layer(place, config.digest)));
+    return valueAt(answer && parseJson(answer.content), ["deprecated"]) === true;
+  };
+  return { source: layer(place, found.digest), listedSha256: sha256In(found.digest), isDeprecated };
 }
 
 function noChartError({ repository, name, version }: ChartPlace): PreconditionError {
@@ -177,7 +234,9 @@ function layer(place: ChartPlace, digest: string): Source {
   return request(place, `${place.url}/blobs/${digest}${place.query}`);
 }
 
-function request({ url: own, mirror }: ChartPlace, url: string): Source {
+function request({ url: own, mirror, server }: ChartPlace, url: string): Source {
+  // Like Helm, hakube gives a repository its login at once, because some answer strangers with a page to sign in.
+  if (server === "repository") return { url, mirror };
   return { url, mirror, scope: `repository:${own.replace(/^.*?\/v2\//, "")}:pull` };
 }
 

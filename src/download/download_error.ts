@@ -54,6 +54,10 @@ export function loginAdvice({ file, isRefused, isWithheld }: UsedLogin): string 
 }
 
 function hint({ status, reason, limit, login }: DownloadFailure): string {
+  if (reason.includes("CaUsedAsEndEntity")) {
+    return "the server's self-signed certificate is marked as a CA, which hakube's TLS library refuses; " +
+      "make it again with this option of openssl req: -addext basicConstraints=critical,CA:FALSE";
+  }
   if (status === undefined) {
     return /certificate/i.test(reason)
       ? `if the server or your proxy has its own CA, add it to trustedCAs in the definition; ${computerCAHint}`

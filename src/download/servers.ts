@@ -7,9 +7,9 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
 import { isLoopback } from "../definition/image_name.ts";
+import { type LoginFile, loginOf } from "../plan/site/mirror_access.ts";
 import { quote } from "../text.ts";
 import { parseJson } from "../formats/read_json.ts";
-import type { Credentials } from "../plan/site/mirror_access.ts";
 import { bypassesProxy, noProxy } from "../plan/site/proxy.ts";
 import { HttpFailure, type HttpResponse, type Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
@@ -27,7 +27,7 @@ export interface Source {
   readonly url: string;
   /** The mirror in the definition that the URL belongs to. It may need a CA and a login. */
   readonly mirror: Mirror | undefined;
-  /** What a token must allow, if the registry does not say it. */
+  /** What a token must allow, if the registry does not say it. Only a registry has it, and gets no login before it asks. */
   readonly scope?: string;
   /** Whether to try plain HTTP if the server does not speak HTTPS. */
   readonly allowsPlainHttp?: boolean;
@@ -38,11 +38,13 @@ export interface ServerOptions {
   /** Its proxy and its CAs are used. */
   readonly definition: ClusterDefinition | undefined;
   /** Logins for mirrors, by file name as in the definition. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
+  readonly credentials: ReadonlyMap<string, LoginFile>;
   readonly say: (line: string) => void;
   readonly stop: AbortSignal;
   /** Seconds before each further attempt. By default, there are four. */
   readonly pauses?: readonly number[];
+  /** Hears of a refused login, after which hakube tries without it. Without it, such a login is an error. */
+  readonly onRefusedLogin?: (message: string) => void;
   /** Keeps logins from the servers that give tokens. */
   readonly hasAnonymousTokens?: boolean;
 }
@@ -82,6 +84,8 @@ export class Servers {
   readonly #reached = new Set<string>();
   /** By login, and URL of the image's repository. */
   readonly #tokens = new Map<string, string>();
+  /** By login and origin. A wrong password is sent only once, so that it does not lock the account. */
+  readonly #refusals = new Map<string, DownloadError>();
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -154,9 +158,7 @@ export class Servers {
     let url = new URL(source.url);
     for (let redirects = 0;; redirects++) {
       let response = await this.#send(query, url);
-      if (
-        response.status === 401 && !query.isForToken && await this.#logIn(source, url, response)
-      ) {
+      if (!query.isForToken && await this.#logIn(source, url, response)) {
         response = await this.#send(query, url);
       }
       const { status } = response;
@@ -164,7 +166,10 @@ export class Servers {
       response[Symbol.dispose]();
       const location = status >= 300 && status < 400 ? response.headers.get("location") : null;
       const next = location === null ? null : URL.parse(location, url);
-      if (next === null) throw downloadError(source.url, this.#failure(query, url, response));
+      if (next === null) {
+        const refusal = isDenied(status) ? this.#refusals.get(refusalKey(source, url)) : undefined;
+        throw downloadError(source.url, refusal?.request ?? this.#failure(query, url, response));
+      }
       // Tags and lists have no checksum, so they must not leave https.
       const isSafe = next.protocol === "https:" || next.protocol === url.protocol;
       if (!isSafe || redirects === maxRedirects) {
@@ -181,7 +186,7 @@ export class Servers {
     const { status, headers } = response;
     const reason = `${detour(source, url)}HTTP status ${status}`;
     const file = this.#login(source, url) && source.mirror?.credentialsFile;
-    const hasToken = this.#tokens.has(tokenKey(source, url));
+    const hasToken = this.#tokens.get(tokenKey(source, url))?.startsWith("Bearer ");
     const isRefused = isForToken ? status === 401 || status === 403 : status === 401 && !hasToken;
     const login = file === undefined ? undefined : { file, isRefused };
     if (status === 429) {
@@ -202,7 +207,8 @@ export class Servers {
     const { ports: { http }, definition, stop } = this.#options;
     const wasReached = this.#reached.has(url.origin);
     const proxy = this.#proxy(url);
-    const authorization = this.#tokens.get(tokenKey(source, url)) ?? this.#login(source, url);
+    const authorization = this.#tokens.get(tokenKey(source, url)) ??
+      (source.scope === undefined ? this.#login(source, url) : undefined);
     const login = authorization === undefined ? {} : { authorization };
     const { ca } = source.mirror ?? {};
     try {
@@ -234,7 +240,7 @@ export class Servers {
 
   /** The login of a mirror is not for the servers to which it redirects. */
   #login({ url: own, mirror }: Source, url: URL): string | undefined {
-    const login = this.#options.credentials.get(mirror?.credentialsFile ?? "");
+    const login = loginOf(mirror, this.#options.credentials);
     const isSameServer = url.origin === new URL(own).origin &&
       (url.protocol === "https:" || isLoopback(url.hostname));
     return login && isSameServer ? `Basic ${btoa(`${login.user}:${login.password}`)}` : undefined;
@@ -246,8 +252,11 @@ export class Servers {
    * @returns false if the server wants something else
    */
   async #logIn(source: Source, url: URL, refusal: HttpResponse): Promise<boolean> {
-    const tokenUrl = tokenUrlOf(refusal.headers.get("www-authenticate") ?? "", source.scope);
-    if (tokenUrl === undefined) return false;
+    if (!isDenied(refusal.status)) return false;
+    const tokenUrl = refusal.status === 401
+      ? tokenUrlOf(refusal.headers.get("www-authenticate") ?? "", source.scope)
+      : undefined;
+    if (tokenUrl === undefined) return this.#usePassword(source, url, refusal);
     refusal[Symbol.dispose]();
     const hasLogin = this.#login(source, url) !== undefined && !this.#options.hasAnonymousTokens;
     const file = hasLogin ? source.mirror?.credentialsFile : undefined;
@@ -257,14 +266,45 @@ export class Servers {
       const login = { file, isRefused: false, isWithheld: true };
       throw downloadError(source.url, { reason, status: 401, isTemporary: false, login });
     }
-    const mirror = source.mirror && { ...source.mirror, credentialsFile: file };
+    this.#tokens.set(tokenKey(source, url), await this.#bestToken(source, url, tokenUrl, file));
+    return true;
+  }
+
+  /** A registry without tokens wants the password itself. Some hide their files instead of asking for it. */
+  #usePassword(source: Source, url: URL, refusal: HttpResponse): boolean {
+    const [key, login] = [tokenKey(source, url), this.#login(source, url)];
+    if (
+      source.scope === undefined || login === undefined ||
+      this.#tokens.get(key)?.startsWith("Bearer ")
+    ) return false;
+    refusal[Symbol.dispose]();
+    this.#tokens.set(key, login);
+    return true;
+  }
+
+  /** Gets a token with the login in this file. If that is refused, one for everybody may be enough. */
+  async #bestToken(
+    source: Source,
+    url: URL,
+    tokenUrl: URL,
+    file: string | undefined,
+  ): Promise<string> {
+    const { onRefusedLogin } = this.#options;
+    const earlier = this.#refusals.get(refusalKey(source, url));
+    const mirror = source.mirror &&
+      { ...source.mirror, credentialsFile: earlier ? undefined : file };
     try {
-      this.#tokens.set(tokenKey(source, url), await this.#token({ url: tokenUrl.href, mirror }));
-      return true;
+      return await this.#token({ url: tokenUrl.href, mirror });
     } catch (error) {
       if (!(error instanceof DownloadError)) throw error;
       const reason = `no token from ${tokenUrl.host}: ${error.request.reason}`;
-      throw downloadError(source.url, { ...error.request, reason });
+      const failure = earlier ?? downloadError(source.url, { ...error.request, reason });
+      if (onRefusedLogin === undefined || !error.request.login?.isRefused) throw failure;
+      this.#refusals.set(refusalKey(source, url), failure);
+      onRefusedLogin(
+        `${url.host} refuses the login in ${quote(file)}, so hakube gets only what is public`,
+      );
+      return await this.#bestToken(source, url, tokenUrl, file);
     }
   }
 
@@ -277,6 +317,14 @@ export class Servers {
     if (value !== undefined) return `Bearer ${value}`;
     throw downloadError(source.url, { reason: "its answer has none", isTemporary: false });
   }
+}
+
+function isDenied(status: number): boolean {
+  return [401, 403, 404].includes(status);
+}
+
+function refusalKey({ mirror }: Source, { origin }: URL): string {
+  return `${mirror?.credentialsFile} ${origin}`;
 }
 
 function tokenKey({ mirror }: Source, { origin, pathname }: URL): string {

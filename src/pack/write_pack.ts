@@ -5,12 +5,12 @@
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { sha256 } from "../assets/digest.ts";
+import type { LoginFile } from "../plan/site/mirror_access.ts";
 import { transferProgress } from "../snapshots/transfer_progress.ts";
 import { mapLimit } from "../concurrency.ts";
 import type { WorkContext } from "../cluster/live_cluster.ts";
 import { HakubeError, InterruptedError, PreconditionError } from "../errors.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
-import type { Credentials } from "../plan/site/mirror_access.ts";
 import type { Ports } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import { DownloadDirectory } from "./download_directory.ts";
@@ -26,7 +26,7 @@ export interface PackOptions extends PackScope {
   readonly path: string;
   readonly replace: boolean;
   /** Logins for mirrors, by file name as in the definition. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
+  readonly credentials: ReadonlyMap<string, LoginFile>;
 }
 
 export interface PackDeps extends WorkContext, Pick<PackContext, "warn"> {
@@ -52,7 +52,12 @@ export async function writePack(
   deps: PackDeps,
 ): Promise<WrittenPack | undefined> {
   const { ports: { files, clock }, say, warn, stop } = deps;
-  const servers = new Servers({ ...deps, ...plan, credentials: options.credentials });
+  const servers = new Servers({
+    ...deps,
+    ...plan,
+    credentials: options.credentials,
+    onRefusedLogin: deps.say,
+  });
   const directory = `${options.path}.parts`;
   await using downloads = await DownloadDirectory.open(directory, { files, servers, stop });
   try {

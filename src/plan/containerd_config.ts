@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { stringify } from "smol-toml";
+import { parse, stringify } from "smol-toml";
 import { kubernetesRegistry, type Release } from "../catalog/kubernetes.ts";
 import type {
   ClusterDefinition,
@@ -77,16 +77,52 @@ export function registryHosts(definition: ClusterDefinition): PlannedFile[] {
  *
  * containerd falls back to `server` when all hosts fail; the default is the registry itself. Here it is the mirror too,
  * so that an air-gapped node contacts no other host, and an error names the mirror instead of a timeout.
- * @param credentials sent with every request (containerd: docs/hosts.md, "header field")
+ * @param credentials sent with every request to the host (containerd: docs/hosts.md, "header field"). The fallback has none,
+ *   so that a refused login blocks no public image
  */
 export function hostsToml(registry: string, mirror: Mirror, credentials?: Credentials): string {
-  const access = accessTo(registry, mirror, credentials);
   return writtenByHakube + stringify({
     server: mirror.url,
-    // How to use the server. The host needs it again below.
-    ...access,
-    host: { [mirror.url]: { capabilities: ["pull", "resolve"], ...access } },
+    ...accessTo(registry, mirror, undefined),
+    host: hostEntry(registry, mirror, credentials),
   });
+}
+
+function hostEntry(registry: string, mirror: Mirror, credentials: Credentials | undefined): object {
+  return {
+    [mirror.url]: { capabilities: ["pull", "resolve"], ...accessTo(registry, mirror, credentials) },
+  };
+}
+
+/** Turns a `hosts.toml` into that of hakube 0.3.0, which has the login in the fallback. Nodes with it have the right login too. */
+export function withLoginInFallback(text: string): string {
+  const { host, ...fallback } = parse(text);
+  const { [`${fallback["server"]}`]: own, ...masters } = host as Record<
+    string,
+    { readonly header?: object }
+  >;
+  return writtenByHakube +
+    stringify({
+      ...fallback,
+      header: own?.header,
+      host: Object.keys(masters).length > 0 ? masters : host,
+    });
+}
+
+/**
+ * The kubelet passes these logins to containerd, which uses one only after a challenge. Of containerd's own settings, only a
+ * deprecated one does that, and it has no second attempt. The kubelet tries all entries that match, sorted backward. So the
+ * one with a star, which has no login, comes after a refusal: pkg/credentialprovider/keyring.go in Kubernetes.
+ */
+export function kubeletLoginsJson(
+  logins: readonly (readonly [registry: string, login: Credentials])[],
+): string {
+  const entries = logins.flatMap((
+    [registry, { user, password }],
+  ) => [[registry, { username: user, password }], [`*${registry}`, {}]]);
+  return `${
+    JSON.stringify({ comment: "Written by hakube.", auths: Object.fromEntries(entries) })
+  }\n`;
 }
 
 /**
@@ -130,8 +166,11 @@ export function packHostsToml(
     header: { Authorization: basicLogin(credentials) },
   }]);
   return writtenByHakube + stringify({
-    ...(next && { server: next.mirror.url, ...accessTo(registry, next.mirror, next.login) }),
-    host: Object.fromEntries(hosts),
+    ...(next && { server: next.mirror.url, ...accessTo(registry, next.mirror, undefined) }),
+    host: {
+      ...Object.fromEntries(hosts),
+      ...next?.login && hostEntry(registry, next.mirror, next.login),
+    },
   });
 }
 

@@ -1,5 +1,9 @@
 import type { Release } from "../catalog/kubernetes.ts";
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import type {
+  ClusterDefinition,
+  Mirror,
+  NodeDefinition,
+} from "../definition/cluster_definition.ts";
 
 /** Everything that a definition means for its cluster. `planCluster` makes the same plan from the same definition. */
 export interface ClusterPlan {
@@ -81,12 +85,17 @@ export type SecretSource =
   /** The configuration of curl for the bucket with the snapshots. */
   | { readonly kind: "s3-configuration"; readonly credentialsFile: string }
   /** The login for a mirror from the user's credentials file, in the format of curl, apt, dnf or containerd. */
-  | { readonly kind: "curl-login"; readonly credentialsFile: string }
-  | { readonly kind: "dnf-login"; readonly credentialsFile: string }
+  | { readonly kind: "curl-login"; readonly credentialsFile: string; readonly url: string }
+  | { readonly kind: "dnf-login"; readonly credentialsFile: string; readonly url: string }
+  | {
+    readonly kind: "kubelet-login";
+    readonly registries: readonly (Mirror & { readonly name: string })[];
+  }
   | { readonly kind: "apt-login"; readonly credentialsFile: string; readonly url: string }
   | {
     readonly kind: "registry-login";
     readonly credentialsFile: string;
+    readonly url: string;
     readonly registry: string;
     /** For containerd's `conf.d` instead of `hosts.toml`. */
     readonly isForCri?: true;

@@ -9,7 +9,7 @@ import type { NodeFindings } from "./preflight_checks.ts";
 /** How many images one finding lists. */
 const maxListedImages = 5;
 
-/** Such a problem is an error on a working node too, because its boot script would replace the login that works. */
+/** Such a problem can be an error on a working node too, because its boot script would replace the login that works. */
 export function isWrongLogin({ failure }: ImageProblem): boolean {
   return failure.login?.isRefused ?? false;
 }
@@ -17,12 +17,15 @@ export function isWrongLogin({ failure }: ImageProblem): boolean {
 /** Checks whether a node can pull its images. */
 export function checkImages(
   problems: readonly ImageProblem[],
-  { definition, assets }: Pick<CheckContext, "definition" | "assets">,
+  { definition, assets, isQuick }: Pick<CheckContext, "definition" | "assets" | "isQuick">,
   findings: NodeFindings,
 ): void {
   // An add-on must not keep a cluster from getting a node, or from being restored.
   const hasCluster = assets?.etcdClusterId !== undefined;
-  const isWarning = ({ kind, isForAddons, failure }: ImageProblem): boolean =>
+  const isWarning = ({ kind, isForAddons, isPublic, failure }: ImageProblem): boolean =>
+    // A token that has expired must not keep a cluster from getting a node.
+    (isQuick === true && failure.login?.isRefused === true &&
+      (isPublic === true || isForAddons && hasCluster)) ||
     // The cluster itself needs no image of this registry.
     (kind === "login" && failure.status === undefined) ||
     // containerd sends a login without TLS too, so its pulls may work.

@@ -6,7 +6,7 @@ import type {
 import { dockerHub, fullImageName } from "../definition/image_name.ts";
 import { DownloadError, type DownloadFailure } from "../download/download_error.ts";
 import { Repository } from "../download/repository.ts";
-import { Servers } from "../download/servers.ts";
+import { type ServerOptions, Servers } from "../download/servers.ts";
 import { PreconditionError } from "../errors.ts";
 import { registryApi } from "../plan/containerd_config.ts";
 import { earlierNetworkFiles } from "../plan/network/network_downloads.ts";
@@ -34,6 +34,8 @@ export interface ImageProblem {
   readonly failure: DownloadFailure;
   /** Whether only add-ons need it, so that a node can join without it. */
   readonly isForAddons: boolean;
+  /** Whether only the login is refused, and the cluster needs no image that it would open. */
+  readonly isPublic?: boolean;
 }
 
 export interface ImageOptions extends DownloadSettings {
@@ -47,30 +49,32 @@ export async function measureImages(
   http: Http,
   { definition, credentials, clock }: ImageOptions,
 ): Promise<ImageProblem[]> {
-  const probeWith = (hasAnonymousTokens: boolean): ImageProbe =>
+  const probeWith = (options: Partial<ServerOptions>): ImageProbe =>
     new ImageProbe(
       definition,
       new Servers({
         ...{ ports: { http, clock }, definition, credentials, pauses: [], say: () => {} },
         stop: new AbortController().signal,
-        hasAnonymousTokens,
+        ...options,
       }),
       facts,
     );
   const images = neededImages(definition, role).map((image) => resolveImage(image, definition));
   const byRegistry = Map.groupBy(images, ({ registry }) => registry);
-  const probe = probeWith(false);
+  const probe = probeWith({});
   const problems = await Promise.all([
     ...Array.from(byRegistry.values(), (own) => probe.registry(own.map(({ image }) => image))),
     ...Object.entries(definition.mirrors.images)
       .filter(([registry, { credentialsFile }]) => credentialsFile && !byRegistry.has(registry))
       .map(([registry, mirror]) => probe.login(registry, mirror)),
   ]);
-  const found = await probe.withoutReplaced(problems.flat());
+  const found = await probeWith({ credentials: new Map() }).markPublic(
+    await probe.withoutReplaced(problems.flat()),
+  );
   const [pause] = images;
   const isReported = found.some(({ server }) => server === pause?.mirror);
   if (pause === undefined || isReported || !hasAnonymousTokens(definition)) return found;
-  return [...found, ...await probeWith(true).pause(pause.image)];
+  return [...found, ...await probeWith({ hasAnonymousTokens: true }).pause(pause.image)];
 }
 
 /** Those of Kubernetes come first, and those of add-ons last. */
@@ -122,10 +126,21 @@ class ImageProbe {
       : [];
   }
 
+  /** Nodes try again without a login that is refused. */
+  async markPublic(problems: readonly ImageProblem[]): Promise<ImageProblem[]> {
+    const isPublic = async ({ kind, name }: ImageProblem): Promise<boolean> =>
+      kind === "login" || kind === "image" && await this.#find(name) === undefined;
+    return await Promise.all(
+      problems.map(async (one) =>
+        one.failure.login?.isRefused ? { ...one, isPublic: await isPublic(one) } : one
+      ),
+    );
+  }
+
   /** Tries a login without an image. */
   async login(name: string, mirror: Mirror): Promise<ImageProblem[]> {
     const url = registryApi(mirror.url).replace(/\/v2(\/.*)?$/, "/v2/");
-    const failure = await failureOf(this.servers.read({ url, mirror }));
+    const failure = await failureOf(this.servers.read({ url, mirror, scope: "" }));
     if (failure === undefined) return [];
     // With a pack, the registry may be known only to the computer that packs.
     const isUnreachable = failure.status === undefined && this.definition.pack === undefined;

@@ -108,6 +108,8 @@ export interface CheckContext {
   readonly assets:
     | { readonly caSha256: readonly string[]; readonly etcdClusterId: string | undefined }
     | undefined;
+  /** Whether the checks come before a change, which an error stops. */
+  readonly isQuick?: boolean;
   /** Whether hakube adds the missing rules afterwards. */
   readonly opensFirewall: boolean;
   /** Whether a master that is not in the definition may have the virtual IP, and gives it up first. */

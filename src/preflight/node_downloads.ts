@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
-import { type Credentials, curlLogin } from "../plan/site/mirror_access.ts";
+import { curlLogin, type LoginFile, loginOf } from "../plan/site/mirror_access.ts";
 import { noProxy } from "../plan/site/proxy.ts";
 import type { HttpOptions } from "../ports.ts";
 import type { FetchResult } from "./preflight_protocol.ts";
@@ -22,7 +22,7 @@ export interface DownloadTarget {
 export interface DownloadSettings {
   readonly definition: ClusterDefinition;
   /** Logins for mirrors, by file name as in the definition. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
+  readonly credentials: ReadonlyMap<string, LoginFile>;
 }
 
 /** One request of hakube's own client, which follows redirects and logs in by itself. */
@@ -158,7 +158,7 @@ function proxyLines({ url }: DownloadTarget, { definition }: DownloadSettings): 
 }
 
 function loginLines({ mirror, url }: DownloadTarget, { credentials }: DownloadSettings): string[] {
-  const login = credentials.get(mirror?.credentialsFile ?? "");
+  const login = loginOf(mirror, credentials);
   return url.startsWith("https://") && login !== undefined ? [curlLogin(login).trim()] : [];
 }
 

@@ -11,7 +11,7 @@ import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
 import { splitCertificates } from "../assets/pki/certificate_facts.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { criLoginToml, hostsToml } from "../plan/containerd_config.ts";
+import { criLoginToml, hostsToml, kubeletLoginsJson } from "../plan/containerd_config.ts";
 import {
   assetPaths,
   type ClusterPlan,
@@ -25,6 +25,8 @@ import {
   type Credentials,
   curlLogin,
   dnfLogin,
+  type LoginFile,
+  loginOf,
 } from "../plan/site/mirror_access.ts";
 import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import type { Ports } from "../ports.ts";
@@ -98,7 +100,7 @@ const joinHours = 2;
 /** Secrets from files that the definition names. */
 export interface UserSecrets {
   /** Logins for mirrors, by file name as in the definition. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
+  readonly credentials: ReadonlyMap<string, LoginFile>;
   /** The cloud provider's configuration, if the definition names one. */
   readonly cloudConfig?: Uint8Array | undefined;
   /** The secret files of add-ons, by name of the add-on. */
@@ -118,6 +120,9 @@ export interface UnusableSecret extends SecretFile {
 export function isAvailable({ source }: PlannedSecret, secrets: UserSecrets): boolean {
   if (source.kind === "addon-file") return secrets.addonFiles?.has(source.addon) ?? false;
   if (source.kind === "cloud-config") return secrets.cloudConfig !== undefined;
+  if (source.kind === "kubelet-login") {
+    return source.registries.every((one) => loginOf(one, secrets.credentials));
+  }
   return !("credentialsFile" in source) || secrets.credentials.has(source.credentialsFile);
 }
 
@@ -183,6 +188,12 @@ async function secretBytes(
       return wasRead(sources.cloudConfig, "cloudProviderConfig");
     case "addon-file":
       return wasRead(sources.addonFiles?.get(source.addon), `the secretFile of ${source.addon}`);
+    case "kubelet-login":
+      return encode(
+        kubeletLoginsJson(
+          source.registries.map((one) => [one.name, findCredentials(one, sources)]),
+        ),
+      );
     case "pack-login": {
       const password = await assets.readLine(mirrorAssets.password);
       return encode(
@@ -225,10 +236,11 @@ function wasRead(bytes: Uint8Array | undefined, what: string): Uint8Array {
 
 /** @throws UsageError if the file is missing or broken */
 export function findCredentials(
-  { credentialsFile }: { readonly credentialsFile: string },
+  server: { readonly credentialsFile: string | undefined; readonly url?: string },
   { credentials, unusable = [] }: UserSecrets,
 ): Credentials {
-  const found = credentials.get(credentialsFile);
+  const { credentialsFile } = server;
+  const found = loginOf(server, credentials);
   if (found !== undefined) return found;
   throw unusable.find(({ reference }) => reference === credentialsFile)?.error ??
     new Error(`the login in ${credentialsFile} was not read`);

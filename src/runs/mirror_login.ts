@@ -4,9 +4,10 @@ import { packHostsToml } from "../plan/containerd_config.ts";
 import type { MirrorLogin } from "../plan/plan.ts";
 import {
   aptLoginEntry,
-  type Credentials,
   curlLogin,
   dnfLogin,
+  type LoginFile,
+  loginOf,
 } from "../plan/site/mirror_access.ts";
 
 /**
@@ -17,7 +18,7 @@ export function mirrorLoginText(
   login: MirrorLogin,
   password: string,
   { images }: Mirrors,
-  credentials: ReadonlyMap<string, Credentials>,
+  credentials: ReadonlyMap<string, LoginFile>,
 ): string {
   const own = { user: "hakube", password };
   switch (login.format) {
@@ -32,7 +33,7 @@ export function mirrorLoginText(
       return `${own.user}:{SHA}${createHash("sha1").update(password).digest("base64")}\n`;
     case "containerd": {
       const mirror = images[login.registry];
-      const next = mirror && { mirror, login: credentials.get(mirror.credentialsFile ?? "") };
+      const next = mirror && { mirror, login: loginOf(mirror, credentials) };
       return packHostsToml(login.registry, login.urls, own, next);
     }
   }

@@ -79,7 +79,9 @@ export function createSecretMask(
 ): SecretMask {
   const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
   const ofAddons = [...addonFiles.values()].map(decode);
-  const passwords = [...credentials.values()].map(({ password }) => password);
+  const passwords = [...credentials.values()].flatMap((file) =>
+    "byHost" in file ? Object.values(file.byHost) : [file]
+  ).map(({ password }) => password);
   return new SecretMask(
     [...[...secrets.values(), cloudConfig].map(decode), ...ofAddons],
     [...passwords, ...passwordsIn(decode(cloudConfig)), ...ofAddons.flatMap(secretValues)],

@@ -76,6 +76,9 @@ async function valueOf(
     case "mirror-certificate":
     case "curl-login":
       return undefined;
+    // Each of its logins is also in a file for containerd.
+    case "kubelet-login":
+      return undefined;
     // The keys that masters share change in stages, which `compareWithAssets()` knows.
     case "signing-ca":
     case "encryption-config":

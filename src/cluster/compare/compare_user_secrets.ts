@@ -1,6 +1,8 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
+import { withLoginInFallback } from "../../plan/containerd_config.ts";
 import type { ClusterPlan, NodePlan, SecretSource } from "../../plan/plan.ts";
+import { loginOf } from "../../plan/site/mirror_access.ts";
 import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 import { userLoginText, type UserSecrets } from "../../runs/bundle.ts";
 import { mirrorLoginText } from "../../runs/mirror_login.ts";
@@ -28,7 +30,10 @@ export async function compareUserSecrets(
       ? files.get(installAs.path)
       : undefined;
     const wanted = file && await contentFromUser(plan, source, assets, userSecrets);
-    if (wanted && sha256(wanted.content) !== file.sha256) outdated.add(wanted.origin);
+    if (!wanted || sha256(wanted.content) === file.sha256) continue;
+    const isOlderForm = installAs?.path.endsWith("/hosts.toml") &&
+      sha256(withLoginInFallback(`${wanted.content}`)) === file.sha256;
+    if (!isOlderForm) outdated.add(wanted.origin);
   }
   return [...outdated].map((origin) => ({
     rule: "secret",
@@ -58,7 +63,7 @@ async function contentFromUser(
     return cloudConfig && { origin: "cloudProviderConfig", content: cloudConfig };
   }
   if ("credentialsFile" in source) {
-    const login = credentials.get(source.credentialsFile);
+    const login = loginOf(source, credentials);
     return login && { origin: source.credentialsFile, content: userLoginText(plan, source, login) };
   }
   if (source.kind !== "pack-login" || source.format !== "containerd") return undefined;

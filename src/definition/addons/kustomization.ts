@@ -2,6 +2,8 @@ import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import { quote } from "../../text.ts";
 import { valueAt } from "../json_path.ts";
+import { didYouMean } from "../suggest.ts";
+import { itemsOf } from "./read_manifest.ts";
 
 /** Finds the files that kustomize reads: `Kustomization` in sigs.k8s.io/kustomize/api/types. */
 
@@ -17,6 +19,8 @@ export interface KustomizeReferences {
   readonly paths: readonly string[];
   /** Those of the paths that configure a generator or a transformer, and can name further files. */
   readonly plugins: readonly string[];
+  /** Those of the paths that have objects. */
+  readonly resources: readonly string[];
   readonly problem?: string;
   readonly hint?: string;
 }
@@ -30,9 +34,9 @@ const pathKeys = [
 ];
 
 /** Reads a kustomization, or the configuration of a generator or a transformer. */
-export function readReferences(text: string): KustomizeReferences {
+export function readReferences(text: string, isPlugin = false): KustomizeReferences {
   const { documents, problem } = readYaml(text, { rules: "kubernetes" });
-  if (documents === undefined) return { paths: [], plugins: [], problem };
+  if (documents === undefined) return { paths: [], plugins: [], resources: [], problem };
   const named = textsAt(documents, ["generators", "transformers", "validators"]);
   const all = [
     ...documents,
@@ -46,13 +50,48 @@ export function readReferences(text: string): KustomizeReferences {
     ),
     ...plugins,
   ];
-  return { paths, plugins, ...findProblem(all, paths) };
+  const mistake = findExternalPlugin(isPlugin ? all : all.slice(documents.length)) ??
+    (isPlugin ? undefined : findUnknownKey(documents[0]));
+  return {
+    paths,
+    plugins,
+    resources: textsAt(documents, ["resources", "bases"]),
+    ...mistake ?? findProblem(all, paths),
+  };
+}
+
+type Problem = Pick<KustomizeReferences, "problem" | "hint">;
+
+function findExternalPlugin(configurations: readonly unknown[]): Problem | undefined {
+  const external = configurations.flatMap(itemsOf).filter(isObject).find((one) =>
+    one["apiVersion"] !== "builtin" || one["kind"] === "HelmChartInflationGenerator"
+  );
+  return external && {
+    problem: `needs the plugin ${quote(external["kind"])}, but kubectl runs no other programs`,
+    hint: "run it yourself, and name the result in manifest, or its Secrets in secretFile",
+  };
+}
+
+const knownKeys =
+  `apiVersion kind metadata openapi namePrefix nameSuffix namespace commonLabels labels commonAnnotations
+  patchesStrategicMerge patchesJson6902 patches images imageTags replacements replicas vars sortOptions resources components crds
+  bases configMapGenerator secretGenerator helmGlobals helmCharts helmChartInflationGenerator generatorOptions configurations
+  generators transformers validators buildMetadata`.split(/\s+/);
+
+/** kustomize refuses other keys, but not other capitals. */
+function findUnknownKey(kustomization: unknown): Problem | undefined {
+  const unknown = Object.keys(isObject(kustomization) ? kustomization : {}).find((key) =>
+    !knownKeys.some((known) => known.toLowerCase() === key.toLowerCase())
+  );
+  return unknown === undefined
+    ? undefined
+    : { problem: `has the unknown key ${quote(unknown)}`, hint: didYouMean(unknown, knownKeys) };
 }
 
 function findProblem(
   documents: readonly unknown[],
   paths: readonly string[],
-): Pick<KustomizeReferences, "problem" | "hint"> {
+): Problem {
   // These are the forms that kustomize gives to Git or downloads.
   const remote = paths.find((path) =>
     /^([\w+]+:\/\/|git::|github\.com[/:]|[a-z][\w-]*@.*[/:])/i.test(path)

@@ -4,6 +4,7 @@ import { measureJson } from "../../formats/read_json.ts";
 import { readYaml, type YamlContent } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import { valueAt } from "../json_path.ts";
+import { decryptHint, encryptedWith } from "./encrypted_files.ts";
 
 export type KubernetesObject = Readonly<Record<string, unknown>>;
 
@@ -26,6 +27,10 @@ export function readManifest(
   text: string,
   { mayBeEmpty = false }: { readonly mayBeEmpty?: boolean } = {},
 ): ManifestContent {
+  const program = encryptedWith(text);
+  if (program !== undefined) {
+    return { objects: [], problem: `is encrypted with ${program}`, hint: decryptHint };
+  }
   const strict = readDocuments(text, false);
   if (strict.kind !== "duplicate-key") return findObjects(text, strict, mayBeEmpty);
   return {
@@ -58,8 +63,9 @@ function findObjects(
   for (const [index, document] of documents.entries()) {
     for (const object of itemsOf(document)) {
       const missing = missingField(object);
-      if (missing === undefined && isObject(object)) objects.push(object);
-      else return { objects: [], ...describeMissing(object, missing, lines[index]) };
+      if (missing === undefined && isObject(object) && !isForKustomize(object)) {
+        objects.push(object);
+      } else return { objects: [], ...describeMissing(object, missing, lines[index]) };
     }
   }
   if (documents.length > 0 || mayBeEmpty) return { objects };
@@ -88,13 +94,20 @@ function findSkippedDocument(text: string, starts: readonly number[]): number | 
 
 const startsLikeJson = /^\s*\{\s*"/;
 
+/** Flux has objects with the same kind, but in another group. */
+function isForKustomize(value: unknown): boolean {
+  const version = valueAt(value, ["apiVersion"]);
+  return typeof version === "string" && /^(?:kustomize\.config\.k8s\.io\/|builtin$)/.test(version);
+}
+
 function describeMissing(
   value: unknown,
   missing: string | undefined,
   line: number | undefined,
 ): Pick<ManifestContent, "problem" | "hint"> {
   if (
-    valueAt(value, ["kind"]) === "Kustomization" || Array.isArray(valueAt(value, ["resources"]))
+    isForKustomize(value) || valueAt(value, ["kind"]) === "Kustomization" ||
+    Array.isArray(valueAt(value, ["resources"]))
   ) {
     return {
       problem: "has no Kubernetes objects",

@@ -1,7 +1,7 @@
 import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
 import type { JsonObject } from "../cluster_definition.ts";
-import { valueAt } from "../json_path.ts";
+import { decryptHint, encryptedWith } from "./encrypted_files.ts";
 
 /** Helm gets each file of values as it is. hakube reads them only to find mistakes. */
 
@@ -16,17 +16,13 @@ export interface ValuesContent {
 
 /** Reads a file as `helm --values` does. */
 export function readValues(text: string): ValuesContent {
+  const program = encryptedWith(text);
+  if (program !== undefined) return { problem: `is encrypted with ${program}`, hint: decryptHint };
   const { documents, problem, kind } = readYaml(text, { rules: "kubernetes" });
   if (documents === undefined) return { problem, mayWork: kind !== "invalid" };
   const [values = {}, second] = documents;
   if (!isObject(values)) {
     return { problem: "has no keys", hint: 'write lines such as "replicas: 2"' };
-  }
-  if (valueAt(values, ["sops", "mac"]) !== undefined) {
-    return {
-      problem: "is encrypted with SOPS",
-      hint: "decrypt it, and name the result in secretFile",
-    };
   }
   if (second === undefined) return { values: values as JsonObject };
   return {

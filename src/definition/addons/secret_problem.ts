@@ -3,6 +3,7 @@ import { isObject } from "../../json.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import type { Addon } from "../cluster_definition.ts";
 import { valueAt } from "../json_path.ts";
+import { encryptedWith } from "./encrypted_files.ts";
 import { readManifest } from "./read_manifest.ts";
 
 /** The end of a sentence about a secret file, and what to do. */
@@ -16,10 +17,15 @@ export function findSecretProblem(
   { kind, secretFile = "" }: Pick<Addon, "kind" | "secretFile">,
   text: string,
 ): SecretProblem | undefined {
-  if (/[\0\ufffd]/.test(text)) return { problem: "is not UTF-8", hints: ["save it as UTF-8"] };
-  if (/^(age-encryption\.org\/|-----BEGIN (AGE|PGP) |\$ANSIBLE_VAULT;)/.test(text)) {
-    return { problem: "is still encrypted", hints: ["decrypt it", keepOutHint] };
+  const program = encryptedWith(text);
+  if (program !== undefined) {
+    const command = `(umask 077; sops --decrypt ${quoteForShell(secretFile)} >decrypted.yaml)`;
+    return {
+      problem: `is still encrypted with ${program}`,
+      hints: [program === "SOPS" ? `decrypt it: ${command}` : "decrypt it", keepOutHint],
+    };
   }
+  if (/[\0\ufffd]/.test(text)) return { problem: "is not UTF-8", hints: ["save it as UTF-8"] };
   const { documents, problem, kind: cause } = readYaml(text, {
     rules: "kubernetes",
     allowsRepeatedKeys: true,
@@ -31,13 +37,6 @@ export function findSecretProblem(
     return {
       problem: "does not contain keys and values in YAML",
       hints: [`write ${content} into it`],
-    };
-  }
-  if (documents.some(isEncryptedWithSops)) {
-    const command = `(umask 077; sops --decrypt ${quoteForShell(secretFile)} >decrypted.yaml)`;
-    return {
-      problem: "is still encrypted with SOPS",
-      hints: [`decrypt it: ${command}`, keepOutHint],
     };
   }
   return kind === "chart" ? valuesProblem(documents) : objectsProblem(text);
@@ -64,14 +63,4 @@ function objectsProblem(text: string): SecretProblem | undefined {
     problem,
     hints: ["for a manifest, the file has Kubernetes objects; only a chart takes values"],
   };
-}
-
-/**
- * Whether SOPS has encrypted a document, which stays valid YAML. A chart may have its own value `sops`, and an operator
- * in the cluster decrypts a SopsSecret.
- */
-function isEncryptedWithSops({ sops, ...rest }: Record<string, unknown>): boolean {
-  if (!isObject(sops) || rest["kind"] === "SopsSecret") return false;
-  return "mac" in sops || "lastmodified" in sops ||
-    JSON.stringify(rest).includes('"ENC[');
 }

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { quote } from "../../text.ts";
+import { decodeText } from "../../workspace/decode_text.ts";
 import { excludingRange, findChartProblem, schemaDownloads } from "../addons/check_chart.ts";
+import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import {
   itemsOf,
   type KubernetesObject,
@@ -27,7 +29,7 @@ export function checkAddonSources(
     const path = ["addons", index, addon.kind];
     const { objects, problems } = addon.kind === "chart"
       ? { objects: [], problems: checkChart(path, addon, definition, facts) }
-      : checkManifest(path, addon);
+      : checkManifest(path, addon, facts);
     const { values, problems: ofValues } = checkValues(["addons", index, "values"], addon);
     findings.push(
       ...checkSkipped(path, addon, definition, facts),
@@ -54,6 +56,7 @@ interface CheckedObjects {
 function checkManifest(
   path: JsonPath,
   { source }: Addon,
+  facts: DefinitionFacts,
 ): CheckedObjects {
   if (source.from === "objects") {
     const objects = source.objects.flatMap(itemsOf).filter((one) =>
@@ -64,7 +67,14 @@ function checkManifest(
   if (source.from === "manifest-file") return checkText(path, source.reference, source.text);
   if (source.from !== "manifest-files") return { objects: [], problems: [] };
   if (source.kustomization !== undefined) {
-    return { objects: [], problems: checkKustomization(path, source) };
+    return {
+      objects: [],
+      problems: checkKustomization(
+        path,
+        source,
+        facts.manifestDirectory(source.reference)?.resources ?? [],
+      ),
+    };
   }
   const checked = Array.from(
     source.files,
@@ -85,10 +95,29 @@ function checkManifest(
     : checkText(path, source.reference, "");
 }
 
-/** Only a master builds it, so its objects are not known here. But its files show whether it has a Secret. */
-function checkKustomization(path: JsonPath, { files }: ManifestFiles): Finding[] {
+/** Only a master builds it, so its objects are not known here. But each resource is a manifest, and any file can have a Secret. */
+function checkKustomization(
+  path: JsonPath,
+  { files }: ManifestFiles,
+  resources: readonly string[],
+): Finding[] {
   return [...files].flatMap(([name, bytes]) => {
-    const text = new TextDecoder().decode(bytes);
+    const text = decodeText(bytes);
+    const { problems } = resources.includes(name)
+      ? checkText(path, name, text, true)
+      : { problems: [] };
+    if (problems.length > 0) return problems;
+    const program = encryptedWith(text);
+    if (program) {
+      return [
+        warningAt(
+          path,
+          "addon-file",
+          `${quote(name)} in the kustomization is encrypted with ${program}`,
+          decryptHint,
+        ),
+      ];
+    }
     const documents = /secret/i.test(text) &&
         readYaml(text, { rules: "kubernetes", allowsRepeatedKeys: true }).documents ||
       [];
@@ -107,7 +136,9 @@ function checkSkipped(
 ): Finding[] {
   if (source.from !== "manifest-files") return [];
   const used = addons.flatMap((one) =>
-    "reference" in one.source ? facts.localPath(one.source.reference) : []
+    ["reference" in one.source ? one.source.reference : [], one.secretFile ?? []].flat().map((
+      file,
+    ) => facts.localPath(file))
   );
   return (facts.manifestDirectory(source.reference)?.skipped ?? [])
     .filter((name) => !used.includes(facts.localPath(`${source.reference}/${name}`)))
@@ -115,10 +146,12 @@ function checkSkipped(
       warningAt(
         path,
         "addon-subdirectory",
-        `manifest ${quote(source.reference)} has the directory ${
-          quote(name)
+        `manifest ${quote(source.reference)} has the ${name.endsWith("/") ? "directory" : "file"} ${
+          quote(name.replace(/\/$/, ""))
         }, which is not applied`,
-        "make another add-on of it, or list the files in a kustomization.yaml",
+        name.endsWith("/")
+          ? "make another add-on of it, or list the files in a kustomization.yaml"
+          : "kubectl reads only plain files that end with .yaml, .yml or .json",
       )
     );
 }

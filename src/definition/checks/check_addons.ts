@@ -1,4 +1,5 @@
 import { timeoutSeconds } from "../addons/complete_addon.ts";
+import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import { archivePath } from "../cluster_definition.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
@@ -133,6 +134,9 @@ function checkLocalManifest(
     return error("is not a file or a directory", missingSourceHint("manifest", file, addon));
   }
   if (text.trim() === "") return error("is empty", "write Kubernetes objects into it");
+  if (/[\0\ufffd]/.test(text) && encryptedWith(text)) {
+    return error(`is encrypted with ${encryptedWith(text)}`, decryptHint);
+  }
   if (text.includes("\0")) return error("is not text", 'for an archive, use the key "chart"');
   if (text.includes("\ufffd")) return error("is not UTF-8", "save it as UTF-8");
   return [];
@@ -150,6 +154,16 @@ function checkValuesFiles(
       errorAt(place, "addon-file", `values ${quote(file)} ${problem}`, hint),
     ];
     const text = facts.fileText(file);
+    if (text === undefined && /\n|: /.test(file)) {
+      return [
+        errorAt(
+          place,
+          "addon-file",
+          "values is a text with YAML, and not the path of a file",
+          'write the values themselves, without "|" or quotes',
+        ),
+      ];
+    }
     if (facts.isTooLarge(file)) {
       return error(`is larger than ${formatLimit(maxFileSize)}`, "check that it is the right file");
     }
@@ -159,9 +173,11 @@ function checkValuesFiles(
         file.includes("://") ? "download it, and write its path" : pathHint(file),
       );
     }
-    return text.includes("\0") || text.includes("\ufffd")
-      ? error("is not UTF-8", "save it as UTF-8")
-      : [];
+    if (!/[\0\ufffd]/.test(text)) return [];
+    const program = encryptedWith(text);
+    return program
+      ? error(`is encrypted with ${program}`, decryptHint)
+      : error("is not UTF-8", "save it as UTF-8");
   });
 }
 

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { writtenDefinitionSchema } from "../definition_schema.ts";
-import type { JsonPath } from "../json_path.ts";
+import { type JsonPath, valueAt } from "../json_path.ts";
+import type { Key } from "./key.ts";
 
 type Schema = z.core.$ZodType;
 
@@ -32,5 +33,13 @@ export function formsAt(path: JsonPath): Schema[] {
 export function keysAt(path: JsonPath): string[] {
   return formsAt(path).flatMap((form) =>
     form instanceof z.ZodObject ? Object.keys(form.shape) : []
+  );
+}
+
+/** Returns the example or the default of a key, if that is a fixed text. */
+export function exampleAt(path: JsonPath): string | undefined {
+  const notes = (path.reduce(innerSchema, writtenDefinitionSchema) as Key | undefined)?.notes;
+  return ["example", "default"].map((key) => valueAt(notes, [key])).find((one) =>
+    typeof one === "string"
   );
 }

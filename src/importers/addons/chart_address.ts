@@ -17,8 +17,10 @@ export function parseChartAddress(address: string, addon: string): Omit<RemoteIn
     }];
   }
   if (/\.(tgz|tar\.gz)$|\?/.test(address)) return [{ url: address }];
-  return [
-    { repository: whole, name: addon },
-    ...parent ? [{ repository: parent, name: last }] : [],
-  ];
+  // Some servers answer every path with their index, so the documented form has to come first.
+  const isRepository = parent === undefined || address.endsWith("/index.yaml");
+  return [...isRepository ? [] : [{ repository: parent, name: last }], {
+    repository: whole,
+    name: addon,
+  }];
 }

@@ -1,5 +1,5 @@
-import { presetPins, traefikTag } from "../../catalog/presets.ts";
-import type { AddonInput } from "../../definition/keys/addon_keys.ts";
+import { presetPins, presetVersion, traefikTag } from "../../catalog/presets.ts";
+import type { AddonInput, RemoteInput } from "../../definition/keys/addon_keys.ts";
 
 /** The charts wait 10 to 20 seconds before they ask whether a pod is ready. */
 const soon = { initialDelaySeconds: 0, periodSeconds: 2, failureThreshold: 15 };
@@ -7,7 +7,7 @@ const soon = { initialDelaySeconds: 0, periodSeconds: 2, failureThreshold: 15 };
 /** The kubelets have certificates from the cluster's CA, so it needs no `--kubelet-insecure-tls`. */
 export const metricsServer: AddonInput = {
   name: "metrics-server",
-  chart: presetPins.metricsServer.file,
+  chart: namedChart(presetPins.metricsServer),
   namespace: "kube-system",
   values: { readinessProbe: soon },
   images: presetPins.metricsServer.images,
@@ -43,7 +43,7 @@ export const metallbNamespace: AddonInput = privileged("metallb", "metallb-syste
 
 export const metallb: AddonInput = {
   name: "metallb",
-  chart: presetPins.metallb.file,
+  chart: namedChart(presetPins.metallb),
   namespace: "metallb-system",
   values: {
     // Only BGP needs FRR.
@@ -80,7 +80,7 @@ export const gatewayApi: AddonInput = {
 /** It has a gateway for HTTP and HTTPS that routes of all namespaces can use, and serves Ingress objects too. */
 export const traefik: AddonInput = {
   name: "traefik",
-  chart: presetPins.traefik.file,
+  chart: namedChart(presetPins.traefik),
   namespace: "traefik",
   values: {
     image: { tag: traefikTag },
@@ -111,7 +111,7 @@ export const traefik: AddonInput = {
  */
 export const certManager: AddonInput = {
   name: "cert-manager",
-  chart: presetPins.certManager.file,
+  chart: namedChart(presetPins.certManager),
   namespace: "cert-manager",
   values: { crds: { enabled: true } },
   images: presetPins.certManager.images,
@@ -139,4 +139,9 @@ function privileged(addon: string, namespace: string): AddonInput {
     manifest: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels } }],
     images: [],
   };
+}
+
+/** With its repository, `addons outdated` and Renovate find the newer versions of a chart. */
+function namedChart({ home, file: { url, sha256 } }: typeof presetPins.traefik): RemoteInput {
+  return { ...home, version: presetVersion(url), sha256 };
 }

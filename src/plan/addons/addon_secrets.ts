@@ -8,7 +8,7 @@ import { addonAccess } from "./addon_downloads.ts";
 export function addonSecrets(definition: ClusterDefinition): PlannedSecret[] {
   return definition.addons.flatMap((addon) => {
     const { name, secretFile } = addon;
-    const { credentialsFile } = addonAccess(definition, addon) ?? {};
+    const { credentialsFile, url = "" } = addonAccess(definition, addon) ?? {};
     const secret = (source: PlannedSecret["source"], ending: string): PlannedSecret => ({
       source,
       bundlePath: `addons/${name}.${ending}`,
@@ -16,7 +16,7 @@ export function addonSecrets(definition: ClusterDefinition): PlannedSecret[] {
     });
     return [
       ...secretFile ? [secret({ kind: "addon-file", addon: name }, "yaml")] : [],
-      ...credentialsFile ? [secret({ kind: "curl-login", credentialsFile }, "curl")] : [],
+      ...credentialsFile ? [secret({ kind: "curl-login", credentialsFile, url }, "curl")] : [],
     ];
   });
 }

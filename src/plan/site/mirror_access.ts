@@ -8,6 +8,7 @@ import type {
   Mirror,
   PackageManager,
 } from "../../definition/cluster_definition.ts";
+import { dockerHub, isRegistryServer, meansDockerHub } from "../../definition/image_name.ts";
 import { compareVersions } from "../../definition/version.ts";
 import { nodePaths } from "../node_paths.ts";
 import { bundleDirectory, type PlannedFile, type PlannedSecret } from "../plan.ts";
@@ -16,6 +17,27 @@ import { bundleDirectory, type PlannedFile, type PlannedSecret } from "../plan.t
 export interface Credentials {
   readonly user: string;
   readonly password: string;
+}
+
+/** What a `credentialsFile` has: one login, or those from Docker's `config.json` for the servers that name the file. */
+export type LoginFile = Credentials | { readonly byHost: Readonly<Record<string, Credentials>> };
+
+/** Selects the login of one server. */
+export function loginOf(
+  { credentialsFile = "", url = "" }: {
+    readonly credentialsFile?: string | undefined;
+    readonly url?: string;
+  } = {},
+  files: ReadonlyMap<string, LoginFile>,
+): Credentials | undefined {
+  const file = files.get(credentialsFile);
+  return file && "byHost" in file ? file.byHost[loginHost(url)] : file;
+}
+
+/** Docker names a server with or without a scheme and a path, and Docker Hub in several ways. */
+export function loginHost(server: string): string {
+  const host = server.toLowerCase().replace(/^\w+:\/\//, "").replace(/(:443)?(\/.*)?$/, "");
+  return meansDockerHub(host) ? dockerHub : host;
 }
 
 /** The mirrors from which nodes download with curl, with the name for their files on the nodes. */
@@ -70,9 +92,9 @@ export function mirrorLogins(
   const packageLogin = packageManager === "apt" ? aptLogin : dnfRepositoryLogin;
   const { kubernetesPackages, containerdPackages, images } = definition.mirrors;
   return [
-    ...downloadMirrors(definition).flatMap(([name, { credentialsFile }]): PlannedSecret[] =>
+    ...downloadMirrors(definition).flatMap(([name, { credentialsFile, url }]): PlannedSecret[] =>
       credentialsFile === undefined ? [] : [{
-        source: { kind: "curl-login", credentialsFile },
+        source: { kind: "curl-login", credentialsFile, url },
         bundlePath: curlLoginPath(name),
         installAs: undefined,
       }]
@@ -80,6 +102,7 @@ export function mirrorLogins(
     ...packageLogin("kubernetes", kubernetesPackages),
     ...packageLogin("containerd", containerdPackages),
     ...Object.entries(images).flatMap(([registry, mirror]) => registryLogin(registry, mirror)),
+    ...kubeletLogins(definition),
     ...Object.entries(hasAnonymousTokens(definition) ? images : {}).flatMap(([registry, mirror]) =>
       criLogin(registry, mirror)
     ),
@@ -104,7 +127,7 @@ function aptLogin(name: string, mirror: Mirror | undefined): PlannedSecret[] {
 function dnfRepositoryLogin(name: string, mirror: Mirror | undefined): PlannedSecret[] {
   if (mirror?.credentialsFile === undefined) return [];
   return [{
-    source: { kind: "dnf-login", credentialsFile: mirror.credentialsFile },
+    source: { kind: "dnf-login", credentialsFile: mirror.credentialsFile, url: mirror.url },
     bundlePath: `mirrors/${name}.dnf`,
     installAs: undefined,
   }];
@@ -114,9 +137,27 @@ function registryLogin(registry: string, mirror: Mirror): PlannedSecret[] {
   if (mirror.credentialsFile === undefined) return [];
   const path = `${nodePaths.registryHosts}/${registry}/hosts.toml`;
   return [{
-    source: { kind: "registry-login", credentialsFile: mirror.credentialsFile, registry },
+    source: {
+      kind: "registry-login",
+      credentialsFile: mirror.credentialsFile,
+      url: mirror.url,
+      registry,
+    },
     bundlePath: path.slice(1),
     installAs: { step: "containerd", path, mode: "0600", owner: "root" },
+  }];
+}
+
+/** The kubelet chooses a login by the name of the image. So it must not have that of a mirror, which the registry could get. */
+function kubeletLogins({ mirrors }: ClusterDefinition): PlannedSecret[] {
+  const registries = Object.entries(mirrors.images).map(([name, mirror]) => ({ ...mirror, name }))
+    .filter(({ name, url, credentialsFile }) =>
+      credentialsFile !== undefined && isRegistryServer(name, url)
+    );
+  return registries.length === 0 ? [] : [{
+    source: { kind: "kubelet-login", registries },
+    bundlePath: "mirrors/kubelet.json",
+    installAs: { step: "containerd", path: "/.docker/config.json", mode: "0600", owner: "root" },
   }];
 }
 
@@ -125,11 +166,11 @@ export function hasAnonymousTokens({ containerdVersion }: ClusterDefinition): bo
   return compareVersions(containerdVersion, "2.1.0") < 0;
 }
 
-function criLogin(registry: string, { credentialsFile }: Mirror): PlannedSecret[] {
+function criLogin(registry: string, { credentialsFile, url }: Mirror): PlannedSecret[] {
   if (credentialsFile === undefined) return [];
   const path = nodePaths.containerdImports.replace("*", `hakube-login-${registry}`);
   return [{
-    source: { kind: "registry-login", credentialsFile, registry, isForCri: true },
+    source: { kind: "registry-login", credentialsFile, url, registry, isForCri: true },
     bundlePath: path.slice(1),
     installAs: { step: "containerd", path, mode: "0600", owner: "root" },
   }];

@@ -1,4 +1,5 @@
-import { dirname, join, normalize, relative, resolve } from "node:path";
+import { basename, dirname, join, normalize, relative, resolve } from "node:path";
+import { encryptedWith } from "../../definition/addons/encrypted_files.ts";
 import { kustomizationNames, readReferences } from "../../definition/addons/kustomization.ts";
 import type { ManifestDirectory } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
@@ -47,6 +48,7 @@ function isManifestName(name: string): boolean {
 class DirectoryReader {
   /** By absolute path. */
   readonly #found = new Map<string, Uint8Array>();
+  readonly #resources = new Set<string>();
   /** The highest directory through which a path of a kustomization leads. */
   #top: string;
   #size = 0;
@@ -64,10 +66,14 @@ class DirectoryReader {
     )
       .sort(([one], [other]) => one < other ? -1 : 1);
     const kustomization = isKustomization ? relative(this.#top, this.start) || "." : undefined;
-    return { content: { files: new Map(files), kustomization }, skipped };
+    return {
+      content: { files: new Map(files), kustomization },
+      skipped,
+      resources: [...this.#resources].map((path) => relative(this.#top, path)),
+    };
   }
 
-  /** @returns the directories with further manifests */
+  /** @returns what else looks like manifests */
   async #addManifests(): Promise<string[]> {
     const names = await this.files.list(this.start);
     if (names.includes("Chart.yaml")) throw new Refusal("is a chart", 'use the key "chart"');
@@ -75,14 +81,15 @@ class DirectoryReader {
     for (const name of names.filter((one) => !one.startsWith("."))) {
       const path = join(this.start, name);
       if ((await this.files.stat(path))?.kind === "directory") {
-        if ((await this.files.list(path)).some(isManifestName)) skipped.push(name);
+        if (await this.#hasManifests(path)) skipped.push(`${name}/`);
       } else if (isManifestName(name)) {
         const text = decodeText(await this.#add(path));
-        if (text.includes("\0") || text.includes("\ufffd")) {
+        // The checks of each manifest name the program that has encrypted it.
+        if (/[\0\ufffd]/.test(text) && encryptedWith(text) === undefined) {
           throw new Refusal(`has ${quote(name)}, which is not UTF-8`, "save it as UTF-8");
         }
         this.#found.set(path, new TextEncoder().encode(text));
-      }
+      } else if (await this.#hasManifests(path)) skipped.push(name);
     }
     if (this.#found.size > 0) return skipped;
     throw new Refusal(
@@ -91,17 +98,34 @@ class DirectoryReader {
     );
   }
 
+  /** A link can lead to any. Other endings are those of encrypted files and of templates. */
+  async #hasManifests(path: string): Promise<boolean> {
+    const kind = (await this.files.stat(path))?.kind;
+    if (kind !== "directory") {
+      return kind === "symlink" ||
+        /\.(json|ya?ml)(\.(age|gpg|asc|enc|vault|j2|tm?pl|gotmpl|txt))?$/i.test(path);
+    }
+    for (const name of await this.files.list(path)) {
+      if (!name.startsWith(".") && await this.#hasManifests(join(path, name))) return true;
+    }
+    return false;
+  }
+
   /** @returns false if the directory has no kustomization */
-  async #addKustomization(directory: string): Promise<boolean> {
+  async #addKustomization(directory: string, hasPlugins = false): Promise<boolean> {
     const paths = (await this.files.list(directory))
       .filter((name) => kustomizationNames.includes(name)).map((name) => join(directory, name));
-    for (const path of paths) await this.#addWithReferences(path, directory);
+    for (const path of paths) await this.#addWithReferences(path, directory, hasPlugins);
     return paths.length > 0;
   }
 
-  async #addWithReferences(file: string, directory: string): Promise<void> {
+  /** @param hasPlugins whether the resources of this kustomization configure generators or transformers */
+  async #addWithReferences(file: string, directory: string, hasPlugins = false): Promise<void> {
     if (this.#found.has(file)) return;
-    const { paths, plugins, problem, hint } = readReferences(decodeText(await this.#add(file)));
+    const { paths, plugins, resources, problem, hint } = readReferences(
+      decodeText(await this.#add(file)),
+      !kustomizationNames.includes(basename(file)),
+    );
     const refuse = (problem: string, hint?: string): never => {
       throw new Refusal(`has ${this.#name(file)}, which ${problem}`, hint);
     };
@@ -109,9 +133,11 @@ class DirectoryReader {
     for (const written of paths) {
       const path = await this.#follow(directory, written);
       const kind = (await this.files.stat(path))?.kind;
+      const isPlugin = plugins.includes(written) || hasPlugins && resources.includes(written);
+      if (kind === "file" && !isPlugin && resources.includes(written)) this.#resources.add(path);
       if (kind === undefined) refuse(`names ${quote(written)}, but that does not exist`);
       if (kind === "directory") {
-        if (!await this.#addKustomization(path)) {
+        if (!await this.#addKustomization(path, isPlugin)) {
           refuse(`names ${quote(written)}, but that has no kustomization.yaml`);
         }
       } else if (relative(directory, path).startsWith("../")) {
@@ -119,7 +145,7 @@ class DirectoryReader {
           `names the file ${quote(written)} outside of its directory`,
           "kustomize allows that only for a directory with its own kustomization.yaml",
         );
-      } else if (plugins.includes(written)) await this.#addWithReferences(path, directory);
+      } else if (isPlugin) await this.#addWithReferences(path, directory);
       else await this.#add(path);
     }
   }

@@ -1,11 +1,13 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { addonAccess } from "../../plan/addons/addon_downloads.ts";
+import { downloadMirrors, type LoginFile } from "../../plan/site/mirror_access.ts";
 import { quote } from "../../text.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
-import type { Credentials } from "../../plan/site/mirror_access.ts";
 import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
 import { homeDirectory, type WorkspaceContext } from "../context.ts";
-import { maxPasswordSize, parsePassword, relativeToDefinition } from "./secret_file.ts";
+import { type LoginUse, maxLoginSize, parseLoginFile } from "./login_file.ts";
+import { relativeToDefinition } from "./secret_file.ts";
 import { type SecretFile, secretFiles } from "../../plan/secret_files.ts";
 import { decodeText } from "../decode_text.ts";
 import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
@@ -19,7 +21,7 @@ export async function readUsableSecrets(
   path: string,
   context: WorkspaceContext,
 ): Promise<UserSecrets & { readonly unusable: readonly UnusableSecret[] }> {
-  const [credentials, addonFiles] = [new Map<string, Credentials>(), new Map<string, Uint8Array>()];
+  const [credentials, addonFiles] = [new Map<string, LoginFile>(), new Map<string, Uint8Array>()];
   const unusable: UnusableSecret[] = [];
   let cloudConfig: Uint8Array | undefined;
   for (const secret of secretFiles(definition).filter(({ isUnused }) => !isUnused)) {
@@ -29,7 +31,7 @@ export async function readUsableSecrets(
       if (key === "credentialsFile") {
         credentials.set(
           reference,
-          await readLogin(reference, path, context),
+          await readLogin(reference, useOf(reference, definition), path, context),
         );
       } else if (key === "secretFile") {
         const name = `secretFile of the add-on ${addon}`;
@@ -68,7 +70,7 @@ export async function readCredentials(
   definition: ClusterDefinition,
   path: string,
   context: WorkspaceContext,
-): Promise<ReadonlyMap<string, Credentials>> {
+): Promise<ReadonlyMap<string, LoginFile>> {
   return (await readUserSecrets(definition, path, context, ({ key }) => key === "credentialsFile"))
     .credentials;
 }
@@ -76,12 +78,29 @@ export async function readCredentials(
 /** Reads one `credentialsFile`. @param path of the definition @throws UsageError */
 export async function readLogin(
   reference: string,
+  use: LoginUse,
   path: string,
   context: WorkspaceContext,
-): Promise<Credentials> {
+): Promise<LoginFile> {
   const file = relativeToDefinition(path, reference, homeDirectory(context));
-  const bytes = await readOrDecrypt(file, "credentialsFile", maxPasswordSize, context);
-  return parseCredentials(parsePassword(bytes, file, "credentialsFile"), reference);
+  const bytes = await readOrDecrypt(file, "credentialsFile", maxLoginSize, context);
+  return parseLoginFile(decodeText(bytes), `credentialsFile ${quote(reference)}`, use);
+}
+
+function useOf(reference: string, definition: ClusterDefinition): LoginUse {
+  const { mirrors: { images, kubernetesPackages, containerdPackages }, addons, snapshots } =
+    definition;
+  const servers = [
+    ...downloadMirrors(definition).map(([, mirror]) => mirror),
+    ...Object.values(images),
+    ...addons.map((addon) => addonAccess(definition, addon)),
+  ];
+  return {
+    urls: servers.flatMap((server) => server?.credentialsFile === reference ? [server.url] : []),
+    isPlain: [kubernetesPackages, containerdPackages, snapshots?.s3].some((server) =>
+      server?.credentialsFile === reference
+    ),
+  };
 }
 
 /** Refuses a secret file that Helm or kubectl would misread. @throws UsageError that does not quote it */
@@ -102,26 +121,6 @@ export function assertAddonSecrets(
       found.hints,
     );
   }
-}
-
-/**
- * Parses `user:password`. Spaces are not allowed, because apt cannot handle them.
- * @param name the key or option with the file's path, for messages
- * @throws UsageError that does not contain the text
- */
-export function parseCredentials(
-  text: string,
-  reference: string,
-  name = "credentialsFile",
-): Credentials {
-  const match = /^([\x21-\x39\x3b-\x7e]+):([\x21-\x7e]+)$/.exec(text);
-  const [, user, password] = match ?? [];
-  if (user === undefined || password === undefined) {
-    throw new UsageError(`${name} ${quote(reference)} does not contain user:password`, [
-      "write one line with ASCII characters and no spaces",
-    ]);
-  }
-  return { user, password };
 }
 
 /** In bytes. The configuration becomes a Secret, which is limited to 1 MiB. */

@@ -2,14 +2,19 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
-import { parseCredentials, readUserSecrets } from "./user_secrets.ts";
+import type { Credentials } from "../../plan/site/mirror_access.ts";
+import { parseLoginFile } from "./login_file.ts";
+import { readUserSecrets } from "./user_secrets.ts";
 import type { CliContext } from "../../cli/cli_context.ts";
 
-Deno.test("parseCredentials() accepts a password with colons", () => {
+const parseCredentials = (text: string, name: string) =>
+  parseLoginFile(text, `credentialsFile "${name}"`, { urls: [], isPlain: true }) as Credentials;
+
+Deno.test("parseLoginFile() accepts a password with colons", () => {
   assert.deepEqual(parseCredentials("ann:a:b#\"'", "f"), { user: "ann", password: "a:b#\"'" });
 });
 
-Deno.test("parseCredentials() rejects what apt cannot handle, without showing it", () => {
+Deno.test("parseLoginFile() rejects what apt cannot handle, without showing it", () => {
   for (const text of ["ann", ":x", "ann:", "ann:pass word", "ann:pässword", "a b:c"]) {
     assert.throws(
       () => parseCredentials(text, "./login"),

@@ -13,6 +13,7 @@ leftovers() {
     if [ ! -f "$file" ] || [[ $listed == *$'\n'"$file"$'\n'* ]]; then continue; fi
     if [[ $file != */hosts.toml ]] || is_from_hakube "$file"; then echo "$file"; fi
   done
+  if [[ $listed != *"$kubelet_logins"* ]] && has_own_kubelet_logins; then echo "$kubelet_logins"; fi
   for file in /var/lib/hakube/hooks/{pre,post}install; do
     if [ -f "$file" ] && [[ ${own_hooks[*]} != *"${file##*/}_hook"* ]]; then echo "$file"; fi
   done

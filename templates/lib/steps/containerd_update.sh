@@ -5,6 +5,7 @@
 update_containerd() {
   local file old=$bundle/containerd
   local files=(/etc/containerd/config.toml /etc/systemd/system/containerd.service.d/20-hakube-proxy.conf)
+  assert_no_other_kubelet_logins
   if [ ! -e /etc/kubernetes/kubelet.conf ] || ! systemctl is-active --quiet containerd; then
     configure_containerd
     return
@@ -21,4 +22,15 @@ update_containerd() {
   systemctl daemon-reload
   systemctl restart containerd
   die 'the node did not work with the new settings of containerd, so it has the old ones again'
+}
+
+# Of the places where the kubelet looks for logins, this is the last. So a file of the site in another one wins.
+readonly kubelet_logins=/.docker/config.json
+
+has_own_kubelet_logins() { grep --quiet --no-messages 'Written by hakube' $kubelet_logins; }
+
+assert_no_other_kubelet_logins() {
+  if [ ! -e $kubelet_logins ] || has_own_kubelet_logins; then return 0; fi
+  [[ $(if_listed containerd_secrets print_secret_path) != *"$kubelet_logins"* ]] ||
+    die "$kubelet_logins has other logins; move it to /var/lib/kubelet/config.json, where the kubelet also finds it"
 }

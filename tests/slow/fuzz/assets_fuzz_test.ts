@@ -4,9 +4,10 @@ import { extract } from "tar-stream";
 import { readClusterRecord } from "../../../src/assets/cluster_record.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { type Manifest, manifestText, readManifest } from "../../../src/assets/manifest.ts";
+import { parseLoginFile } from "../../../src/workspace/secrets/login_file.ts";
 import { readPasswordFile } from "../../../src/workspace/secrets/secret_file.ts";
-import { parseCredentials, readCloudConfig } from "../../../src/workspace/secrets/user_secrets.ts";
-import { curlLogin } from "../../../src/plan/site/mirror_access.ts";
+import { readCloudConfig } from "../../../src/workspace/secrets/user_secrets.ts";
+import { type Credentials, curlLogin } from "../../../src/plan/site/mirror_access.ts";
 import { packBundle, type RunSettings } from "../../../src/runs/bundle.ts";
 import { hakubeVersion } from "../../../src/version.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
@@ -14,6 +15,9 @@ import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText, mutated } from "./mutations.ts";
 import { assertPrintableError, readSafely } from "./reading.ts";
+
+const parseCredentials = (text: string, name: string) =>
+  parseLoginFile(text, `credentialsFile "${name}"`, { urls: [], isPlain: true }) as Credentials;
 
 const manifest: Manifest = {
   formatVersion: 1,

@@ -15,6 +15,9 @@ export interface HubOptions {
 /** The only account. */
 export const hubLogin = { user: "lab", password: "lab-site-login" } as const;
 
+/** It opens the same account. */
+export const secondHubToken = "lab-second-token";
+
 type Account = "anonymous" | "member";
 
 interface Grant {
@@ -31,6 +34,8 @@ export class Hub {
   readonly pulls: Record<Account, number> = { anonymous: 0, member: 0 };
   /** Repositories that only the member may pull. */
   readonly privateRepositories = new Set<string>();
+  /** Like public.ecr.aws, these refuse a password that they have not asked for, and name no server for tokens then. */
+  readonly strictRepositories = new Set<string>();
   /** How often it has got a wrong password. */
   failedLogins = 0;
   readonly #grants = new Map<string, Grant>();
@@ -73,6 +78,9 @@ export class Hub {
     }
     const [, name, kind] = /^\/v2\/(.+)\/(manifests|blobs)\/[^/]+$/.exec(pathname) ?? [];
     const token = request.headers.get("authorization")?.replace(/^Bearer /, "");
+    if (token?.startsWith("Basic ") && this.strictRepositories.has(name ?? "")) {
+      return new Response(null, { status: 400 });
+    }
     const grant = this.#grants.get(token ?? "");
     if (grant === undefined || (name !== undefined && !this.#allows(grant, name))) {
       return this.#challenge(name, grant !== undefined);
@@ -86,7 +94,10 @@ export class Hub {
   }
 
   #token(login: string | null, scopes: readonly string[]): Response {
-    if (login !== null && login !== `Basic ${btoa(`${hubLogin.user}:${hubLogin.password}`)}`) {
+    const known = [hubLogin.password, secondHubToken].map((password) =>
+      `Basic ${btoa(`${hubLogin.user}:${password}`)}`
+    );
+    if (login !== null && !known.includes(login)) {
       this.failedLogins++;
       return Response.json({ details: "incorrect username or password" }, { status: 401 });
     }

@@ -7,6 +7,7 @@ import {
   type Mirror,
 } from "../../../definition/cluster_definition.ts";
 import { downloadCurrent } from "../../../download/addon_file.ts";
+import { deprecationNotice } from "../../../download/charts.ts";
 import { computerCAHint, DownloadError } from "../../../download/download_error.ts";
 import { Servers } from "../../../download/servers.ts";
 import { PreconditionError } from "../../../errors.ts";
@@ -56,13 +57,16 @@ export async function askServer<Result>(
   { path, options, context }: EditedDefinition,
   ask: (servers: Servers) => Promise<Result>,
 ): Promise<Result> {
-  const file = mirror?.credentialsFile;
+  const { credentialsFile: file, url = "" } = mirror ?? {};
   const servers = new Servers({
     ports: context.ports,
     definition: withRoute(definition, options, context),
-    credentials: new Map(file === undefined ? [] : [[file, await readLogin(file, path, context)]]),
+    credentials: new Map(
+      file === undefined ? [] : [[file, await readLogin(file, { urls: [url] }, path, context)]],
+    ),
     pauses: [1, 3],
     say: () => {},
+    onRefusedLogin: (message) => warn(context.terminal, message),
     stop: new AbortController().signal,
   });
   try {
@@ -75,7 +79,7 @@ export async function askServer<Result>(
 
 /** The usual hints are about mirrors. */
 function hintsFor({ request: { status, reason, login }, hints }: DownloadError): readonly string[] {
-  if (status === undefined && /certificate/i.test(reason)) {
+  if (status === undefined && /certificate(?!.*CaUsedAsEndEntity)/i.test(reason)) {
     return [
       "if the server has its own CA, name it with --ca in addons add, or with the key ca",
       computerCAHint,
@@ -100,7 +104,7 @@ export async function currentChecksum(
 ): Promise<string | undefined> {
   const download = originalDownload(definition, addon, edited);
   if (download === undefined) return undefined;
-  const { content, sha256, listedSha256 = sha256 } = await askServer(
+  const { content, sha256, listedSha256 = sha256, isDeprecated } = await askServer(
     definition,
     download.mirror,
     edited,
@@ -112,6 +116,7 @@ export async function currentChecksum(
       "use the address of the file itself, not that of a page that shows it",
     ]);
   }
+  if (isDeprecated) warn(edited.context.terminal, deprecationNotice(addon.name));
   if (listedSha256 !== sha256) {
     warn(
       edited.context.terminal,

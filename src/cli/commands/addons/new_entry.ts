@@ -3,7 +3,12 @@ import { noChecksum } from "../../../definition/addons/unpinned.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import type { AddonInput, RemoteInput } from "../../../definition/keys/addon_keys.ts";
 import { isStable } from "../../../download/chart_versions.ts";
-import { listVersions, NoIndexError, noVersionError } from "../../../download/charts.ts";
+import {
+  listVersions,
+  NoIndexError,
+  noVersionError,
+  UnlistedChartError,
+} from "../../../download/charts.ts";
 import { DownloadError } from "../../../download/download_error.ts";
 import { DefinitionError, UsageError } from "../../../errors.ts";
 import { parseChartAddress } from "../../../importers/addons/chart_address.ts";
@@ -122,12 +127,16 @@ export async function lookUpEntry(
       return await complete(entry, edited, textWith);
     } catch (error) {
       const isAbsent = error instanceof NoIndexError ||
-        error instanceof DownloadError && error.isMissing;
-      if (!isAbsent) throw error;
+        error instanceof DownloadError && /\/index\.yaml: /.test(error.message) &&
+          (error.request.status ?? 500) < 500;
+      // If this index has a chart with the name of the add-on, the next reading might only find the same index again.
+      const mayBeBelow = error instanceof UnlistedChartError && errors.length === 0 &&
+        !error.listed.includes(entry.name);
+      if (!isAbsent && !mayBeBelow) throw error;
       errors.push(error);
     }
   }
-  throw errors.at(-1);
+  throw errors[0];
 }
 
 async function complete(

@@ -153,6 +153,7 @@ const generatedSecrets: Readonly<Record<Exclude<SecretSource["kind"], "asset">, 
   "dnf-login": "your credentials for a mirror",
   "pack-login": "the login to the masters' mirrors",
   "mirror-certificate": "the certificate of this master's mirror, created for each run",
+  "kubelet-login": "your credentials for registries",
   "registry-login": "your credentials for a mirror",
 };
 

@@ -6,22 +6,24 @@ import {
   meansDockerHub,
   registryServer,
 } from "../../../definition/image_name.ts";
+import type { LoginFile } from "../../../plan/site/mirror_access.ts";
 import { quote } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
-import type { Credentials } from "../../../plan/site/mirror_access.ts";
 import { plannedSources } from "../../../plan/sources/planned_sources.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import { homeDirectory } from "../../../workspace/context.ts";
+import { decodeText } from "../../../workspace/decode_text.ts";
+import { maxLoginSize, parseLoginFile } from "../../../workspace/secrets/login_file.ts";
+import { readSecretOption } from "../../../workspace/secrets/secret_file.ts";
 import type { CliContext } from "../../cli_context.ts";
-import { readPasswordFile } from "../../../workspace/secrets/secret_file.ts";
-import { parseCredentials, readCredentials } from "../../../workspace/secrets/user_secrets.ts";
+import { readCredentials } from "../../../workspace/secrets/user_secrets.ts";
 
 /** The servers that `pack` asks, and the logins for them. */
 export interface PackAccess {
   readonly definition: ClusterDefinition;
   /** By `credentialsFile` of the mirrors. */
-  readonly credentials: ReadonlyMap<string, Credentials>;
+  readonly credentials: ReadonlyMap<string, LoginFile>;
 }
 
 /**
@@ -46,8 +48,10 @@ export async function readLogins(
     const server = loginServer(registry, images[registry]);
     // A shell does not expand ~ after the equals sign.
     const path = resolve(expandHome(file, homeDirectory(context)));
-    const text = await readPasswordFile(context.ports.files, path, "--login");
-    credentials.set(path, parseCredentials(text, path, "--login"));
+    const text = decodeText(
+      await readSecretOption(context.ports.files, path, "--login", maxLoginSize),
+    );
+    credentials.set(path, parseLoginFile(text, `--login ${quote(path)}`, { urls: [server.url] }));
     images[registry] = { ...server, credentialsFile: path };
   }
   return { definition: { ...definition, mirrors: { ...mirrors, images } }, credentials };

@@ -47,8 +47,7 @@ apply_chart() {
   move_to_release "$(planned_moves && returning_objects "$current")"
   hold_objects "$(lines "$current" | except "$wanted")"
   echo "waiting for Helm to install $addon" >&2
-  # The notes of a chart can contain its passwords.
-  if ! helm_runner=run_until_canceled upgrade_release >/dev/null; then
+  if ! upgrade_when_crds_are_ready; then
     if [ "$(last_revision)" != "$before" ]; then fail_release 'was refused, or one of its hooks has failed'; fi
     release_held_objects
     fail_addon 'has a chart that Helm refuses'
@@ -57,6 +56,21 @@ apply_chart() {
   wanted=$(release_objects "$(last_revision)")
   record_objects "$wanted"
   if [ -n "$before" ]; then release_held_objects; fi
+}
+
+# Helm 4 does not wait until the API serves the CRDs that it has just created. It then fails before it makes a revision.
+upgrade_when_crds_are_ready() {
+  local pause code
+  for pause in 2 5 10 20 ''; do
+    code=0
+    # The notes of a chart can contain its passwords.
+    helm_runner=run_until_canceled upgrade_release >/dev/null 2>"$bundle/helm-errors" || code=$?
+    if [[ $code == 0 || -z $pause || $(<"$bundle/helm-errors") != *'no matches for kind'* || -n $(last_revision) ]]; then break; fi
+    sleep "$pause"
+    rm -rf "$downloads/.kube/cache"
+  done
+  cat "$bundle/helm-errors" >&2
+  return $code
 }
 
 # Prints the manifest of the next revision. Only a dry run with the server is exact. But that needs the CRDs, which a

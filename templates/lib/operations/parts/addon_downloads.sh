@@ -5,7 +5,7 @@
 # These files can have a token, so they are in memory, and only root can read them.
 readonly exchange=$bundle/exchange
 
-download_source() {
+download_and_verify() {
   local found what=$addon_url
   source_path=$downloads/$addon.$addon_file
   if [[ $addon_server =~ repository|registry ]]; then what="$addon_chart $addon_version at $(origin_of "$addon_url")"; fi
@@ -24,25 +24,21 @@ download_from_private_server() { request_with_login "$addon_url" "$source_path";
 
 # The index has the URL of each archive: https://helm.sh/docs/topics/chart_repository/
 download_from_repository() {
-  local url
-  request_with_login "$addon_url" "$exchange/index" || return
-  without_other_charts <"$exchange/index" >"$exchange/answer"
-  url=$(read_answer "{{range index .entries \"$addon_chart\"}}
-    {{- if eq (print .version) \"$addon_version\"}}{{index .urls 0 | println}}{{end}}{{end}}")
-  case $url in
-    '') fail_addon "is not in its repository: $addon_url has no chart $addon_chart with the version $addon_version" ;;
-    oci://*) fail_addon "has moved to a registry: write ${url%/*} as its repository" ;;
-    http://* | https://*) ;;
-    /*) url=$(origin_of "$addon_url")$url ;;
-    *) url=${addon_url%/*}/$url ;;
-  esac
-  request_with_login "$url" "$source_path"
+  local answer pattern='Get "(https?://[^"]*)": ' cache=$addon_files/repository
+  mkdir -p "$cache"
+  request_with_login "$addon_url" "$cache/source-index.yaml" || return
+  printf 'repositories:\n- name: source\n  url: "%s"\n' "${addon_url%/*}" >"$cache/repositories.yaml"
+  # Helm has no command that only prints this URL. Without a network, it names the URL that it cannot reach.
+  answer=$(helm_runner=without_network helm pull "source/$addon_chart" --version="$addon_version" --destination="$cache" \
+    --repository-config="$cache/repositories.yaml" --repository-cache="$cache" 2>&1) || true
+  rm -r "$cache"
+  [[ $answer =~ $pattern ]] ||
+    fail_addon "is not in its repository: Helm finds no archive of $addon_chart $addon_version in $addon_url: ${answer##*Error: }"
+  request_with_login "${BASH_REMATCH[1]}" "$source_path"
 }
 
-# kubectl would need a gigabyte for a large index. In the layout that Helm writes, the other charts are easy to skip.
-without_other_charts() {
-  awk -v name="$addon_chart" '/^[a-zA-Z]/ { skips = 0 } /^  [a-zA-Z0-9._-]+:$/ { skips = $1 != name ":" } !skips'
-}
+# A large index takes much memory. If that runs out, the kernel must end Helm, and not the control plane.
+without_network() { GOGC=25 choom --adjust 1000 -- unshare --net "$@"; } # PROGRAM ARGUMENT...
 
 # The archive is a layer in the manifest of its version: https://helm.sh/docs/topics/registries/
 download_from_registry() {
@@ -76,15 +72,19 @@ challenge() {
 }
 
 get_token() { # URL-THAT-WANTS-IT
-  local realm scope token path=${1#*/v2/} login=()
+  local realm scope query token path=${1#*/v2/} login=()
   realm=$(challenge realm) scope=$(challenge scope)
   [[ $realm =~ ^https?:// ]] || return
   if has_login_for "$1"; then
     [[ $realm == https://* ]] || fail_addon "has a registry that wants the login unencrypted, at $(origin_of "$realm")"
     login=(--config "$(login_file)")
   fi
-  request "$realm" "$exchange/answer" "${login[@]}" --get \
-    --data-urlencode "service=$(challenge service)" --data-urlencode "scope=${scope:-repository:${path%/*/*}:pull}" || return
+  query=(--get --data-urlencode "service=$(challenge service)" --data-urlencode "scope=${scope:-repository:${path%/*/*}:pull}")
+  if ! request "$realm" "$exchange/answer" "${query[@]}" "${login[@]}"; then
+    [ ${#login[@]} -gt 0 ] || return
+    echo "warning: the login of $addon gets no token, so hakube asks for a public chart" >&2
+    request "$realm" "$exchange/answer" "${query[@]}" || return
+  fi
   token=$(read_answer '{{or .access_token .token}}')
   [[ $token =~ ^[A-Za-z0-9._~+/=:-]+$ ]] || fail_addon "gets no token from $(origin_of "$realm")"
   printf 'header = "Authorization: Bearer %s"\n' "$token" >"$exchange/token.curl"
@@ -113,12 +113,9 @@ login_file() { echo "$bundle/secrets/addons/$addon.curl"; }
 origin_of() { cut --delimiter=/ --fields=1-3 <<<"${1,,}" | sed 's/:443$//'; } # URL
 
 # read_answer TEMPLATE: prints the first line that a Go template makes of the last answer, or nothing. kubectl is the
-# only program here that reads YAML and JSON, so the answer is wrapped into an object. Its errors would quote a token.
+# only program here that reads JSON, so the answer is wrapped into an object. Its errors would quote a token.
 read_answer() {
-  if [ "$(head --bytes=1 "$exchange/answer")" = '{' ]; then
-    printf '{"apiVersion":"hakube/v1","kind":"Answer","answer":' && cat "$exchange/answer" && echo '}'
-  else
-    printf 'apiVersion: hakube/v1\nkind: Answer\nanswer:\n' && sed '/^---/d; /^\.\.\./d; s/^/  /' "$exchange/answer"
-  fi | kube patch --local --filename=- --type=merge --patch='{}' --output="go-template={{with .answer}}$1{{end}}" \
-    >"$exchange/result" 2>/dev/null && head --lines=1 "$exchange/result"
+  { printf '{"apiVersion":"hakube/v1","kind":"Answer","answer":' && cat "$exchange/answer" && echo '}'; } |
+    kube patch --local --filename=- --type=merge --patch='{}' --output="go-template={{with .answer}}$1{{end}}" \
+      >"$exchange/result" 2>/dev/null && head --lines=1 "$exchange/result"
 }

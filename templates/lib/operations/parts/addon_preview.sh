@@ -30,8 +30,8 @@ list_planned_objects() {
   # nothing else on this machine, without a network and without the keys of the cluster.
   helm() {
     chown --recursive 65533 "$addon_files" "${source_files[@]}"
-    unshare --net --pid --fork --kill-child setpriv --reuid=65533 --regid=65533 --clear-groups --no-new-privs \
-      env --ignore-environment HOME=/nonexistent "$downloads/helm" --namespace="$addon_namespace" "$@"
+    without_network unshare --pid --fork --kill-child setpriv --reuid=65533 --regid=65533 --clear-groups --no-new-privs \
+      env --ignore-environment HOME=/nonexistent GOGC=25 "$downloads/helm" --namespace="$addon_namespace" "$@"
   }
   load_addon
   fetch_source

@@ -9,7 +9,7 @@ readonly rendered_chart=$bundle/rendered.yaml listed_objects=$bundle/objects.tsv
 fetch_source() {
   mkdir -p "$downloads"
   if [ "$addon_kind" = chart ] && [ ! -x "$downloads/helm" ]; then fetch_helm; fi
-  if [ -n "$addon_url" ]; then download_source; else decode_source; fi
+  if [ -n "$addon_url" ]; then download_and_verify; else decode_source; fi
   if [ -f "$addon_files/kustomization.txt" ]; then build_kustomization; fi
   source_files=("$source_path")
   if [ "$addon_kind" = chart ]; then source_files=("${addon_values[@]/#/$addon_files/}"); fi

@@ -3,7 +3,7 @@ import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { cache, gateway, inNetwork, lab, labDefinition } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
-import { hubLogin } from "../../../support/servers/hub.ts";
+import { hubLogin, secondHubToken } from "../../../support/servers/hub.ts";
 import { measureSeconds } from "./running_cluster.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
@@ -15,6 +15,13 @@ export const registryScenarios: readonly Scenario[] = [{
   what: "`preflight` refuses a wrong password, accepts the right one, and spends no pull. " +
     "Then a master gets all its images with that login, and a pod starts from a private image",
   run: installWithLogin,
+}, {
+  id: "expired-token",
+  title: "A token that has expired",
+  what:
+    "A private image starts from a registry that refuses passwords that it has not asked for. With an expired token for the " +
+    "registry of the pod network, a worker joins, and hakube names the token. With a new one and `apply`, a private image starts there",
+  run: joinWithExpiredToken,
 }];
 
 const registry = "registry.lab:5443";
@@ -60,14 +67,7 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   assert.equal((await preflight("mistyped")).code, 7);
   await expectSuccess(preflight(hubLogin.password));
   await expectSuccess(admin.hakube("install"));
-  const image = `--image=${registry}/private/pause:${labVersion("pause")}`;
-  await expectSuccess(
-    admin.kubectl("run", "private", image, '--overrides={"spec":{"nodeName":"m0"}}'),
-  );
-  await until(60, "the pod with the private image", async () => {
-    const { stdout } = await admin.kubectl("get", "pod", "private");
-    return /Running/.test(stdout) ? undefined : stdout;
-  });
+  await assertPodStarts(admin, "private", "m0");
   const { anonymous, member } = await pulls();
   assert.ok(anonymous === 0 && member > 0, `${anonymous} without the login, ${member} with it`);
 }
@@ -76,4 +76,67 @@ async function pulls(): Promise<Record<"anonymous" | "member", number>> {
   const curl = ["curl", "--fail", "--silent", "--show-error", "--noproxy", "*", "--cacert", ca];
   const resolve = ["--resolve", `registry.lab:5443:${gateway}`];
   return JSON.parse(await expectSuccess(inNetwork([...curl, ...resolve, `${hub}/pulls`])));
+}
+
+async function assertPodStarts(
+  admin: Administrator,
+  repository: string,
+  nodeName: string,
+): Promise<void> {
+  const image = `--image=${registry}/${repository}/pause:${labVersion("pause")}`;
+  await expectSuccess(
+    admin.kubectl(
+      "run",
+      repository,
+      image,
+      `--overrides=${JSON.stringify({ spec: { nodeName } })}`,
+    ),
+  );
+  await until(60, `the pod with the ${repository} image`, async () => {
+    const { stdout } = await admin.kubectl("describe", "pod", repository);
+    return /^Status: +Running/m.test(stdout) ? undefined : stdout;
+  });
+}
+
+async function joinWithExpiredToken(): Promise<void> {
+  await using admin = await Administrator.withFreshMachines(["m0", "w0"]);
+  await lab("serve", "--hub");
+  const { mirrors, workers } = admin.definition as {
+    mirrors: { images: object };
+    workers: object[];
+  };
+  const access = { ca: "./ca.crt", credentialsFile: "./login" };
+  const images = {
+    ...mirrors.images,
+    "ghcr.io": { url: `${hub}/v2/library`, ...access },
+    [registry]: access,
+  };
+  const writeToken = (password: string) =>
+    Deno.writeTextFile(
+      `${admin.directory}/login`,
+      JSON.stringify({ auths: { [registry]: { auth: btoa(`${hubLogin.user}:${password}`) } } }),
+      { mode: 0o600 },
+    );
+  await Deno.copyFile(ca, `${admin.directory}/ca.crt`);
+  await writeToken(hubLogin.password);
+  await admin.define({ ...admin.definition, workers: [], mirrors: { ...mirrors, images } });
+  await expectSuccess(admin.hakube("install", "--render", "--accept-new-host-keys"));
+  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await assertPodStarts(admin, "strict", "m0");
+
+  await writeToken("expired");
+  await admin.define({ ...admin.definition, workers });
+  const { code, stdout, stderr } = await admin.hakube(
+    "apply",
+    "--render",
+    "--yes",
+    "--accept-new-host-keys",
+  );
+  assert.equal(code, 0, stderr);
+  assert.match(stderr + stdout, /the\s+login\s+in\s+"\.\/login"\s+is\s+refused/);
+  await assertPodStarts(admin, "library", "w0");
+
+  await writeToken(secondHubToken);
+  await expectSuccess(admin.hakube("apply", "--yes"));
+  await assertPodStarts(admin, "private", "w0");
 }

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { z } from "zod";
+import { formsAt, keysAt } from "../../src/definition/keys/schema_at.ts";
+import { parseJson } from "../../src/formats/read_json.ts";
+import { knownNetworks } from "../../src/plan/network/network_providers.ts";
+import { releaseCatalog } from "../../src/plan/release_catalog.ts";
+import { definitionFacts } from "../support/fakes/definition_facts.ts";
+import { textProblems } from "../support/fakes/definition_problems.ts";
+import { sampleKeys, withValue } from "../support/fakes/key_samples.ts";
+
+/** Gives each key of the schema wrong values, and follows what hakube says. */
+
+const mistakes = [600, 1.5, true, "1d", "600", "yes", "a b"];
+const suggestion =
+  /(?:\bwrite|such as|quotes:|did you mean|the unit:) (\[.*?\]|"[^"]*"(?!:)|true|false|\d+\w*)/g;
+
+Deno.test("a value that a hint or the reference suggests is valid for its key", () => {
+  const invalid = new Set<string>();
+  let followed = 0;
+  for (const { path, value, definition } of sampleKeys()) {
+    const pointer = `/${path.join("/")}`;
+    const errorsWith = (written: unknown) =>
+      textProblems(
+        JSON.stringify(withValue(definition, path, written)),
+        definitionFacts({ releases: releaseCatalog, networks: knownNetworks }),
+      ).filter((one) => one.severity === "error" && one.path === pointer);
+    const follow = (suggested: unknown, advice: string) => {
+      // These are the name of another key, and the start of a long value.
+      if (keysAt(path.slice(0, -1)).some((key) => key === suggested) || advice.endsWith('..."')) {
+        return;
+      }
+      followed++;
+      const fits = formsAt(path).some((form) => z.safeParse(form, suggested).success);
+      if (
+        !fits ||
+        errorsWith(suggested).some(({ rule }) => /range|timeout|interval|version/.test(rule))
+      ) invalid.add(`${pointer}: ${advice}`);
+    };
+    if (value !== undefined) follow(value, "its example");
+    for (const mistake of mistakes) {
+      for (const { message, hint = "" } of errorsWith(mistake)) {
+        if (hint === "remove the quotes") follow(parseJson(`${mistake}`), hint);
+        for (const [advice, text = ""] of `${message}\n${hint}`.matchAll(suggestion)) {
+          follow(parseJson(text) ?? text, advice);
+        }
+      }
+    }
+  }
+  assert.deepEqual([...invalid], []);
+  assert.ok(followed > 500, `${followed}`);
+});
