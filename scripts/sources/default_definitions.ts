@@ -4,6 +4,7 @@ import { earlierAwsReleases, earlierComponents } from "../../src/catalog/earlier
 import { etcdSha256 } from "../../src/catalog/etcd.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";
+import { presetPins } from "../../src/catalog/presets.ts";
 import { checkDefinitionText } from "../../src/workspace/load_definition.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { ComponentVersions } from "../../src/definition/known_releases.ts";
@@ -38,6 +39,12 @@ export function defaultDefinitions(): Promise<ClusterDefinition[]> {
       )
     ),
     complete(extras),
+    // The indexes of the presets lead to these archives, and older definitions name them.
+    complete({
+      addons: Object.values(presetPins).flatMap(({ home, file }) =>
+        "name" in home ? [{ name: home.name, chart: file }] : []
+      ),
+    }),
     // Running clusters keep the defaults of earlier releases, and still download them.
     complete(extras, earlierComponents),
     ...earlierHelms.map(({ version }) => complete(extras, { helm: version })),

@@ -36,7 +36,7 @@ Deno.test("denoFiles.writeAtomically() replaces a file, sets the mode and leaves
     for (const mode of [0o644, 0o600, 0o666]) {
       await denoFiles.writeAtomically(path, text(`${mode}`), mode);
       const { hasPrivateGroup: _, ...info } = await denoFiles.stat(path) ?? assert.fail();
-      assert.deepEqual(info, { kind: "file", mode, size: 3 });
+      assert.deepEqual(info, { kind: "file", mode, size: 3, modifiedAt: info?.modifiedAt });
     }
     assert.deepEqual(await denoFiles.list(directory), ["file"]);
   }));
@@ -124,7 +124,7 @@ Deno.test("denoFiles.tryLock() fails in a directory that does not exist", () =>
 Deno.test("denoFiles explains that it cannot open devices", async () => {
   await assert.rejects(
     denoFiles.read("/dev/stdin"),
-    refused(/hakube cannot open devices or system files/),
+    refused(/hakube cannot open anything below \/dev/),
   );
 });
 

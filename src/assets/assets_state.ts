@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { allNodes } from "../definition/cluster_definition.ts";
 import { listNames } from "../text.ts";
 import { AssetsError } from "../errors.ts";
@@ -8,6 +8,7 @@ import { quoteForShell } from "../quote_for_shell.ts";
 import { assetsOption } from "./asset_inventory.ts";
 import { walkTree } from "./assets_tree.ts";
 import { type ClusterRecord, readClusterRecord } from "./cluster_record.ts";
+import { localPaths } from "./local_paths.ts";
 import { type Manifest, readManifest } from "./manifest.ts";
 import { identityHint, sealedPaths } from "./sealed/sealed_paths.ts";
 
@@ -101,7 +102,10 @@ export async function assertNoForeignFiles(
     ...cas.flatMap(({ certificatePath, keyPath }) => [certificatePath, keyPath]),
   ]);
   for await (const { path } of walkTree(files, directory)) {
-    if (expected.has(path)) continue;
+    if (
+      expected.has(path) || path.startsWith(`${posix.dirname(localPaths.approvals)}/`) ||
+      path.endsWith("/.gitignore")
+    ) continue;
     throw new AssetsError(
       `${directory} contains files of another program, such as ${join(directory, path)}`,
       otherDirectoryHints(directory),

@@ -114,3 +114,8 @@ export function presetWithUrl(url: string): PresetPin | undefined {
     file.url.replaceAll(versionPattern, "*") === url.replaceAll(versionPattern, "*")
   );
 }
+
+/** Where GitHub lists the latest releases of a project. */
+export function githubReleases(project: string): string {
+  return `https://api.github.com/repos/${project}/releases?per_page=100`;
+}

@@ -229,7 +229,7 @@ Deno.test("checkDefinition() suggests corrections", () => {
   equal(hint({ clusterName: 5 }, "/clusterName"), 'put it in double quotes: "5"');
   equal(
     hint({ etcdVersion: 3.6 }, "/etcdVersion"),
-    'write all three parts, such as "1.2.3"',
+    "write all three parts of the version",
   );
   equal(
     hint({ loadBalancer: "keepalived" }, "/loadBalancer"),

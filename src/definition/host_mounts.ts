@@ -1,4 +1,4 @@
-import type { HostFile } from "./host_settings.ts";
+import type { HostFile } from "./host_file.ts";
 import type { MountInput } from "./keys/host_keys.ts";
 
 /** An entry of `host.mounts`, or a mount unit in `host.files` or `host.services`. What hakube does not know is empty. */

@@ -1,3 +1,4 @@
+import type { HostFile } from "./host_file.ts";
 import { sortKeys } from "../json.ts";
 import { findMounts, type HostMount, mountUnitFile, mountUnitName } from "./host_mounts.ts";
 import { hostFileSchema, type HostInput } from "./keys/host_keys.ts";
@@ -14,16 +15,6 @@ export interface HostSettings {
   readonly files: readonly HostFile[];
   /** Their units are among `files` and `services`. */
   readonly mounts: readonly HostMount[];
-}
-
-export interface HostFile {
-  readonly path: string;
-  /** The user's file, as written in the definition. */
-  readonly reference: string;
-  /** Is empty, or ends with a line feed. */
-  readonly text: string;
-  readonly mode: `0${number}`;
-  readonly restart: string | undefined;
 }
 
 /** Merges `host` of the cluster and of a node. The result has no key if they ask for nothing. */

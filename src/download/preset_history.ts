@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { PresetPin } from "../catalog/presets.ts";
+import { githubReleases, type PresetPin } from "../catalog/presets.ts";
 import { parseJson } from "../formats/read_json.ts";
 import { chartPlace } from "../plan/addons/chart_place.ts";
 import { newestFirst } from "./chart_versions.ts";
@@ -18,7 +18,7 @@ export async function readPresetHistory(
   if ("repository" in home) {
     return await readHistory(chartPlace({ ...home, version }, undefined, {}), servers);
   }
-  const url = `https://api.github.com/repos/${home.github}/releases?per_page=100`;
+  const url = githubReleases(home.github);
   const { content } = await servers.read({ url, mirror: undefined }, {}, maxAddonBytes);
   const releases = releasesShape.safeParse(parseJson(content)).data;
   if (releases === undefined) throw unusableError(url, "it is no list of releases");

@@ -51,6 +51,7 @@ async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
       id !== "unreadable"
     );
     error.hints = [...causes.map(({ text }) => text), ...error.hints];
+    await blameUnreachable(cluster, cluster.plan.definition.masters, () => Promise.reject(error));
   }
   throw error;
 }

@@ -1,8 +1,9 @@
+import type { HostFile } from "../definition/host_file.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
 import { errorAt, errorAtKey, type Finding, warningAt } from "../definition/finding.ts";
 import { mountUnitName } from "../definition/host_mounts.ts";
-import { type HostFile, shortUnitName } from "../definition/host_settings.ts";
+import { shortUnitName } from "../definition/host_settings.ts";
 import { linesIf, quote } from "../text.ts";
 import { containerdImportHarms, containerdImportProblem } from "./containerd_imports.ts";
 import { fileHarms, kernelNeeds, sysctlHarm } from "./harm_at_boot.ts";

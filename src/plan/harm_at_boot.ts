@@ -1,5 +1,5 @@
+import type { HostFile } from "../definition/host_file.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import type { HostFile } from "../definition/host_settings.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
 import type { NodePlan } from "./plan.ts";
 

@@ -167,19 +167,9 @@ async function secretBytes(
         parseEncryptionKeys(await assets.readLine(assetPaths.encryptionKey)),
         encryptsSecrets(assets.clusterRecord),
       ));
-    case "discovery": {
+    case "discovery":
       if (sources.mayJoin === false) return new Uint8Array();
-      const { clusterName, masterLoadBalancerAddress } = plan.definition;
-      const kubeconfig = await createKubeconfig(assets, {
-        clusterName,
-        server: `https://${formatEndpoint(masterLoadBalancerAddress)}`,
-        // The API server lets this user request a certificate only for the same name.
-        user: `system:node:${source.nodeName}`,
-        group: "system:nodes",
-        ttlHours: joinHours,
-      }, ports);
-      return encode(kubeconfigText(kubeconfig));
-    }
+      return await joinKubeconfig(plan, source.nodeName, sources);
     case "node-certificate":
       return encode(await issueNodeCertificate(assets, plan.definition, source.node, ports));
     case "mirror-certificate":
@@ -203,6 +193,23 @@ async function secretBytes(
     default:
       return encode(userLoginText(plan, source, findCredentials(source, sources)));
   }
+}
+
+async function joinKubeconfig(
+  plan: ClusterPlan,
+  nodeName: string,
+  { assets, ports }: SecretSources,
+): Promise<Uint8Array> {
+  const { clusterName, masterLoadBalancerAddress } = plan.definition;
+  const kubeconfig = await createKubeconfig(assets, {
+    clusterName,
+    server: `https://${formatEndpoint(masterLoadBalancerAddress)}`,
+    // The API server lets this user request a certificate only for the same name.
+    user: `system:node:${nodeName}`,
+    group: "system:nodes",
+    ttlHours: joinHours,
+  }, ports);
+  return encode(kubeconfigText(kubeconfig));
 }
 
 /** Writes a login from one of the user's files for the program that needs it. */

@@ -20,7 +20,7 @@ import type { Ports } from "../ports.ts";
 import { checkIds } from "../preflight/preflight_checks.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { definitionDirectory, definitionName, type ReadInput } from "./context.ts";
-import { decodeText } from "./decode_text.ts";
+import { decodeText } from "../formats/decode_text.ts";
 import {
   type Fallback,
   readFallbackFiles,

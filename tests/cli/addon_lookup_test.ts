@@ -49,9 +49,10 @@ Deno.test("addons add takes a chart in each form in which projects publish it", 
 
 Deno.test("addons add leaves the file alone if it finds nothing, or a range", async () => {
   const { run, text, http } = await site();
+  http.files.edit("/site/plain.yaml", "a: b");
   http.files.edit("/site/other.yaml", "sops: { mac: a }");
   const mistakes = [
-    ["--manifest /site/other.yaml", /is not a Kubernetes object/],
+    ["--manifest /site/plain.yaml", /is not a Kubernetes object/],
     [`--chart ${repository} --values /site/other.yaml`, /SOPS/],
     [`--chart ${repository} --version latest`, /is not an exact version/],
     [`--chart ${registry}/shop --version ^1.9.0`, /is not an exact version/],

@@ -242,7 +242,7 @@ Deno.test("a secret inside the archive of a chart is not copied either", async (
   );
   assert.match(
     said,
-    /"app\/charts\/db.tgz\/db\/copy.yaml" in the chart of app contains the secret/,
+    /app\/charts\/db.tgz\/db\/copy.yaml" \(add-on app\) contains the secret/,
   );
 });
 

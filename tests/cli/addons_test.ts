@@ -33,7 +33,7 @@ Deno.test("init and addons add write the same entries, and images lists what the
     assert.equal(text, await textOf(whole.files, file));
     assert.match(text, /10\.2\.0\.200-10\.2\.0\.220"?, "?fd00::a-fd00::a/);
     const sources = await run("images", "--json");
-    for (const part of ["metallb-0.16.1.tgz", "helm-v4", "library/busybox:latest"]) {
+    for (const part of ["metallb.github.io/metallb/metallb", "helm-v4", "library/busybox:latest"]) {
       assert.ok(sources.includes(part), part);
     }
   }

@@ -65,8 +65,10 @@ Deno.test("apply checks the cluster again if a master is lost while it waits for
   const cluster = await SimulatedCluster.install();
   await cluster.edit(flag);
   const confirm = () => Promise.resolve(cluster.wipe("m2")).then(() => true);
-  const { code } = await cluster.run(apply, { prompter: { ...typingPrompter([]), confirm } });
-  assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []]);
+  const { code, stderr } = await cluster.run(apply, {
+    prompter: { ...typingPrompter([]), confirm },
+  });
+  assert.deepEqual([code, cluster.runs], [exitCodes["check-failed"], []], stderr);
 });
 
 Deno.test("apply names the nodes that it leaves out, and does not exit with 0", async () => {

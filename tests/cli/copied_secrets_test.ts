@@ -61,7 +61,7 @@ Deno.test("a chart around the assets gets none of their keys", async () => {
   assert.equal((await run("render")).code, 0);
   assert.match(
     (await run("render")).stderr,
-    /"assets\/pki\/.*" in the chart of web contains the secret/,
+    /"assets\/pki\/.*" \(add-on web\) contains the secret/,
   );
   files.edit("/site/.helmignore", "assets/\n");
   assert.equal((await run("render")).code, 0);

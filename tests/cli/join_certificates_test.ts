@@ -37,7 +37,7 @@ Deno.test("a worker gets a certificate for joining unless it and the API say tha
 
   cluster.ownState = () => ({});
   cluster.answers = { versions: { apiServer: "", nodes: "", etcdFiles: "", upgrading: "" } };
-  assert.deepEqual(await certifiedNodes(cluster), [...masters, "w0"], "the API does not answer");
+  await assert.rejects(certifiedNodes(cluster), /the list of nodes could not be read/);
 
   cluster.answers = {};
   cluster.wipe("w0");

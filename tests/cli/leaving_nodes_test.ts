@@ -90,7 +90,7 @@ Deno.test("rotate refuses to lock out a node that is not in the definition", asy
   const rotate = (...words: string[]) => cluster.hakube("rotate", ...words, "--dry-run");
   await cluster.edit({ workers: [] });
   const refused = await rotate("ca", "--finish");
-  assert.match(refused.stderr, /would lock out nodes .* not in the definition: "w0"\n/);
+  assert.match(refused.stderr, /would lock out nodes .*\n.*w0: .* not in the definition\n/);
   assert.equal(refused.code, exitCodes["check-failed"]);
   const started = await rotate("ca");
   assert.match(started.stderr, /^Before --finish, add these nodes .*: "w0"$/m);
@@ -98,5 +98,8 @@ Deno.test("rotate refuses to lock out a node that is not in the definition", asy
   // Workers do not have this key, but masters do.
   assert.equal((await rotate("service-account-key", "--finish")).code, 0);
   await cluster.edit(masters(0));
-  assert.match((await rotate("service-account-key")).stderr, /would lock out .*: "m1".* "m2"\n/);
+  assert.match(
+    (await rotate("service-account-key")).stderr,
+    /cannot get new keys.*\n.*"m1".*\n.*"m2"/,
+  );
 });

@@ -24,7 +24,7 @@ async function hakube(
     served instanceof Error ? Promise.reject(served) : Promise.resolve({
       status: 200,
       headers: new Headers(),
-      body: new Response(served).body!,
+      body: new Blob([served]).stream(),
       [Symbol.dispose]() {},
     });
   const { stdout, stderr } = await runInProcess([...line.split(" "), "--file=/site/cluster.json"], {

@@ -148,7 +148,7 @@ Deno.test("pack --login opens a private image, and only Docker Hub gets the pass
   packing.writeLogin(`${login}\n`);
   await packing.succeed([...smallPack, "--login=docker.io=hub.login"]);
   assert.deepEqual(packing.hub.pulls, { anonymous: 0, member: 1 });
-  assert.deepEqual(packing.hostsWithLogin(), ["auth.docker.io", "registry-1.docker.io"]);
+  assert.deepEqual(packing.hostsWithLogin(), ["auth.docker.io"]);
   assert.doesNotMatch(packing.files.text("site.tar"), /lab-site-login|hub\.login/);
 });
 
@@ -171,8 +171,18 @@ Deno.test("pack takes the login for Docker Hub from the definition, and renews i
 Deno.test("pack names a wrong login, tries it once, and never prints it", async () => {
   const packing = new HubPacking(official.slice(0, 1));
   packing.writeLogin("lab:mistyped");
-  const { code, stderr } = await packing.run([...smallPack, "--login=docker.io=hub.login"]);
-  assert.deepEqual([code, packing.hub.failedLogins], [5, 1]);
+  const open = await packing.run([...smallPack, "--login=docker.io=hub.login"]);
+  assert.deepEqual([open.code, packing.hub.failedLogins], [0, 1]);
+  assert.match(open.stderr, /refuses the login in .*, so hakube gets only what is public/);
+  packing.hub.privateRepositories.add(
+    fullImageName(official[0] ?? "").replace(/^docker.io.|:.*/g, ""),
+  );
+  const { code, stderr } = await packing.run([
+    ...smallPack,
+    "--force",
+    "--login=docker.io=hub.login",
+  ]);
+  assert.deepEqual([code, packing.hub.failedLogins], [5, 2]);
   assert.match(
     stderr,
     /no token from auth\.docker\.io: HTTP status 401: the login in .* is refused/,

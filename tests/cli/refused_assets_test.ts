@@ -56,16 +56,15 @@ Deno.test("render, install and kubeconfig reject the assets of another cluster",
   await assertRejected(files, ["render", "--overwrite-secrets"], message);
 });
 
-Deno.test("install and kubeconfig reject assets that are older than the definition", async () => {
+Deno.test("install rejects assets that are older than the definition, but a login still works", async () => {
   const files = await renderedSite();
   files.edit(definition, textWith({ audit: false }));
-  for (const command of ["install", "kubeconfig"]) {
-    await assertRejected(
-      files,
-      [command],
-      /the definition has changed since .*\n {2}hint: run: hakube render/,
-    );
-  }
+  await assertRejected(
+    files,
+    ["install"],
+    /the definition has changed since .*\n {2}hint: run: hakube render/,
+  );
+  assert.equal((await runInProcess(["kubeconfig", definition, ...where], { files })).code, 0);
 });
 
 Deno.test("a running cluster keeps its network and its encryption", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { secretFiles } from "../../src/plan/secret_files.ts";
+import { fileReferences, pathsOfKind } from "../../src/definition/file_references.ts";
 import { secretFile } from "../support/fakes/provocation.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
@@ -86,9 +86,7 @@ Deno.test("no output, log, report or file in Git has a secret, in any form", asy
     seen.push(stdout + stderr);
     if (line.startsWith("apply")) assert.ok(cluster.runs.includes("m0 addons"), stderr);
   }
-  const listed = secretFiles(cluster.plan.definition).map(({ reference }) =>
-    reference.replace("/site/", "./")
-  );
+  const listed = pathsOfKind(fileReferences(keys), "secret", "login-key");
   assert.deepEqual(listed.sort(), Object.keys(secrets).sort());
 
   const isSecret = (path: string) =>

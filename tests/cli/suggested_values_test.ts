@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
-import { formsAt, keysAt } from "../../src/definition/keys/schema_at.ts";
+import { formsAt } from "../../src/definition/keys/schema_at.ts";
 import { parseJson } from "../../src/formats/read_json.ts";
 import { knownNetworks } from "../../src/plan/network/network_providers.ts";
 import { releaseCatalog } from "../../src/plan/release_catalog.ts";
@@ -26,7 +26,7 @@ Deno.test("a value that a hint or the reference suggests is valid for its key", 
       ).filter((one) => one.severity === "error" && one.path === pointer);
     const follow = (suggested: unknown, advice: string) => {
       // These are the name of another key, and the start of a long value.
-      if (keysAt(path.slice(0, -1)).some((key) => key === suggested) || advice.endsWith('..."')) {
+      if (suggested === "repository" || advice.endsWith('..."')) {
         return;
       }
       followed++;

@@ -12,7 +12,7 @@ export const stranger = await agePair();
 export const recipients = [firstPair.recipient, secondPair.recipient];
 export const encryptionKey = "assets/pki/kubernetes/encryption.key";
 export const sshKey = (name: string): string => `assets/pki/ssh/${name}_ed25519`;
-export const workers = (...numbers: number[]) => ({
+export const workers = (...numbers: number[]): object => ({
   workers: numbers.map((number) => ({ nodeName: `w${number}`, privateIP: `10.20.0.2${number}` })),
 });
 

@@ -1,3 +1,5 @@
+/** This folder recognizes files that lack the change of a colleague, so that they do not undo it. */
+
 import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { definitionDigest, partDigests } from "../../assets/definition_digest.ts";

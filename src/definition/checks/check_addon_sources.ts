@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { quote } from "../../text.ts";
-import { decodeText } from "../../workspace/decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 import { excludingRange, findChartProblem, schemaDownloads } from "../addons/check_chart.ts";
 import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import {

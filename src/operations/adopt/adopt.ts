@@ -99,6 +99,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     notes,
   };
   const { stages: uploads, pack } = await planPackService(cluster);
+  const restart = { inEffect, differences: [], nodes, maxUnavailable: 1, removesSettings: true };
   const title = "run the boot script, which also replaces containerd's configuration";
   return {
     document,
@@ -108,16 +109,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
       etcdStage(document.masters),
       bootScriptStage(cluster, title, nodes),
       ...(hasOtherSettings(settings, plan)
-        ? [
-          settingsStage(cluster, {
-            record: settings,
-            inEffect,
-            differences: [],
-            nodes,
-            maxUnavailable: 1,
-            removesSettings: true,
-          }),
-        ]
+        ? [settingsStage(cluster, { ...restart, record: settings })]
         : []),
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
     ],

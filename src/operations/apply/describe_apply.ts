@@ -90,11 +90,7 @@ export function describeApply(
     ],
     hints: [
       ...pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, plan.nodes.length),
-      ...situation.request.opensFirewall
-        ? []
-        : situation.inEffect.differences.filter(({ rule }) => rule === "firewall").slice(0, 5).map(
-          describeDifference,
-        ),
+      ...firewallHints(situation),
     ],
   };
 }
@@ -104,4 +100,11 @@ function describeExtra({ name, isMaster, isReady }: ExtraNode): string {
   return isMaster && isReady
     ? `"${name}" is a healthy master, but not in the definition, so it stays; your files may be old`
     : `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`;
+}
+
+function firewallHints({ request, inEffect }: Situation): string[] {
+  if (request.opensFirewall) return [];
+  return inEffect.differences.filter(({ rule }) => rule === "firewall").slice(0, 5).map(
+    describeDifference,
+  );
 }

@@ -65,7 +65,7 @@ export function install(request: InstallRequest): Operation {
 }
 
 async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Change> {
-  const { plan, assets } = cluster;
+  const { plan, assets, assets: { clusterRecord: before } } = cluster;
   const nodes = selectNodes(plan, request.names);
   const [planned] = await Promise.all([
     planInstallation(cluster, nodes, request.allowPartial),
@@ -74,7 +74,6 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   ]);
   const { bootstrap, changed, joiningMasters } = planned;
   if (joiningMasters.length > 0) assertSameApiServerFiles(assets.clusterRecord ?? {}, plan);
-  const isFirst = assets.clusterRecord === undefined;
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   const hasMasters = nodes.some(({ role }) => role === "master");
   const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
@@ -83,6 +82,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
   const repairs = repairStages(cluster, { onlyIfReady: true });
   const isLastForWorkers = repairs.length === 0;
+  const updated = nodes.filter(({ nodeName }) => changed.includes(nodeName));
   return {
     document: {
       ...installPlanFields(plan, nodes, planned, assets.directory, leftOut),
@@ -101,10 +101,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     ],
     hints: [...comparisonHint(changed.length, nodes.length), ...leftOutHint(leftOut)],
     notes: [
-      ...await describeRestarts(
-        cluster,
-        nodes.filter(({ nodeName }) => changed.includes(nodeName)),
-      ),
+      ...await describeRestarts(cluster, updated),
       ...loadBalancerNote(plan.definition, joiningMasters),
       ...release.notes,
       ...addons.notes,
@@ -114,7 +111,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     ...request.opensFirewall &&
       { verify: () => recordOpenFirewall(cluster.ports, assets.directory) },
     confirmation: ask("Run these scripts as root on these machines?"),
-    nextSteps: () => isFirst ? firstSteps(assets.directory, plan.definition) : leftOutHint(leftOut),
+    nextSteps: () => before ? leftOutHint(leftOut) : firstSteps(assets.directory, plan.definition),
   };
 }
 

@@ -71,13 +71,7 @@ async function planRecovery(
   const { masters = [], objections = [], notes = [] } = replacesCAs
     ? await findMembers(cluster)
     : {};
-  const work: Work = {
-    kind: "new-keys",
-    nodes: masters,
-    objections,
-    alternative:
-      "to get assets with which you can repair the cluster: hakube assets recover DEFINITION --keys-only",
-  };
+  const work: Work = { kind: "new-keys", nodes: masters, objections, alternative: repairFirstHint };
   const stages = [
     ...pending ? [writingStage(cluster, pending)] : [],
     ...keysOnly ? [] : await recoveryStages(cluster, work),
@@ -200,3 +194,6 @@ function nextSteps({ plan }: LiveCluster, rotations: readonly string[]): string[
     ...Object.keys(rotatedKeys).map((name) => `  hakube rotate ${name} DEFINITION`),
   ];
 }
+
+const repairFirstHint =
+  "to get assets with which you can repair the cluster: hakube assets recover DEFINITION --keys-only";

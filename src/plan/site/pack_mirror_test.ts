@@ -51,8 +51,10 @@ Deno.test("packHostsToml() asks the masters first, and gives each server only it
   const next = { mirror, login: { user: "site", password: "other" } };
   const masters = ["https://10.0.0.11:8008", "https://10.0.0.10:8008"];
   const text = packHostsToml("ghcr.io", masters, { user: "hakube", password: "own" }, next);
-  const { server, header, host } = JSON.parse(JSON.stringify(parse(text)));
-  assert.deepEqual([server, header], [mirror.url, {
+  const { server, header, host: { [mirror.url]: site, ...host } } = JSON.parse(
+    JSON.stringify(parse(text)),
+  );
+  assert.deepEqual([server, header, site.header], [mirror.url, undefined, {
     Authorization: `Basic ${btoa("site:other")}`,
   }]);
   assert.deepEqual(Object.keys(host), masters.map((url) => `${url}/v2/ghcr.io`));

@@ -1,3 +1,5 @@
+/** This folder reads the files that a definition names, and guards what is copied into the assets. */
+
 import { join, relative } from "node:path";
 import { extractCertificates } from "../../definition/certificates.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";

@@ -5,7 +5,7 @@ import type { ManifestDirectory } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import type { Files } from "../../ports.ts";
 import { quote } from "../../text.ts";
-import { decodeText } from "../decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 
 type Reader = Pick<Files, "read" | "stat" | "list">;
 

@@ -4,7 +4,7 @@ import { maxFileSize } from "../../definition/limits.ts";
 import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
 import { HakubeError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
-import { decodeText } from "../decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 import type { FallbackFiles } from "./fallback_files.ts";
 import { readLocalCharts } from "./local_charts.ts";
 import { readChartContents } from "../../definition/addons/chart_contents.ts";

@@ -1,3 +1,5 @@
+/** This folder reads and decrypts the user's secrets, and warns if Git would take one. */
+
 import { join, relative } from "node:path";
 import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { Sealer } from "../../assets/sealed/sealer.ts";

@@ -1,4 +1,5 @@
 import { type GitState, WorkTrees } from "../../git/work_trees.ts";
+import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { listNames } from "../../text.ts";
 import type { WorkspaceContext } from "../context.ts";
@@ -19,19 +20,7 @@ export async function gitWarnings(
   { ports: { files }, environment }: WorkspaceContext,
 ): Promise<GitWarning[]> {
   const trees = new WorkTrees(files, environment);
-  const paths: Record<GitState, string[]> = {
-    tracked: [],
-    untracked: [],
-    ignored: [],
-    outside: [],
-    unknown: [],
-  };
-  for (const path of secrets.toSorted()) {
-    const kind = (await files.stat(path).catch(() => undefined))?.kind;
-    // Of a link, Git takes only the name of its target.
-    const file = kind === "symlink" ? await files.realPath(path).catch(() => undefined) : path;
-    if (kind !== undefined && file !== undefined) paths[await trees.stateOf(file)].push(file);
-  }
+  const paths = await groupByState(secrets, trees, files);
   const { tracked, untracked } = paths;
   const warnings: GitWarning[] = [];
   if (paths.unknown.length > 0) {
@@ -63,4 +52,25 @@ export async function gitWarnings(
     });
   }
   return warnings;
+}
+
+async function groupByState(
+  secrets: readonly string[],
+  trees: WorkTrees,
+  files: Files,
+): Promise<Record<GitState, string[]>> {
+  const paths: Record<GitState, string[]> = {
+    tracked: [],
+    untracked: [],
+    ignored: [],
+    outside: [],
+    unknown: [],
+  };
+  for (const path of secrets.toSorted()) {
+    const kind = (await files.stat(path).catch(() => undefined))?.kind;
+    // Of a link, Git takes only the name of its target.
+    const file = kind === "symlink" ? await files.realPath(path).catch(() => undefined) : path;
+    if (kind !== undefined && file !== undefined) paths[await trees.stateOf(file)].push(file);
+  }
+  return paths;
 }

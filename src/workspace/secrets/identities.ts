@@ -1,7 +1,7 @@
 import type { AgeKey } from "../../assets/archive/age_file.ts";
 import { UsageError } from "../../errors.ts";
 import type { Ports } from "../../ports.ts";
-import { decodeText } from "../decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 import { readSecretOption } from "./secret_file.ts";
 
 /** Size limit for a file of age identities, in bytes. */

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { definitionDirectory, isPipe } from "../context.ts";
-import { decodeText } from "../decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 import { hintsForMode, UsageError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { expandHome } from "../../ssh/expand_value.ts";

@@ -9,7 +9,7 @@ import { homeDirectory, type WorkspaceContext } from "../context.ts";
 import { type LoginUse, maxLoginSize, parseLoginFile } from "./login_file.ts";
 import { relativeToDefinition } from "./secret_file.ts";
 import { type SecretFile, secretFiles } from "../../plan/secret_files.ts";
-import { decodeText } from "../decode_text.ts";
+import { decodeText } from "../../formats/decode_text.ts";
 import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
 
 /**

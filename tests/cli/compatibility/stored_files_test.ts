@@ -22,7 +22,12 @@ for (const { name: release } of Deno.readDirSync(fixtures)) {
       ...["assets", "import", join(fixtures, release, "export.age")],
       ...["--assets-dir", site.path("imported"), "--passphrase-file", site.path("passphrase")],
     );
-    assert.deepEqual(await site.files("imported"), await site.files("assets"));
+    const imported = await site.files("imported");
+    // The import adds these, which keep the keys out of Git.
+    for (const name of ["etcd", "kubernetes", "ssh", "mirror"]) {
+      imported.delete(`./pki/${name}/.gitignore`);
+    }
+    assert.deepEqual(imported, await site.files("assets"));
   });
 
   Deno.test(`loadCluster() accepts assets of ${release} without render`, async () => {

@@ -50,7 +50,10 @@ teamTest(
       ]
     ) {
       await second.shell(`${change}; ${push}`);
-      assert.doesNotMatch(await first.shell("git pull -q; git add -An"), /key|_ed25519'|seen/);
+      assert.doesNotMatch(
+        await first.shell("git pull -q; git add -An"),
+        /key|_ed25519'|seen|local/,
+      );
     }
   },
 );

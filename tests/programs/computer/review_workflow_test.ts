@@ -146,7 +146,7 @@ for (const [name, [change = "", ...afterwards]] of Object.entries(deployJobs)) {
     await inJob(`git add -A; ! git grep --cached -E ${secret}`);
     for (const script of afterwards) await inJob(script);
     await inJob(
-      `test ! -e ../age.key; test ! -e assets/.local/secrets-seen.json; ! grep -rE ${secret} .`,
+      `test ! -e ../age.key; test ! -e assets/.local/secrets.json; ! grep -rE ${secret} .`,
     );
     const pushed = await inJob("git -C ../origin.git show main:assets/secrets.age");
     assert.ok((await sealedTexts(pushed, pair)).has("pki/ssh/worker7_ed25519"));

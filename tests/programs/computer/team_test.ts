@@ -165,10 +165,10 @@ teamTest("files from someone who is no recipient approve nobody", async (first, 
   await first.hakube("render --merge-secrets", exitCodes.assets);
   await first.hakube("render --prefer mine", exitCodes.usage);
 
-  await second.shell(`git add -f assets/.local/secrets-seen.json; ${push}`);
+  await second.shell(`git add -f assets/.local/secrets.json; ${push}`);
   await first.shell("umask 077; git pull -q");
   assert.match(await first.hakube("render", exitCodes.assets), /seen\.json is damaged/);
-  await first.shell("rm assets/.local/secrets-seen.json");
+  await first.shell("rm assets/.local/secrets.json");
   await first.hakube("render", exitCodes.assets);
   assert.equal(await caKey(), key);
   assert.ok(![...(await first.sealed(stranger)).values()].includes(key));
@@ -193,7 +193,7 @@ teamTest("the next command finishes a seal or an unseal that has failed", async 
         denoFiles.writeAtomically(path.endsWith(end) ? `${path}-gone/file` : path, ...rest),
     },
   });
-  for (const [index, end] of ["_ed25519", "secrets.age", "seen.json"].entries()) {
+  for (const [index, end] of ["_ed25519", "secrets.age", "secrets.json"].entries()) {
     await first.define(workers(index));
     await first.hakube("render --prune", exitCodes.assets, failingAt(end));
     await first.hakube("render --prune");

@@ -14,7 +14,7 @@ import {
 const { identity, recipient } = await agePair();
 const other = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const sealed = "/site/assets/secrets.age";
-const seen = "/site/assets/.local/secrets-seen.json";
+const seen = "/site/assets/.local/secrets.json";
 const render = ["render", definitionPath, "--quiet"];
 const withIdentity = [...render, "--identity-file=/age.key"];
 

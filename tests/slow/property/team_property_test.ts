@@ -222,7 +222,7 @@ for (const seed of seeds) {
         const member = random(step, "who") % 2 === 0 ? first : second;
         const [name, act] = Object.entries(
           actions,
-        )[random(step, "what") % Object.keys(actions).length]!;
+        )[random(step, "what") % Object.keys(actions).length] ?? assert.fail();
         story.push(`${basename(member.directory)}: ${name}`);
         await act(member, step);
         await member.check();

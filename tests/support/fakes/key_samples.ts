@@ -6,7 +6,6 @@ import { type FileUse, fileUseOf } from "../../../src/definition/keys/file_key.t
 import { notesOf } from "../../../src/definition/keys/key.ts";
 import { formsAt, formsOf, innerSchema } from "../../../src/definition/keys/schema_at.ts";
 import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
-import type { Entry } from "../../cli/compatibility/surface.ts";
 import { siteCA } from "./site_ca.ts";
 import { validHostKey } from "./valid_definition.ts";
 
@@ -136,10 +135,10 @@ export const sampleFiles: Readonly<Record<string, string>> = {
 };
 
 /** Finds the entry of a table whose name is the longest end of this path. */
-export function entryFor<Entry>(
-  table: Readonly<Record<string, Entry>>,
+export function entryFor<Row>(
+  table: Readonly<Record<string, Row>>,
   path: JsonPath,
-): Entry | undefined {
+): Row | undefined {
   return path.map((_, start) => table[path.slice(start).join(".")]).find((one) =>
     one !== undefined
   );

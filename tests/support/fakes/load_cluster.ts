@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import type { WorkspaceContext } from "../../../src/workspace/context.ts";
 import { needs } from "../../../src/workspace/needs.ts";
@@ -14,5 +15,5 @@ export async function loadCluster(
     ...context,
     environment: () => undefined,
   });
-  return { plan, warnings, assets: assets! };
+  return { plan, warnings, assets: assets ?? assert.fail("no assets") };
 }

@@ -12,20 +12,20 @@ import { labProgram } from "../lab_program.ts";
 export class DownloadSite {
   constructor(readonly directory: string) {}
 
-  async write(files: Readonly<Record<string, string>>) {
+  async write(files: Readonly<Record<string, string>>): Promise<void> {
     for (const [name, text] of Object.entries(files)) {
       await Deno.mkdir(dirname(`${this.directory}/${name}`), { recursive: true });
       await Deno.writeTextFile(`${this.directory}/${name}`, text);
     }
   }
 
-  async edit(from: RegExp, to: string) {
+  async edit(from: RegExp, to: string): Promise<void> {
     await this.write({
       "cluster.yaml": (await Deno.readTextFile(`${this.directory}/cluster.yaml`)).replace(from, to),
     });
   }
 
-  async hakube(line: string, expected = 0) {
+  async hakube(line: string, expected = 0): Promise<string> {
     const environment = { HOME: "/nonexistent", HAKUBE_FILE: `${this.directory}/cluster.yaml` };
     const words = line.replaceAll(" ./", ` ${this.directory}/`).split(" ");
     const { code, stdout, stderr } = await runInProcess(words, {
@@ -38,7 +38,7 @@ export class DownloadSite {
   }
 
   /** Does what a master does until it knows the objects. @returns these, or the error */
-  async onMaster(addon: string, major: 3 | 4 = 3) {
+  async onMaster(addon: string, major: 3 | 4 = 3): Promise<string> {
     const commands = `set -euo pipefail
       addon=$1 bundle=$(mktemp -d -p "$PWD") addon_files=$PWD/assets/scripts/cluster/addons/$1 through_proxy=()
       downloads=$bundle secret_file=/nonexistent

@@ -16,7 +16,7 @@ import { toYaml } from "../../../plan/yaml_documents.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";
 import { quote } from "../../../text.ts";
-import { decodeText } from "../../../workspace/decode_text.ts";
+import { decodeText } from "../../../formats/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { askServer } from "./addon_servers.ts";

@@ -14,7 +14,7 @@ import { PreconditionError } from "../../../errors.ts";
 import { type AddonDownload, addonDownload } from "../../../plan/addons/addon_downloads.ts";
 import type { InputFile } from "../../../workspace/inputs/input_files.ts";
 import { warn } from "../../output/terminal.ts";
-import { decodeText } from "../../../workspace/decode_text.ts";
+import { decodeText } from "../../../formats/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
 import { readLogin } from "../../../workspace/secrets/user_secrets.ts";
 import { confirmOutsideFiles } from "../../session/outside_files.ts";

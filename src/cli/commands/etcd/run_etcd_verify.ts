@@ -96,10 +96,7 @@ async function verifySnapshot(
   if (examined === undefined || examined.contents.objects.size === 0) {
     throw new PreconditionError(`${name} contains no Kubernetes objects`, ["use another snapshot"]);
   }
-  const obstacles = [
-    describeMissingKeys(examined.differences, cluster) ?? [],
-    describeLackOfSpace(examined.contents, cluster) ?? [],
-  ].flat();
+  const obstacles = obstaclesIn(examined, cluster);
   const trial = await runTrial(master, snapshot, examined, cluster);
   const { keyMismatch } = nodes;
   const problems = [
@@ -107,9 +104,7 @@ async function verifySnapshot(
     keyMismatch?.message ?? [],
     trial.problems,
   ].flat();
-  const hints = obstacles.length > 0
-    ? obstacles.flatMap(({ hints }) => hints)
-    : keyMismatch?.hints ?? [];
+  const hints = (obstacles[0] ?? keyMismatch)?.hints ?? [];
   const { size, sha256, record } = snapshot;
   return {
     kind: "SnapshotReport",
@@ -132,6 +127,16 @@ function snapshotOpener(
   const readKey: ReadKey = (kind, name) => readDecryptionKey(kind, name, options, ports);
   const how = { ...options, readKey, allowsOtherCluster: options.otherCluster ?? false };
   return (file) => openSnapshot(file, cluster, how, ports.files);
+}
+
+function obstaclesIn(
+  { differences, contents }: ExaminedSnapshot,
+  cluster: LoadedCluster,
+): { readonly problem: string; readonly hints: readonly string[] }[] {
+  return [
+    describeMissingKeys(differences, cluster) ?? [],
+    describeLackOfSpace(contents, cluster) ?? [],
+  ].flat();
 }
 
 function contentFields(

@@ -14,7 +14,7 @@ import type { Prompter } from "../../../ports.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { styled } from "../../output/terminal.ts";
-import { decodeText } from "../../../workspace/decode_text.ts";
+import { decodeText } from "../../../formats/decode_text.ts";
 import type { DraftChecker } from "./draft_checker.ts";
 import type { InitOptions } from "./init_options.ts";
 

@@ -13,7 +13,7 @@ import type { ClusterPlan } from "../../../plan/plan.ts";
 import { plannedSources } from "../../../plan/sources/planned_sources.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import { homeDirectory } from "../../../workspace/context.ts";
-import { decodeText } from "../../../workspace/decode_text.ts";
+import { decodeText } from "../../../formats/decode_text.ts";
 import { maxLoginSize, parseLoginFile } from "../../../workspace/secrets/login_file.ts";
 import { readSecretOption } from "../../../workspace/secrets/secret_file.ts";
 import type { CliContext } from "../../cli_context.ts";

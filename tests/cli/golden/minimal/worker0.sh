@@ -8,7 +8,6 @@
 #
 # `hakube install` runs this script as root. It is safe to run it again: each step first runs a probe, which checks
 # the machine itself, and the step's action runs only if the probe fails. See also: bash worker0.sh --help
-#
 # shellcheck disable=SC2034 # the library uses the values
 set -euo pipefail
 

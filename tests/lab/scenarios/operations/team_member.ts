@@ -1,10 +1,17 @@
 import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { inNetwork } from "../../cluster/lab.ts";
 import { agePair } from "../../../support/fakes/team.ts";
-import { outputOf } from "../../../support/run_program.ts";
+import { outputOf, type ProgramResult } from "../../../support/run_program.ts";
+
+interface TeamMember {
+  readonly recipient: string;
+  readonly definition: string;
+  shell(script: string): Promise<string>;
+  hakube(line: string): Promise<ProgramResult>;
+}
 
 /** A person with a home directory, a clone, and an identity that is next to it. */
-export async function teamMember(home: string) {
+export async function teamMember(home: string): Promise<TeamMember> {
   const { identity, recipient } = await agePair();
   const cwd = `${home}/cluster`;
   await Deno.mkdir(cwd, { recursive: true });

@@ -1,0 +1,10 @@
+/** A file that `host` puts on a machine. */
+export interface HostFile {
+  readonly path: string;
+  /** The user's file, as written in the definition. */
+  readonly reference: string;
+  /** Is empty, or ends with a line feed. */
+  readonly text: string;
+  readonly mode: `0${number}`;
+  readonly restart: string | undefined;
+}
