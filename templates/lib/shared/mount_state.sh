@@ -35,8 +35,8 @@ has_files() { [ -n "$(find -H "$1" ! -type d ! -name .kubelet-keep -print -quit 
 
 # Such a pod would go on writing to the hidden directory.
 is_used_by_pod() { # PATH
-  grep --quiet --no-messages --fixed-strings --regexp="\"source\":\"$1\"" --regexp="\"source\":\"$1/" \
-    /run/containerd/io.containerd.runtime.v2.task/*/*/config.json
+  local containers=(/run/containerd/io.containerd.runtime.v2.task/*/*/config.json) start="\"source\":\"$1"
+  grep --quiet --no-messages --fixed-strings --regexp="$start\"" --regexp="$start/" "${containers[@]}"
 }
 
 # containerd writes there as soon as its package is installed, and keeps its images after a reset.
