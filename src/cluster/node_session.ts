@@ -11,7 +11,7 @@ import {
   type StateRequest,
 } from "./facts/state_protocol.ts";
 import type { NodeQuestions } from "./observation.ts";
-import { UnansweredError } from "./required_facts.ts";
+import { readAgainHint, UnansweredError } from "./required_facts.ts";
 
 /** What all sessions of one observation share. */
 export interface SessionSettings {
@@ -79,7 +79,9 @@ export class NodeSession implements NodeQuestions, AsyncDisposable {
           : cause;
       });
       if (aboutItself.includes(request) && isBlank(answer) && this.access.hasJoined?.(this.node)) {
-        throw new UnansweredError("lost", `"${nodeName}" sent an empty answer to "${request}"`);
+        throw new UnansweredError("lost", `"${nodeName}" sent an empty answer to "${request}"`, [
+          readAgainHint,
+        ]);
       }
       this.#answers.set(line, answer);
     }

@@ -55,7 +55,8 @@ export const machineTextFormats = {
     ],
   },
   "device": {
-    pattern: /^(?=.{1,200}$)[\w/[](?:[\w.@:=/[\]+,%-]|\\x[0-9a-f]{2})*$/,
+    pattern:
+      /^(?=.{1,200}$)(?!(?:x?v|s)d[a-z]\d*$|nvme\d\w+$|dev\/)[\w/[](?:[\w.@:=/[\]+,%-]|\\x[0-9a-f]{2})*$/,
     expected: 'a device such as "/dev/disk/by-label/data" or "UUID=…"',
   },
   "mount-path": {
@@ -64,7 +65,7 @@ export const machineTextFormats = {
     advice: [[/^[^/]/, "start with a slash"], [/.\/$/, "remove the last slash"]],
   },
   "file-system": {
-    pattern: /^[a-z0-9][\w.-]{0,30}$/,
+    pattern: /^(?!swap$)[a-z0-9][\w.-]{0,30}$/,
     expected: 'the type of a file system, such as "ext4"',
   },
   "mount-options": {

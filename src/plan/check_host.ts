@@ -197,8 +197,9 @@ function overlap(
 
 /** The system or hakube writes there before a disk could be mounted. */
 const reservedMounts: Reserved = [
+  [/^\/var\/lib\/etcd\//, "a restore renames what is in /var/lib/etcd, so mount the disk there"],
   [
-    /^\/(?:(?:etc|proc|sys|dev|run|s?bin|lib|lib64)(?:\/|$)|(?:usr|var|var\/lib|root)$|var\/(?:lib|log)\/hakube)/,
+    /^\/(?:(?:etc|proc|sys|dev|run|(?:usr\/)?(?:s?bin|lib(?:64|exec)?))(?:\/|$)|(?:usr|var|var\/lib|root)$|var\/(?:lib|log)\/hakube)/,
     "it is in use before hakube mounts disks, so set it up with the machine",
   ],
 ];
@@ -210,6 +211,18 @@ function checkMountEntries({ path, host }: LocatedHost, nodes: readonly NodePlan
   const targets = (host.mounts ?? []).map((mount) => mount?.path ?? "");
   return targets.flatMap((target, index) => {
     const unit = mountUnitName(target);
+    const { type, options } = host.mounts?.[index] ?? {};
+    if (
+      target === "/var/lib/etcd" && /(?:^|,)(?:tmpfs|ramfs|ro)(?:,|$)/.test([type, options].join())
+    ) {
+      return [
+        warningAt(
+          [...path, "mounts", index],
+          "harmful-setting",
+          "with this mount, etcd cannot keep its data over a boot",
+        ),
+      ];
+    }
     const hasFile = nodes.some(({ node }) =>
       (node.host?.files ?? []).filter((file) => file.path.endsWith(`/${unit}`)).length > 1
     );

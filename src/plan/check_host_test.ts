@@ -113,6 +113,8 @@ Deno.test("checkHost() warns about harm at the next boot, so that a master can s
       "install \\\n vxlan /bin/true",
     ],
     "/etc/default/grub.d/a.cfg": ['GRUB_CMDLINE_LINUX="module_blacklist=udf,veth"'],
+    "/etc/nftables.conf": ["flush ruleset"],
+    "/etc/systemd/system/opt-a-b.mount": ["Where=/opt/a-b"],
     "/etc/ufw/sysctl.conf": ["net/ipv4/ip_forward=0"],
     "/etc/tmpfiles.d/a.conf": ["w /proc/sys/net/ipv4/conf/*/forwarding - - - - 0"],
     "/etc/containerd/conf.d/a.toml": [
@@ -178,7 +180,17 @@ Deno.test("a mount can have any path, but only once, and its text stays text", (
     [],
   );
   const wrong = [
-    ...["/", "/a/", "/a/../etc", "/a\nType=x", "/etc/a", "/var", "/a-b"].map((
+    ...[
+      "/",
+      "/a/",
+      "/a/../etc",
+      "/a\nType=x",
+      "/etc/a",
+      "/var",
+      "/usr/bin",
+      "/var/lib/etcd/member",
+      "/a-b",
+    ].map((
       path,
     ) => [mount(path)]),
     [mount("/a"), mount("/a")],

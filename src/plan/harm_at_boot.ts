@@ -1,5 +1,7 @@
 import type { HostFile } from "../definition/host_file.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { mountUnitName } from "../definition/host_mounts.ts";
+import { linesIf } from "../text.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
 import type { NodePlan } from "./plan.ts";
 
@@ -70,15 +72,31 @@ export function sysctlHarm(
 }
 
 /** @returns for each harm, the end of a sentence about the file */
-export function fileHarms({ path, text }: HostFile, needs: KernelNeeds): string[] {
+export function fileHarms({ path, text, restart }: HostFile, needs: KernelNeeds): string[] {
   const active = text.replaceAll("\\\n", "").replaceAll(/^[ \t]*[#;].*/gm, "");
   return [
     ...new Set([
       ...sysctlsIn(active).flatMap(([name, value]) => sysctlHarm(name, value, needs) ?? []),
+      ...linesIf([
+        restart === undefined && firewallFile.test(path),
+        "could block logins at the next boot; name the firewall's service in restart, so that the node tries it",
+      ]),
+      ...misnamedMount(path, active),
       ...blockedModules(path, active).filter((name) => needs.modules.has(name))
         .map((name) => `blocks the module ${name}, which the node needs after its next boot`),
     ]),
   ];
+}
+
+const firewallFile =
+  /^\/etc\/(?:(?:sysconfig\/)?(?:nftables|ip6?tables)\b|ufw\/.*\.rules$|firewalld\/)/;
+
+function misnamedMount(path: string, text: string): string[] {
+  const [, place] = /^ *Where *= *(\/[^%\n]*?)\/? *$/m.exec(text) ?? [];
+  const name = place && path.endsWith(".mount") && mountUnitName(place);
+  return name && !path.endsWith(`/${name}`)
+    ? [`is refused by systemd unless its name is ${name}; host.mounts chooses that name`]
+    : [];
 }
 
 /** Settings can also be in files for ufw, tmpfiles, networkd and GRUB, and in scripts. */

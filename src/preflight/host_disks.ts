@@ -46,6 +46,7 @@ export function checkMounts(
         `the device ${device} for ${path} ${problem}`,
         mayCome ? { severity: "warning" } : {},
       );
+      if (!mayCome) continue;
     }
     if (found.state === "has-data") {
       findings.add("host-mounts", `a disk would hide the data in ${path}`, {
@@ -81,21 +82,24 @@ function stepsToMove(mount: HostMount, hasOtherDisk: boolean): string {
   const flags = [
     ...type ? ["-t", type] : [],
     ...options ? ["-o", options] : [],
-    ...device ? [device] : [],
+    device || "DEVICE",
   ];
+  // A wrong disk fails before anything stops. Until `apply` has written the mount's unit, the programs must not start at boot.
   const commands = [
-    `systemctl stop ${programs}`,
-    ...hasOtherDisk
-      ? [`cp -aT ${path} ${old}`, `umount ${path}`]
-      : [`mv -T ${path} ${old}`, `mkdir ${path}`],
-    ["mount", ...flags.map(quoteForShell), path].join(" "),
-    `cp -aT ${old} ${path}`,
-    `systemctl enable --now ${programs}`,
+    "new=$(mktemp -d)",
+    `mount ${flags.map(quoteForShell).join(" ")} $new`,
+    "! ls -A $new | grep -vx lost+found",
+    `systemctl disable --now ${programs}`,
+    `cp -aT ${path} $new`,
+    hasOtherDisk ? `umount ${path}` : `mv -T --backup=t ${path} ${old} && mkdir ${path}`,
+    `mount --bind $new ${path}`,
+    "umount $new",
+    `systemctl start ${programs}`,
   ];
   const first = programs.includes("kubelet")
     ? 'end the pods with "systemctl disable kubelet && reboot", and then '
     : "";
-  return `as root, on one node at a time, ${first}copy the data to the disk: ${
+  return `as root, on one node at a time, ${first}copy the data to the empty disk, and run hakube apply before the next boot: ${
     commands.join(" && ")
   }`;
 }

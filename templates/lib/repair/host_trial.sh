@@ -45,12 +45,15 @@ service_states() {
 
 # Packages stay installed, and modules stay loaded. If one command fails, the others still have to run.
 undo_host_change() { # SERVICE-STATES SAVED-PATHS
-  local unit state path
+  local unit state path mounts=()
   while read -r unit state; do
     if [[ $state == missing || $state == *disabled ]]; then may_fail systemctl disable --quiet "$unit" || true; fi
-    if [[ -n $unit && $state != active* ]]; then may_fail systemctl stop "$unit" || true; fi
+    if [[ -z $unit || $state == active* ]]; then continue; fi
+    if [[ $unit == *.mount ]]; then mounts+=("$unit"); else may_fail systemctl stop "$unit" || true; fi
   done <<<"$1"
   for path in $(saved_paths "$before_change"); do restore_path "$before_change" "$path" || true; done
+  # Only after the files, because some may be on these disks.
+  for unit in "${mounts[@]}"; do may_fail systemctl stop "$unit" || true; done
   for path in $(comm -23 <(saved_paths "$originals" | sort) <(sort <<<"$2")); do forget_path "$originals" "$path"; done
   systemctl daemon-reload
   if [ -e "$changed_units.restarted" ]; then

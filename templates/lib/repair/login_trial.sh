@@ -22,16 +22,17 @@ login_is_confirmed() {
 
 # A hook or a service can change these without a trace in the definition.
 save_way_in() {
-  local path program
+  local path program table
   rm -rf "$way_in"
-  mkdir -p "$way_in"
+  mkdir -p "$way_in/tables"
   for path in "${login_settings[@]}"; do
     if [ -e "$path" ]; then cp --archive --parents "$path" "$way_in"; fi
   done
   for program in iptables ip6tables; do
-    $program-save --table=filter >"$way_in/$program" 2>/dev/null || rm "$way_in/$program"
+    # iptables would delete the chains that nft has put into its table, but it does not save them.
+    if ! $program-save --table=filter &>"$way_in/$program" || grep --quiet incompatible "$way_in/$program"; then rm "$way_in/$program"; fi
   done
-  site_tables | sed 's/^/list /' | xargs --no-run-if-empty --max-lines=1 nft >"$way_in/nft" || true
+  for table in $(site_tables); do nft --stateless list table "${table/:/ }" >"$way_in/tables/$table" 2>/dev/null || true; done
 }
 
 # If one command fails, the others still have to run.
@@ -46,18 +47,28 @@ restore_login_settings() {
 }
 
 restore_firewall() {
-  local program
+  local program table
   for program in iptables ip6tables; do
     if [ -e "$way_in/$program" ]; then $program-restore <"$way_in/$program" || true; fi
   done
-  if command -v nft >/dev/null; then site_tables | sed 's/^/delete /' | cat - "$way_in/nft" | nft --file - || true; fi
+  for table in $({ site_tables && ls "$way_in/tables"; } | sort --unique); do
+    # nft does all of this or nothing. It can only delete a table that exists.
+    { printf '%s table %s\n' add "${table/:/ }" delete "${table/:/ }" && cat "$way_in/tables/$table" 2>/dev/null; } | nft --file - || true
+  done
   if systemctl is-active --quiet firewalld; then firewall-cmd --reload || true; fi
 }
 
-# Prints the tables of nftables, without those of iptables and those that a running program keeps up to date.
+# Prints FAMILY:NAME for the tables of nftables, without those of iptables and those that a running program keeps up to date.
 site_tables() {
-  nft list tables 2>/dev/null |
-    grep --invert-match --extended-regexp ' ip6? (filter|nat|mangle|raw)$|kube|flannel|calico|cilium|cni|firewalld' || true
+  local family name
+  while read -r _ family name; do
+    case $family:$name in
+      ip:filter | ip6:filter) [ -e "$way_in/${family}tables" ] || echo "$family:$name" ;;
+      ip*:nat | ip*:mangle | ip*:raw | */*) ;;
+      *:kube-proxy | *:kube-network-policies | *:flannel-ipv[46] | *:calico | *:cni_hostport | *:cni_plugins_* | *:firewalld*) ;;
+      *) echo "$family:$name" ;;
+    esac
+  done < <(nft list tables 2>/dev/null)
 }
 
 sshd_unit() { if [ "$package_manager" = apt ]; then echo ssh; else echo sshd; fi; }

@@ -133,7 +133,7 @@ write_package_source() { # FILE MODE
 
 write_user_file() { # FILE MODE
   local unit
-  if is_hakube_file "$1" || waits_for_disk "$1"; then return 0; fi
+  if is_hakube_file "$1" || ! has_its_disk "$1"; then return 0; fi
   [ ! -d "$1" ] || die "$1 is a directory"
   unit=$(wanted_entries file | unit_of "$1")
   save_path $originals "$1"
@@ -153,14 +153,6 @@ write_hakube_file() { # FILE MODE
 }
 
 is_hakube_file() { [[ $1 == *hakube* && $1 != *.mount ]]; } # FILE
-
-waits_for_disk() { # FILE
-  local unit
-  for unit in $(wanted_entries service | only_mounts); do
-    if [[ $1 == "$(mount_path "$unit")"/* ]] && ! mountpoint --quiet "$(mount_path "$unit")"; then return 0; fi
-  done
-  return 1
-}
 
 # With -v, awk would replace the backslash in the name of a mount.
 unit_of() { path=$1 awk '$1 == ENVIRON["path"] { print $2 }'; } # FILE
@@ -220,13 +212,19 @@ start_host_service() { # UNIT
   [ "$state" != missing ] || die "this machine has no service $1; add its package to host.packages"
   if [[ $1 == *.mount ]]; then
     start_mount "$1"
+    # A wrong option has to fail in the trial, and not at the next boot.
+    if has_new_options "/etc/systemd/system/$1"; then control_unit reload "$1"; fi
     disk=$(mount_path "$1") if_listed host_settings_files write_file_on_disk
   fi
   if [[ $state == *disabled ]]; then systemctl unmask --quiet "$1" && systemctl enable --quiet "$1"; fi
   control_unit start "$1"
 }
 
-control_unit() { # start|restart UNIT
+has_new_options() { # UNIT-FILE
+  has_copy $before_change "$1" && [ "$(grep '^ *Options' "$before_change/${1//\//%}/copy")" != "$(grep '^ *Options' "$1")" ]
+}
+
+control_unit() { # start|restart|reload UNIT
   if timeout 180 systemctl "$@"; then return 0; fi
   journalctl --unit="$2" --lines=5 --output=cat >&2 || true
   die "$2 does not $1"

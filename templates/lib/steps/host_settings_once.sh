@@ -3,7 +3,7 @@
 
 set_up_host() {
   local kind name value
-  host_settings_files write
+  host_settings_files write_if_mounted
   # shellcheck disable=SC2046 # names without spaces
   install_from_distribution $(awk '$1 == "package" { print $2 }' /etc/hakube/host.list)
   systemctl daemon-reload
@@ -13,9 +13,14 @@ set_up_host() {
       module) modprobe "$name" ;;
       sysctl) sysctl --quiet --write "$name=$value" ;;
       service)
-        if [[ $name == *.mount ]]; then start_mount "$name"; fi
+        if [[ $name == *.mount ]]; then
+          start_mount "$name"
+          host_settings_files write_if_mounted
+        fi
         systemctl enable --quiet --now "$name"
         ;;
     esac
   done </etc/hakube/host.list
 }
+
+write_if_mounted() { if if_listed has_its_disk "$1"; then write "$@"; fi; } # FILE MODE

@@ -41,3 +41,10 @@ put_cache_aside() { # PATH
     rm -rf --one-file-system "$1"
   fi
 }
+
+has_its_disk() { # FILE
+  local unit
+  for unit in $(listed_text host_settings_files /etc/hakube/host.list | sed -n 's/^service \([^ ]*\.mount\) .*/\1/p'); do
+    if [[ $1 == "$(mount_path "$unit")"/* ]] && ! mountpoint --quiet "$(mount_path "$unit")"; then return 1; fi
+  done
+}

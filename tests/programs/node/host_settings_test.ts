@@ -1,4 +1,4 @@
-// needs: node namespaces
+// needs: node namespaces, iptables, nft
 import assert from "node:assert/strict";
 import { completeHost } from "../../../src/definition/host_settings.ts";
 import type { HostInput } from "../../../src/definition/keys/host_keys.ts";
@@ -197,4 +197,19 @@ Deno.test("a machine that joins by itself gets the same files, settings and serv
     `call '. ${once}; set_up_host' && cat /etc/old ${setting} && tail -n 1 /run/systemctl`,
   );
   assert.equal(stdout, `${text}4096\t9000\t20000\nenable --quiet --now reader\n`, stderr);
+});
+
+Deno.test("an undo removes new rules of the firewall, and keeps those that the site had", async () => {
+  await using worker = await workerWith(host);
+  const table = (name: string) =>
+    `nft 'table ${name} { chain input { type filter hook input priority 0; policy drop; }; }'`;
+  const { stdout, stderr } = await run(
+    worker,
+    `${table("ip filter")}; ${table("inet site")}; call save_way_in
+    ${
+      table("inet kubernetes_fw")
+    }; nft delete table inet site; nft add rule ip filter input tcp dport 22 drop
+    call restore_firewall; nft list ruleset | grep -oE 'table inet [a-z_]+|drop' | sort`,
+  );
+  assert.equal(stdout, "drop\ndrop\ntable inet site\n", stderr);
 });

@@ -62,7 +62,7 @@ async function addDisks(admin: Administrator): Promise<void> {
   for (const [name, program] of [["m0", "etcd"], ["w0", "kubelet"]] as const) {
     await onEach(
       [name],
-      new RegExp(`systemctl stop ${program} .*? --now ${program}`).exec(text)?.[0] ??
+      new RegExp(`new=(?:(?!new=).)*systemctl start ${program}`).exec(text)?.[0] ??
         assert.fail(text),
     );
   }

@@ -31,7 +31,7 @@ async function everything(
   recipient: string,
 ): Promise<object> {
   const plain = admin.definition as { mirrors: { images: object }; masters: object[] };
-  const registry = { "registry.lab:5443": { ca: "./ca.crt", credentialsFile: "../login" } };
+  const registry = { "registry.lab:5443": { ca: "./ca.crt", credentialsFile: "./hub.login" } };
   return {
     ...plain,
     recipients: [recipient],
@@ -69,6 +69,7 @@ const writeFiles = `
   echo 'X11Forwarding no' >sshd.conf
   echo 'mkdir -p /var/disks/etcd /var/disks/containerd' >hook.sh
   cp ${cache}/tls/ca.crt .
+  echo hub.login >.gitignore
   ${newCA} -subj /CN=company -keyout ../root.key -out ../root.crt
   ${newCA} -subj /CN=kubernetes -CA ../root.crt -CAkey ../root.key -keyout assets/pki/kubernetes/ca.key -out assets/pki/kubernetes/ca.crt`;
 
@@ -83,7 +84,7 @@ async function loseAllMasters(addMetric: AddMetric): Promise<void> {
   const measure = async (name: string, ...lines: string[]) =>
     addMetric(name, await measureSeconds(() => hakube(...lines)));
   await person.shell(
-    `git init -q --bare ../../origin; ${cloneOrigin}; ${writeFiles}; echo ${hubLogin.user}:${hubLogin.password} >../login`,
+    `git init -q --bare ../../origin; ${cloneOrigin}; ${writeFiles}; echo ${hubLogin.user}:${hubLogin.password} | tee ../hub.login >hub.login`,
   );
   await Deno.writeTextFile(
     person.definition,
@@ -99,7 +100,9 @@ async function loseAllMasters(addMetric: AddMetric): Promise<void> {
     admin.kubectl("create", "secret", "generic", "old", "--from-literal=key=old"),
   );
   await hakube("etcd snapshot ../before.db");
-  await person.shell(`${pushAll}; find . -mindepth 1 -delete; ${cloneOrigin}`);
+  await person.shell(
+    `${pushAll}; find . -mindepth 1 -delete; ${cloneOrigin}; cp -p ../hub.login .`,
+  );
 
   await lab("wipe", ...masters);
   await hakube(...masters.map((name) => `known-hosts forget ${name}`));
