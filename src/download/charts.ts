@@ -149,7 +149,7 @@ export function noVersionError(
   const known = usableVersions(versions);
   const meant = known.find((one) => one.replace(/^v/, "") === version.replace(/^v/, ""));
   const others = known.length === 0
-    ? "check the address; the key repository must not end with the chart's name"
+    ? "check the address; the key repository must not end with the chart's name; for a version without three numbers, name the URL of its archive"
     : `it has: ${listNames(known, 5)}`;
   return new PreconditionError(
     `${repository} has no ${version ? `version ${version}` : "stable version"} of ${name}`,

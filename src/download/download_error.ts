@@ -56,7 +56,7 @@ export function loginAdvice({ file, isRefused, isWithheld }: UsedLogin): string 
 function hint({ status, reason, limit, login }: DownloadFailure): string {
   if (reason.includes("CaUsedAsEndEntity")) {
     return "the server's self-signed certificate is marked as a CA, which hakube's TLS library refuses; " +
-      "make it again with this option of openssl req: -addext basicConstraints=critical,CA:FALSE";
+      "make it again with these options of openssl req: -addext basicConstraints=critical,CA:FALSE -addext subjectAltName=DNS:HOST";
   }
   if (status === undefined) {
     return /certificate/i.test(reason)

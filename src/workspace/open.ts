@@ -12,6 +12,7 @@ import type { ClusterPlan } from "../plan/plan.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import type { Warning, WorkspaceContext } from "./context.ts";
 import { findForgedScripts } from "./forged_scripts.ts";
+import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
 import { type Fallback, fallbacks } from "./inputs/fallback_files.ts";
 import { guardInputs } from "./inputs/guard_inputs.ts";
 import type { RenderTarget } from "./inputs/input_files.ts";
@@ -67,8 +68,21 @@ export async function openWorkspace(
       : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
     ...workspace.notices,
     ...needs.inputs === "guarded" ? await guardInputs(workspace, context) : [],
+    ...needs.inputs === "guarded" && needs.keys === "look"
+      ? await nameShownFiles(workspace, context)
+      : [],
   ];
   return Object.assign(workspace, { notices });
+}
+
+/** A review asks no questions, but people pass its output on. */
+async function nameShownFiles(target: RenderTarget, context: WorkspaceContext): Promise<Warning[]> {
+  const copied = (await findOutsideFiles(target, context)).filter(({ inputs }) =>
+    inputs.some(({ copy }) => copy)
+  );
+  return (await findUnapproved(copied, target, context)).toAsk.map(({ line }) => ({
+    message: `the output can show ${line}, which is hidden, or not in the definition's directory`,
+  }));
 }
 
 async function openWith(

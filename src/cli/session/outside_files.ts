@@ -27,7 +27,13 @@ export async function confirmOutsideFiles(
   const outside = await findOutsideFiles(target, context);
   const { toAsk, toWarn } = await findUnapproved(allowed ? [] : outside, target, context);
   if (toAsk.length > 0) {
-    await confirm(toAsk.map(({ line }) => line), receivers, context.ports.prompter);
+    await confirm(
+      toAsk.map(({ line, inputs }) =>
+        inputs.some(({ copy }) => copy) ? `${line}; a plain copy goes into the assets` : line
+      ),
+      receivers,
+      context.ports.prompter,
+    );
   }
   for (const { line } of toWarn) {
     warn(

@@ -4,6 +4,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
 import { type Answers, answersTo, kubernetesNodes } from "../../cluster/facts/facts.ts";
+import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { required } from "../../cluster/required_facts.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
@@ -27,16 +28,12 @@ export function rotateCA(finish: boolean): Operation {
     name: "ca",
     open: (options) => new CAAssets(options),
     nodes: allNodes,
-    async assertPossible(cluster) {
-      const { answers, failures } = await observe(cluster, {
-        answers: answersTo("masters", "settings"),
-      });
-      // The rules refuse a node that is off, and say what to do about it.
-      assertSeparateSigningCA({
-        answers,
-        failures: new Map([...failures].filter(([name]) => cluster.runs.nodes.has(name))),
-      });
-    },
+    assertPossible: (cluster) =>
+      blameUnreachable(
+        cluster,
+        allNodes(cluster.plan.definition),
+        () => assertOwnSigningCA(cluster),
+      ),
     async describe(cas, cluster) {
       const described = describe(
         await cas.stage(),
@@ -90,7 +87,11 @@ function describe(
 
 /** A rotation reaches only the nodes in the definition. */
 async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
-  const listed = required((await observe(cluster, { kubernetesNodes })).kubernetesNodes);
+  const listed = await blameUnreachable(
+    cluster,
+    allNodes(cluster.plan.definition),
+    async () => required((await observe(cluster, { kubernetesNodes })).kubernetesNodes),
+  );
   const names = undefinedNodes(cluster.plan.definition, listed).map(({ name }) => name);
   return linesIf([
     names.length > 0,
@@ -131,4 +132,15 @@ export function assertSeparateSigningCA({ answers, failures }: Answers<"settings
       `because it does not sign with ${nodePaths.signingCA}`,
     ["update its settings first: hakube render DEFINITION, then hakube apply DEFINITION"],
   );
+}
+
+async function assertOwnSigningCA(cluster: LiveCluster): Promise<void> {
+  const { answers, failures } = await observe(cluster, {
+    answers: answersTo("masters", "settings"),
+  });
+  // The rules refuse a node that is off, and say what to do about it.
+  assertSeparateSigningCA({
+    answers,
+    failures: new Map([...failures].filter(([name]) => cluster.runs.nodes.has(name))),
+  });
 }

@@ -73,7 +73,7 @@ async function findPrivateOriginals(
       listNames(all.map(({ reference }) => reference), 10)
     }, but would take the plain copy in ${target.assetsDir}`,
     hints: [
-      "before you commit: name secret values as the secretFile of their add-on, or list them in the chart's .helmignore, and render again",
+      "if that is secret, take it out and render again before you commit; an add-on has secretFile for this, and a chart .helmignore",
     ],
   }));
 }

@@ -97,6 +97,7 @@ export class CommandSecrets implements SealedSecrets {
   async open(needed: Needs, flags: SecretsFlags): Promise<void> {
     [this.needs, this.#flags] = [needed, flags];
     if (needed.keys === "unused") return;
+    await this.#warnAboutMove();
     try {
       if (await this.#exists(this.file)) await this.#unseal(needed.keys === "fetch");
       else if (needed.keys !== "fetch") await this.#assertNotDeleted();
@@ -113,6 +114,14 @@ export class CommandSecrets implements SealedSecrets {
           `${path} is missing, damaged or in a conflict of Git, but this command can do without it`,
       });
     }
+  }
+
+  async #warnAboutMove(): Promise<void> {
+    const has = (path: string): Promise<boolean> => this.#exists(join(this.#directory, path));
+    if (await has(assetPaths.kubernetesCAKey) || !await has(assetPaths.manifest)) return;
+    const { findLeftKeys } = await import("./left_keys.ts");
+    const warning = await findLeftKeys(this.context.ports.files, this.#directory);
+    if (warning !== undefined) this.warn(warning);
   }
 
   /** A reviewer has a clone that was never decrypted, and no identity. Such a person misses nothing. */

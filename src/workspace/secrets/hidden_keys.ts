@@ -1,3 +1,5 @@
+import { Buffer } from "node:buffer";
+
 /** What is left of a private key that was given in the place of its path. */
 export const hiddenKey = "(not shown)";
 
@@ -13,5 +15,13 @@ export function hidePrivateKey(word: string): string {
   const option = /^(?:--\w[\w-]*=|-\w)?/.exec(word)?.[0] ?? "";
   // A command for a node may contain a key on purpose. A key file starts with the key, or with a comment.
   const isKeyFile = /^[\s"']*(?:#|-----BEGIN|AGE-)/i.test(word.slice(option.length));
+  // Variables in CI often have a file in base64.
+  const decoded = /^[A-Za-z0-9+/=\s]{80,}$/.test(word.slice(option.length))
+    ? Buffer.from(word.slice(option.length), "base64").toString()
+    : "";
+  if (decoded.includes("AGE-SECRET-KEY-")) return `${option}AGE-SECRET-KEY-${hiddenKey}`;
+  if (decoded.startsWith("-----BEGIN") && decoded.includes("PRIVATE KEY-")) {
+    return `${option}PRIVATE KEY-${hiddenKey}`;
+  }
   return key !== null && isKeyFile ? `${option}${key[0]}${hiddenKey}` : word;
 }

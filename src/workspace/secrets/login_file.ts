@@ -47,8 +47,8 @@ export function parseLoginFile(
 
 /** JSON and YAML also have colons, and can have the logins of other servers. */
 function parseLine(text: string): Credentials | undefined {
-  const [, user, password] = /^(?![[{"'])([!-9;-~]+):([!-~][ -~]*)$/.exec(text) ?? [];
-  return user === undefined || password === undefined || text.includes('"auths"')
+  const [, user, password] = /^(?![[{]+"[\w./-]{4})([!-9;-~]+):([!-~][ -~]*)$/.exec(text) ?? [];
+  return user === undefined || password === undefined || /\bauths?["']?: *["'{]/.test(text)
     ? undefined
     : { user, password };
 }

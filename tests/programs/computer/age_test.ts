@@ -22,12 +22,16 @@ async function withAssets(
 
 /** The mode, path and SHA-256 of every file and directory below a directory. */
 async function describeTree(directory: string): Promise<string[]> {
+  // These stay on one computer.
+  const shared = ["./.lock", "./.local*", "./pki/*/.gitignore"].flatMap((
+    path,
+  ) => ["-not", "-path", path]);
   const modes = await outputOf(
-    ["find", ".", "-not", "-name", ".lock", "-printf", "%m %p\n"],
+    ["find", ".", ...shared, "-printf", "%m %p\n"],
     { cwd: directory },
   );
   const sums = await outputOf(
-    ["find", ".", "-type", "f", "-not", "-name", ".lock", "-exec", "sha256sum", "{}", "+"],
+    ["find", ".", "-type", "f", ...shared, "-exec", "sha256sum", "{}", "+"],
     { cwd: directory },
   );
   return [...modes.split("\n"), ...sums.split("\n")].sort();

@@ -6,9 +6,9 @@ import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { localPaths } from "../../../src/assets/local_paths.ts";
 import { configurableOptions } from "../../../src/cli/options.ts";
-import { exitCodes } from "../../../src/errors.ts";
+import { ConnectionError, exitCodes } from "../../../src/errors.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
-import { runInProcess } from "../../support/fakes/cli_context.ts";
+import { noNetwork, runInProcess } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../../support/fakes/installed_assets.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
@@ -36,9 +36,24 @@ async function install(clone: Clone, changes: object = {}): Promise<void> {
   await clone.shell(push);
 }
 
+const anyKey = () =>
+  Promise.resolve({ label: "key", fingerprint: "SHA256:key", handle: undefined });
+const ssh = {
+  ...noNetwork,
+  readLoginKey: anyKey,
+  parseLoginKey: anyKey,
+  connect: () => Promise.reject(new ConnectionError("unreachable", "no route to host")),
+};
+
 /** No machine answers here, so a command that gets as far as the login has all that it needs. */
-const backUp = (clone: Clone) =>
-  clone.hakube("etcd snapshot --accept-new-host-keys", exitCodes.connection, withoutIdentity);
+async function backUp(clone: Clone): Promise<string> {
+  const output = await clone.hakube("etcd snapshot --accept-new-host-keys", exitCodes.connection, {
+    ...withoutIdentity,
+    ssh,
+  });
+  assert.match(output, /no route to host/);
+  return output;
+}
 
 teamTest(
   "plain keys stay ignored if a commit moves or rewrites the rules",
@@ -55,6 +70,10 @@ teamTest(
         /key|_ed25519'|seen|local/,
       );
     }
+    assert.match(
+      await first.shell(`cd prod; ${hakubeCommand().map(quoteForShell).join(" ")} diff 2>&1`),
+      /cp -R -p \.\.\/assets\/\. assets/,
+    );
   },
 );
 
@@ -135,7 +154,11 @@ teamTest(
     );
 
     await first.define({ hooks: { postinstall: "../notes" } });
-    await first.hakube("render", exitCodes.usage);
+    assert.match(
+      await first.hakube("render", exitCodes.usage),
+      /a plain copy goes into the assets/,
+    );
+    assert.match(await first.hakube("diff"), /the output can show .*notes/);
     await first.shell(`rm assets/${localPaths.approvals}`);
     await first.hakube("render", exitCodes.usage);
     await first.write(`assets/${localPaths.approvals}`, JSON.stringify(outsideFiles));
@@ -183,7 +206,13 @@ teamTest(
 teamTest(
   "no option and no variable shows a private key that stands in the place of a path",
   async (first, second) => {
-    for (const key of [`# created\n${secondPair.identity}`, await first.read(sshKey("master0"))]) {
+    for (
+      const key of [
+        `# created\n${secondPair.identity}`,
+        btoa(secondPair.identity),
+        await first.read(sshKey("master0")),
+      ]
+    ) {
       const assertHidden = (text: string) => assert.ok(!text.includes(key.slice(40, 70)), text);
       for (const option of [...configurableOptions, "--passphrase-file", "--unknown"]) {
         const { stdout, stderr } = await runInProcess(["install", `${option}=${key}`], {
@@ -201,3 +230,8 @@ teamTest(
     }
   },
 );
+
+teamTest("a chain of CAs gets a warning that --quiet does not hide", async (first) => {
+  await first.shell("cat assets/pki/etcd/ca.pem >>assets/pki/kubernetes/ca.crt");
+  assert.match(await first.hakube("render --quiet"), /has 2 certificates, so anyone/);
+});

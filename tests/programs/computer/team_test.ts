@@ -35,7 +35,7 @@ teamTest("a clone and an identity are enough, for hakube and for age", async (fi
     "",
   );
   await first.shell(
-    "age -d -i ../second.key assets/secrets.age | tar -x -C ..; diff -r assets/pki ../assets/pki",
+    "age -d -i ../second.key assets/secrets.age | tar -x -C ..; diff -r -x .gitignore assets/pki ../assets/pki",
   );
 
   const key = await second.replaceKey();
@@ -202,7 +202,9 @@ teamTest("the next command finishes a seal or an unseal that has failed", async 
     await second.hakube("render", end === "secrets.age" ? 0 : exitCodes.assets, failingAt(end));
     await second.hakube("render");
     assert.equal(
-      await second.shell("diff -r assets/pki ../first/assets/pki; git status --short"),
+      await second.shell(
+        "diff -r -x .gitignore assets/pki ../first/assets/pki; git status --short",
+      ),
       "",
     );
   }

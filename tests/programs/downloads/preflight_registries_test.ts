@@ -112,7 +112,7 @@ Deno.test("preflight follows an image to its layers, whose server gets no passwo
   const findings = await find();
   assert.match(findings, new RegExp(`${problem}: Failed to connect`));
   assert.doesNotMatch(findings, /secret/);
-  assert.deepEqual([...hub.sawPassword].sort(), ["registry", "tokens"]);
+  assert.deepEqual([...hub.sawPassword].sort(), ["tokens"]);
 });
 
 Deno.test("a node uses the proxy only for the requests that name it", async () => {

@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { SigningKeyReader } from "../../../src/cli/commands/status/signing_key_findings.ts";
+import { rules } from "../../../src/cluster/rules/rules.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
+import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
 import { makeExpiringKey } from "./expiring_key.ts";
@@ -40,7 +42,15 @@ async function notes(
     clock,
   });
   for (const master of definition.masters) await reader.read(master, processConnection(node.enter));
-  return reader.findings().map(({ severity, rule, message }) => `${severity} ${rule}: ${message}`);
+  const rule = rules.find(({ id }) => id === "signing-key") ?? assert.fail();
+  const background = {
+    plan: planCluster(definition),
+    now: clock.now(),
+    endingKeys: reader.messages(),
+  };
+  return rule.find({ failures: new Map() } as never, background).map(({ isNote, message }) =>
+    `${isNote ? "note" : "problem"} ${rule.id}: ${message}`
+  );
 }
 
 Deno.test("status warns 60 days before the key ends, until there is a way", async () => {

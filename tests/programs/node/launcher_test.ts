@@ -74,6 +74,7 @@ Deno.test("the launcher reports a master's state, and whether etcd knows the clu
     etcdHadQuorum: true,
     etcdPeerUrl: "https://10.88.0.10:2380",
     etcdClusterId: "",
+    changes: "",
     claim: undefined,
     etcdVersion: "3.6.14",
     removedNodes: [],

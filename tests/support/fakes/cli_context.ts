@@ -99,7 +99,7 @@ export function offlinePorts(files: Files, now?: string): Ports {
 const rejectConnection = (): Promise<never> =>
   Promise.reject(new Error("tried to connect to a machine"));
 
-const noNetwork: Ssh = {
+export const noNetwork: Ssh = {
   connect: rejectConnection,
   readLoginKey: rejectConnection,
   parseLoginKey: rejectConnection,

@@ -87,7 +87,13 @@ export async function runAddonsOutdated(
   }
   for (const { error } of presets) if (error) warn(terminal, error);
   if (!options.quiet) {
-    terminal.err(safeLines(notes(all, unchecked, clusterArguments(path, options.assetsDir))));
+    terminal.err(
+      safeLines(notes(
+        all,
+        unchecked.filter((name) => !presets.some((one) => one.name === name)),
+        clusterArguments(path, options.assetsDir),
+      )),
+    );
   }
 }
 

@@ -116,6 +116,7 @@ async function runRender(
 
   const document = { kind: "RenderReport", ...report } as const;
   if (options.json) return printDocument<typeof renderReportDocument>(terminal, document);
+  for (const warning of report.warnings) warn(terminal, warning);
   if (options.quiet) return;
   printText(report, where, terminal);
   const isRunning =
@@ -135,12 +136,10 @@ function nextSteps(definition: string, isRunning: boolean): string[] {
 }
 
 function printText(report: RenderReport, definition: string, terminal: Terminal): void {
-  const { directory, written, unchanged, pruned, orphans, removedNodes, restricted, warnings } =
-    report;
+  const { directory, written, unchanged, pruned, orphans, removedNodes, restricted } = report;
   for (const { path, mode } of restricted) {
     warn(terminal, `other users could read ${path}; changed its mode from ${mode} to 700`);
   }
-  for (const warning of warnings) warn(terminal, warning);
   const isFirst = unchanged === 0 && written.every(({ change }) => change === "new");
   const byPath = isFirst ? [] : written.toSorted((a, b) => a.path < b.path ? -1 : 1);
   for (const { path, reason } of byPath.slice(0, maxListedFiles)) {

@@ -92,7 +92,7 @@ async function loseAllMasters(addMetric: AddMetric): Promise<void> {
   );
   await measure(
     "installed",
-    "render",
+    `render --approve-recipient ${person.recipient}`,
     "install --accept-new-host-keys",
     "kubeconfig --output ../../kubeconfig",
   );
