@@ -40,7 +40,7 @@ async function everything(
       host: { mounts: [labDisk("/var/lib/etcd")] },
     })),
     host: {
-      packages: ["nfs-common"],
+      packages: ["jq"],
       sysctl: { "net.ipv4.tcp_keepalive_time": 600 },
       files: { "/etc/ssh/sshd_config.d/site.conf": { source: "./sshd.conf", mode: "0640" } },
       mounts: [labDisk("/var/lib/containerd")],
@@ -119,7 +119,7 @@ async function loseAllMasters(addMetric: AddMetric): Promise<void> {
     assert.equal(await readSecret(admin, "old", "key"), "old");
     await expectSuccess(admin.kubectl("get", "configmap", "chart", "manifest"));
     await onEach(masters, "[ /var/lib/etcd/member -ef /var/disks/etcd/member ]");
-    await onEach(names, "[ /var/lib/containerd -ef /var/disks/containerd ] && type mount.nfs");
+    await onEach(names, "[ /var/lib/containerd -ef /var/disks/containerd ] && type jq");
     assert.match((await person.hakube("apply --dry-run")).stderr, /already matches/);
   };
   await assertWhole();
