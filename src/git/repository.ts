@@ -38,8 +38,10 @@ export async function findRepository(
 ): Promise<GitRepository | undefined> {
   const real = await ifReadable(files.realPath(directory));
   if (real === undefined) return undefined;
-  return await repositoryAt(files, real) ??
-    (dirname(real) === real ? undefined : await findRepository(files, dirname(real)));
+  for (let place = real;; place = dirname(place)) {
+    const found = await repositoryAt(files, place);
+    if (found !== undefined || dirname(place) === place) return found;
+  }
 }
 
 /** Reads a file that Git can do without. It is empty if it is missing. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeSiteFile } from "../support/fakes/installed_site.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
-/** `status`, `diff` and `apply` also see what is in no boot script. `tests/slow/states/every_key_test.ts` tries all keys. */
+/** `status`, `diff` and `apply` also see what is in no boot script. `tests/slow/nightly/every_key_test.ts` tries all keys. */
 
 async function assertSeenAndRepaired(
   cluster: SimulatedCluster,

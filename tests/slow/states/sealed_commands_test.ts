@@ -137,7 +137,7 @@ async function leaveClone(files: MemoryFiles): Promise<void> {
 /** It goes by the mode, so it also finds a new kind of secret whose name the program does not seal. */
 function look(files: MemoryFiles, assets: string) {
   const keys = [...files.files].filter(([path, { mode }]) =>
-    path.startsWith(`${assets}pki/`) ||
+    path.startsWith(`${assets}pki/`) && !path.endsWith("/.gitignore") ||
     path.startsWith(assets) && mode === 0o600 && !/\/(\.local|replaced-)/.test(path)
   );
   return {
