@@ -38,7 +38,7 @@ function replacing(part: keyof Answer, from: string | RegExp, to: string, only?:
     if (only !== undefined && nodeName !== only) return answer;
     const entries = Object.entries(answer[part]).map((
       [key, text],
-    ) => [key, text.replaceAll(from, to)]);
+    ) => [key, text?.replaceAll(from, to)]);
     return { ...answer, [part]: Object.fromEntries(entries) };
   };
 }

@@ -3,6 +3,17 @@ import { textFormat, type TextFormatName, textFormats } from "./text_formats.ts"
 
 /** Strings that a format accepts, and similar ones that it rejects. */
 const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: string[] }>> = {
+  "file-mode": { accepts: ["0640", "0000"], rejects: ["640", "0666", "4755"] },
+  "device": {
+    accepts: ["/dev/sdb", "UUID=1a-2b", "files.example:/a", "tmpfs"],
+    rejects: ["sdb", "-o", "/dev/a b"],
+  },
+  "mount-path": {
+    accepts: ["/data", "/opt/a-b c"],
+    rejects: ["/", "data", "/a/", "/a/..", "/a\\b"],
+  },
+  "file-system": { accepts: ["ext4", "fuse.sshfs"], rejects: ["swap", "ext 4"] },
+  "mount-options": { accepts: ["noatime,size=10%"], rejects: ["ro, nodev", "password=a"] },
   "schema-reference": { accepts: ["https://a/b.json", "../x.json"], rejects: ["a b", ""] },
   "file-url": {
     accepts: ["https://a.example/b%2Fc/raw?ref=v1&path=/d", "http://[fd00::1]:80/a@1/b.yaml"],

@@ -99,6 +99,7 @@ async function createContext(events: ProgressEvent[]) {
   return {
     plan,
     assets,
+    connect: () => Promise.reject(new Error("no run asks for a new login")),
     secretGuard: new SecretGuard(plan, { assets, credentials: new Map() }, new Map(), false),
     files: rendering.files,
     ports: { clock: new FixedClock(), random: new SeededRandom() },

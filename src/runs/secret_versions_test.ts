@@ -14,8 +14,8 @@ const credentialsFile = "login";
 /** The secrets that come from the user's own files. */
 const sources: readonly SecretSource[] = [
   { kind: "apt-login", credentialsFile, url: "https://mirror" },
-  { kind: "dnf-login", credentialsFile },
-  { kind: "registry-login", credentialsFile, registry: "quay.io" },
+  { kind: "dnf-login", credentialsFile, url: "https://mirror.example" },
+  { kind: "registry-login", credentialsFile, url: "https://quay.io", registry: "quay.io" },
   { kind: "pack-login", format: "containerd", urls: [], registry: "quay.io" },
   { kind: "s3-configuration", credentialsFile },
   { kind: "cloud-config" },

@@ -6,6 +6,7 @@ import { operationCommand } from "../../src/cli/options.ts";
 import { setDefaultDirectories } from "../../src/cli/session/cluster_directories.ts";
 import { snapshotPath } from "../../src/snapshots/take_snapshot.ts";
 import { ConnectionError } from "../../src/errors.ts";
+import { needs } from "../../src/workspace/needs.ts";
 import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
@@ -38,7 +39,7 @@ async function renderedHere(overrides: object = {}): Promise<ProgramFiles> {
 
 /** Runs the search for directories as `etcd snapshot` does. @returns assets, logs and snapshots */
 async function directories(files: ProgramFiles, ...args: string[]): Promise<string[]> {
-  const command = operationCommand(new Command() as never, "snapshot");
+  const command = operationCommand(new Command() as never, "snapshot", needs.useKeys);
   command.parse([path, ...args], { from: "user" });
   const ports = { files, clock: new FixedClock() };
   const context = { ports, terminal: new FakeTerminal() } as unknown as CommandContext;

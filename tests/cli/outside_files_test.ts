@@ -26,8 +26,14 @@ Deno.test("render accepts hooks next to the definition without a question", asyn
 
 Deno.test("render sends no other file to the nodes without permission", async () => {
   const cases = [
-    [{ postinstall: "../../srv/shared.sh" }, "/srv/shared.sh (hooks.postinstall)"],
-    [{ preinstall: "/srv/shared.sh" }, "/srv/shared.sh (hooks.preinstall)"],
+    [
+      { postinstall: "../../srv/shared.sh" },
+      "/srv/shared.sh (hooks.postinstall); a plain copy goes into the assets",
+    ],
+    [
+      { preinstall: "/srv/shared.sh" },
+      "/srv/shared.sh (hooks.preinstall); a plain copy goes into the assets",
+    ],
     [
       { cloudProvider: "external", cloudProviderConfig: "~/.aws/credentials" },
       "/home/me/.aws/credentials (hooks.cloudProviderConfig)",

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
 import { InterruptedError } from "../../errors.ts";
 import type { Choice } from "../../ports.ts";
+import { needs } from "../../workspace/needs.ts";
 import type { CliContext, EndingSignal } from "../cli_context.ts";
 import { InterruptHandler } from "./interrupt_handler.ts";
 
@@ -30,6 +31,7 @@ class Scene {
           sealFor: () => assert.fail(),
           seal: () => assert.fail(),
         },
+        needs: () => needs.nothing,
         atEnd: () => {},
         commandLine: "",
         directories: () => ({ definition: ".", snapshots: "snapshots" }),

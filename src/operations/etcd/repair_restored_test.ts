@@ -8,7 +8,7 @@ import { neededRepairs, repairRestored } from "./repair_restored.ts";
 /** The operations that follow the restore of a snapshot with these objects. */
 async function operationsAfter(...keys: readonly string[]): Promise<string[]> {
   const differences = compareSnapshot(
-    { objects: new Set(keys), secrets: new Map(), configMaps: new Map() },
+    { objects: new Set(keys), secrets: new Map(), configMaps: new Map(), dataBytes: 0, alarms: [] },
     {
       plan: planCluster(resolvedDefinition()),
       keyNames: ["key1"],

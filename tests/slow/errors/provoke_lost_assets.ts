@@ -68,6 +68,6 @@ export const lostAssetsErrors: readonly Provocation[] = [
     };
     const before = { manifest: undefined, cluster: undefined };
     const recovered = { plan, record, before, files: new Map(), lostCAs: {} };
-    await writeRecoveredAssets(recovered, "/site/assets", offlinePorts(files), []);
+    await writeRecoveredAssets(recovered, "/site/assets", offlinePorts(files));
   }),
 ];

@@ -491,7 +491,7 @@ export function damage(
   { answers = [], damages = [], unreachable = [] }: Partial<DamagedState>,
 ): void {
   const healthy = healthyAnswer(installed, "m0");
-  const changed = <Part extends Readonly<Record<string, string>>>(part: Part): Part =>
+  const changed = <Part extends Readonly<Record<string, string | undefined>>>(part: Part): Part =>
     answers.reduce((result, [field, from, to]) => {
       const text = result[field];
       return text === undefined ? result : { ...result, [field]: text.replace(from, to) };

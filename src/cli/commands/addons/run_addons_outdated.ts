@@ -86,15 +86,9 @@ export async function runAddonsOutdated(
     }
   }
   for (const { error } of presets) if (error) warn(terminal, error);
-  if (!options.quiet) {
-    terminal.err(
-      safeLines(notes(
-        all,
-        unchecked.filter((name) => !presets.some((one) => one.name === name)),
-        clusterArguments(path, options.assetsDir),
-      )),
-    );
-  }
+  if (options.quiet) return;
+  const unlisted = unchecked.filter((name) => !presets.some((one) => one.name === name));
+  terminal.err(safeLines(notes(all, unlisted, clusterArguments(path, options.assetsDir))));
 }
 
 /** @returns nothing for an add-on without a list of versions */
