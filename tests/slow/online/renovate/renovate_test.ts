@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
+import { presetPins, presetVersion } from "../../../../src/catalog/presets.ts";
 import type { PullRequest } from "./pull_requests.ts";
 import { findPullRequests, runRenovate } from "./run_renovate.ts";
 import { titles, type UpdateCase, updateCases } from "./update_cases.ts";
@@ -89,3 +90,11 @@ async function withRepository(
     await Deno.remove(home, { recursive: true });
   }
 }
+
+Deno.test("renovate.json finds the project and the version of each preset that is a manifest", () => {
+  const patterns: string[] = shipped.customManagers.at(-1).matchStrings;
+  for (const { home, file: { url } } of Object.values(presetPins)) {
+    const found = patterns.flatMap((pattern) => url.match(pattern)?.slice(1) ?? []);
+    assert.deepEqual(found, "github" in home ? [home.github, presetVersion(url)] : []);
+  }
+});
