@@ -14,7 +14,7 @@ const awaitedRules = [
 ];
 const limitSeconds = 420;
 
-/** At first, the API shows the pods as they were at the time of the snapshot. Kubelets correct that every 10 seconds. */
+/** The API shows the pods as they are in the snapshot until their kubelet reports, which it does every 10 seconds. */
 const steadySeconds = 15;
 
 /**
