@@ -52,7 +52,9 @@ Deno.test("user-data fits EC2 and Hetzner with the defaults, and EC2 with the ho
     await runInProcess(["render", ...userData.slice(1)], { files });
     const { code, stdout, stderr } = await runInProcess(userData, { files });
     assert.deepEqual([code, stderr], [0, ""]);
-    assert.ok(gzipSync(stdout, { level: 9 }).length <= 16 * 1024);
+    // The size varies by some bytes with the keys, so the limit needs a margin.
+    const { length } = gzipSync(stdout, { level: 9 });
+    assert.ok(length <= 16 * 1024 - 100, `${length}`);
     if (!("preinstall" in hooks)) assert.ok(stdout.length <= 32 * 1024);
   }
 });

@@ -46,15 +46,23 @@ export function renderUserData(
     pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)
       .map(({ text }) => text).join("");
   const code = `${textOf(false)}${withoutIndentation(library)}"$@"\n`;
-  return templateRenderer(plan, templates)("user_data", {
-    node,
-    plain: textOf(true) + (isCompressed ? "" : code),
-    compressed: isCompressed ? gzipSync(code, { level: 9 }).toString("base64") : "",
-    bundleDirectory,
-    expires: credential?.expires,
-    hakubeVersion,
-    secretFiles: [...credential?.files ?? []],
-  });
+  // The compressed form is the larger one after gzip, so it has room only for the first comment.
+  const frame = (templates.texts.get("user_data") ?? "").replace(
+    /^set -[^]*/m,
+    isCompressed ? withoutComments : String,
+  );
+  return templateRenderer(plan, { ...templates, texts: new Map([["user_data", frame]]) })(
+    "user_data",
+    {
+      node,
+      plain: textOf(true) + (isCompressed ? "" : code),
+      compressed: isCompressed ? gzipSync(code, { level: 9 }).toString("base64") : "",
+      bundleDirectory,
+      expires: credential?.expires,
+      hakubeVersion,
+      secretFiles: [...credential?.files ?? []],
+    },
+  );
 }
 
 /** YAML and the files of the user stay as they are, because a `#` in them can be part of a text. */

@@ -167,7 +167,7 @@ teamTest("files from someone who is no recipient approve nobody", async (first, 
 
   await second.shell(`git add -f assets/.local/secrets.json; ${push}`);
   await first.shell("umask 077; git pull -q");
-  assert.match(await first.hakube("render", exitCodes.assets), /seen\.json is damaged/);
+  assert.match(await first.hakube("render", exitCodes.assets), /local.secrets\.json is damaged/);
   await first.shell("rm assets/.local/secrets.json");
   await first.hakube("render", exitCodes.assets);
   assert.equal(await caKey(), key);
