@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { listenOnLoopback } from "./src/adapters/byte_streams.ts";
 import { denoClock } from "./src/adapters/deno_clock.ts";
 import { denoFiles, readStream } from "./src/adapters/deno_files.ts";
 import { denoHttp } from "./src/adapters/deno_http.ts";
@@ -18,6 +19,7 @@ const context: CliContext = {
     http: denoHttp,
     ssh: lazySsh(Deno.env.get("SSH_AUTH_SOCK")),
     installedSsh: lazyInstalledSsh(Deno.env.get("XDG_RUNTIME_DIR"), Deno.env.get("TMPDIR")),
+    listen: listenOnLoopback,
     prompter: terminalPrompter,
     clock: denoClock,
     random: denoRandom,

@@ -188,6 +188,20 @@ export interface SshChannel {
   readonly exit: Promise<SshExit>;
 }
 
+/** One end of a TCP connection. Disposing it closes both directions, also for the second time. */
+export interface ByteStream extends Disposable {
+  /** Ends when the connection is closed or broken. @throws ConnectionError if it could not be made */
+  readonly chunks: AsyncIterable<Uint8Array>;
+  /** Resolves when the bytes are taken. A broken connection drops them. */
+  write(bytes: Uint8Array): Promise<void>;
+}
+
+/**
+ * Accepts connections on 127.0.0.1, until its result is disposed.
+ * @throws UsageError if the port cannot be had
+ */
+export type Listen = (port: number, accept: (client: ByteStream) => void) => Promise<Disposable>;
+
 export interface SshConnection extends AsyncDisposable {
   /** The user that we are logged in as. */
   readonly user: string;
@@ -200,6 +214,8 @@ export interface SshConnection extends AsyncDisposable {
   run(command: string): Promise<SshChannel>;
   /** Connects the user's terminal with a command, or with a shell. Uses a pty if standard input is a terminal. */
   interactive(command: string | undefined): Promise<SshExit>;
+  /** Lets the server connect to a port, as `ssh -W` does. @throws ConnectionError */
+  forward(host: string, port: number): Promise<ByteStream>;
 }
 
 /** The built-in SSH client. */
@@ -272,6 +288,7 @@ export interface Ports {
   readonly http: Http;
   readonly ssh: Ssh;
   readonly installedSsh: InstalledSsh;
+  readonly listen: Listen;
   readonly prompter: Prompter;
   readonly clock: Clock;
   readonly random: Random;

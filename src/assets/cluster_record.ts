@@ -24,6 +24,26 @@ export const recoverySteps = ["assets", "snapshot", "trust", "certificates", "ol
 
 export type RecoveryStep = (typeof recoverySteps)[number];
 
+const lastUpgradeSchema = z.looseObject({
+  from: versionsSchema,
+  /** After a rollback, these are the same as `from`. */
+  to: versionsSchema,
+  /** The last snapshot from before a master changed, and what identifies the masters and CAs of that time. */
+  snapshot: z.looseObject({
+    name: z.string().regex(/^[\w.-]+$/),
+    sha256: z.string(),
+    masters: z.array(z.string()),
+    etcdClusterId: z.string(),
+    members: z.array(z.string()),
+    cas: z.string(),
+  }).optional(),
+  /** Then the upgrade of the remaining workers restarts nothing on the masters. */
+  hasRenewedMasters: z.boolean().optional(),
+});
+
+/** The last upgrade that has begun. `hakube rollback` takes it back. */
+export type LastUpgrade = Readonly<z.infer<typeof lastUpgradeSchema>>;
+
 const clusterRecordSchema = z.looseObject({
   /** The hakube that created or adopted the cluster. Absent if that was 0.1.0. */
   createdWith: z.string().optional(),
@@ -36,8 +56,9 @@ const clusterRecordSchema = z.looseObject({
   etcdRevision: revision.optional(),
   /** Written by hakube 0.1.0: the revision that an interrupted restore has reached. */
   unfinishedRestore: z.looseObject({ etcdRevision: revision }).optional(),
-  /** What was installed, or the target of the last complete upgrade. These are the defaults for the definition. */
+  /** What was installed, or the target of the last upgrade that all masters have. These are the defaults for the definition. */
   versions: versionsSchema.optional(),
+  lastUpgrade: lastUpgradeSchema.optional(),
   /** Recorded once a control plane runs with them. */
   settings: settingsSchema.optional(),
   /** What `hakube apply` was changing the settings to when it was interrupted. Some nodes may have them. */

@@ -109,6 +109,7 @@ function fileTexts(definition: ClusterDefinition): object {
     ...allNodes(definition).flatMap(({ host }) => host?.files ?? []).map((
       { reference, text },
     ) => [`host.${reference}`, text]),
+    ["applicationCheck", definition.applicationCheck?.text],
     ["snapshots", snapshots?.s3.ca],
     ...addons.flatMap(({ name, source, access, valuesFiles }) => [
       [`addons.${name}`, localContent(source)],

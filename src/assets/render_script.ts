@@ -31,12 +31,16 @@ export interface ScriptRenderer {
 /** Path of the values for operations, next to the boot scripts. */
 export const operationValuesFile = "cluster/operations.sh";
 
+/** Path of the copy of `applicationCheck.script`, next to the boot scripts. */
+export const applicationCheckFile = "cluster/application_check.sh";
+
 /** Compiles the templates once for all scripts of a plan. */
 export function scriptRenderer(
   plan: ClusterPlan,
   templates: Templates,
 ): ScriptRenderer {
   const render = templateRenderer(plan, templates);
+  const check = plan.definition.applicationCheck;
   const kinds = new Map<string, KindData>();
   const operations = render("script/operations", {
     values: groupsText(operationValues(plan)),
@@ -72,6 +76,7 @@ export function scriptRenderer(
       ...[...templates.library].map(([part, text]) => [`lib/${part}`, text] as const),
       [operationValuesFile, operations],
       ...addonFiles(plan.definition),
+      ...check ? [[applicationCheckFile, check.text] as const] : [],
     ]),
   };
 }

@@ -13,6 +13,9 @@ export const versionsSchema = z.looseObject({
   containerdVersion: version,
 });
 
+/** The keys of a definition that an upgrade changes. */
+export const versionKeys = ["kubernetesVersion", "etcdVersion", "containerdVersion"] as const;
+
 /** Only the versions, of a definition for example. */
 export function versionsOf(
   { kubernetesVersion, etcdVersion, containerdVersion }: Versions,

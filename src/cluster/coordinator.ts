@@ -14,9 +14,15 @@ export async function findReadyMasters(cluster: LiveCluster): Promise<string[]> 
  * @throws PreconditionError when no API server is ready
  */
 export async function findCoordinator(cluster: LiveCluster): Promise<string> {
+  const [name = ""] = await findCoordinators(cluster);
+  return name;
+}
+
+/** Like {@link findCoordinator}, but it returns all such masters. */
+export async function findCoordinators(cluster: LiveCluster): Promise<string[]> {
   const ready = await findReadyMasters(cluster);
-  const name = ready.find((name) => cluster.runs.nodes.get(name)?.facts.run === null) ?? ready[0];
-  if (name !== undefined) return name;
+  const isBusy = (name: string): number => Number(cluster.runs.nodes.get(name)?.facts.run !== null);
+  if (ready.length > 0) return ready.toSorted((one, other) => isBusy(one) - isBusy(other));
   const { clusterName } = cluster.plan.definition;
   throw new UnreadableError(`no API server of "${clusterName}" is ready`, [
     "to see what is wrong: hakube status DEFINITION",

@@ -45,6 +45,8 @@ export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
   /** How many nodes hakube works with at a time. */
   readonly concurrency: number;
   readonly show: OnProgress;
+  /** Asks the user with yes or no. It is absent if nobody can answer. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
   /** Logs in to those of these nodes that hakube has not tried yet. */
   readonly connect: (nodes: readonly NodeDefinition[]) => Promise<void>;
   /** Proves that a node accepts this private key. @throws ConnectionError */

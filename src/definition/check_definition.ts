@@ -2,6 +2,7 @@ import { DefinitionError, type Problem } from "../errors.ts";
 import { checkAddons } from "./checks/check_addons.ts";
 import { checkAddresses } from "./checks/check_addresses.ts";
 import { checkApiServerFiles } from "./checks/check_api_server_files.ts";
+import { checkApplicationCheck } from "./checks/check_application_check.ts";
 import { checkCertificates } from "./checks/check_certificates.ts";
 import { checkCloud } from "./checks/check_cloud.ts";
 import { checkDirectories } from "./checks/check_directories.ts";
@@ -173,6 +174,7 @@ function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] 
     ...checkCertificates(draft),
     ...checkDirectories(draft),
     ...checkHooks(draft, facts),
+    ...checkApplicationCheck(draft, facts),
     ...checkAddons(draft, facts),
     ...checkAddonDownloads(draft, facts),
     ...checkEncoding(draft).map((error) => whenApplied(error, facts)),

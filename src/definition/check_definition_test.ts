@@ -53,6 +53,7 @@ Deno.test("checkDefinition() applies every default", () => {
     recipients: [],
     podNetwork: undefined,
     apiServerFiles: [],
+    applicationCheck: undefined,
     serviceCIDR: "10.96.0.0/12",
     dnsDomain: "cluster.local",
     workers: [],

@@ -61,6 +61,12 @@ interface CompletedKeys {
   readonly ignoresEmptyTaints?: true;
   /** Sorted by flag. */
   readonly apiServerFiles: readonly ApiServerFile[];
+  /** `script` is its path as it is written, and `seconds` its time limit. */
+  readonly applicationCheck?: {
+    readonly script: string;
+    readonly text: string;
+    readonly seconds: number;
+  } | undefined;
   /** Preflight checks whose problems are ignored. */
   readonly ignorePreflight: readonly string[];
   /** The texts of its CAs and of the files of the API servers, by their path as it is written. */

@@ -1,5 +1,5 @@
 import { sortKeys } from "../json.ts";
-import { completeAddon } from "./addons/complete_addon.ts";
+import { completeAddon, timeoutSeconds } from "./addons/complete_addon.ts";
 import { extractCertificates } from "./certificates.ts";
 import type {
   ApiServerFile,
@@ -33,6 +33,7 @@ import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
 import { registryServer } from "./image_name.ts";
 import { completeHost } from "./host_settings.ts";
+import { defaultCheckTimeout } from "./keys/application_check_keys.ts";
 import { defaultsOf } from "./keys/key.ts";
 import { snapshotsSchema } from "./keys/nested_keys.ts";
 import { minorVersion } from "./version.ts";
@@ -86,6 +87,7 @@ export function completeDefinition(
     },
     kubeadm: completeKubeadm(input),
     apiServerFiles: completeApiServerFiles(input, facts),
+    applicationCheck: completeApplicationCheck(input, facts),
     ignorePreflight: [...new Set(input.ignorePreflight ?? [])],
     input,
   };
@@ -144,6 +146,19 @@ function completePodNetwork({ podNetwork = {} }: DefinitionInput): PodNetwork | 
     ...(Object.keys(values).length > 0 && { values: sortKeys(values as JsonObject) }),
   };
   return Object.keys(settings).length === 0 ? undefined : settings;
+}
+
+function completeApplicationCheck(
+  { applicationCheck }: DefinitionInput,
+  { fileText }: CompletionFacts,
+): ClusterDefinition["applicationCheck"] {
+  if (applicationCheck === undefined) return undefined;
+  const { script, timeout = defaultCheckTimeout } = applicationCheck;
+  return {
+    script,
+    text: (fileText(script) ?? "").replaceAll("\r\n", "\n"),
+    seconds: timeoutSeconds(timeout),
+  };
 }
 
 function completeApiServerFiles(

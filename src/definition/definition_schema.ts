@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { addonSchema } from "./keys/addon_keys.ts";
 import { apiServerFilesSchema } from "./keys/api_server_keys.ts";
+import { applicationCheckSchema } from "./keys/application_check_keys.ts";
 import { etcdSchema } from "./keys/etcd_keys.ts";
 import { object, optional, required } from "./keys/key.ts";
 import { mirrorsSchema, packExample, packSchema } from "./keys/mirror_keys.ts";
@@ -249,6 +250,11 @@ const kubeadmKeys = {
     meaning: "Files for flags of the API server, relative to the definition. They become part of " +
       "the boot scripts, so they must not contain secrets.",
     example: { "audit-policy-file": "./audit.yaml" },
+  }),
+  applicationCheck: optional(applicationCheckSchema, {
+    meaning:
+      "A check that must pass before the first node of an upgrade, a rollback or a reboot, and after each one.",
+    example: { script: "./check.sh", timeout: "30m" },
   }),
   ignorePreflight: optional(z.array(text("preflight-id")), {
     meaning: "Checks of `hakube preflight` whose problems are listed, but do not stop an " +

@@ -99,7 +99,7 @@ export interface Stage {
   /** What runs on the nodes, in this order. */
   readonly runs: readonly Run[] | Procedure;
   /** Work before the runs that needs no script, such as an upload. */
-  readonly before?: () => Promise<void>;
+  readonly before?: () => Promise<unknown>;
   /** The same after all runs have succeeded, such as a change of the assets. */
   readonly after?: () => Promise<void> | void;
   /** What it does to the nodes on which pods can start. */

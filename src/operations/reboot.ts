@@ -3,21 +3,30 @@ import { z } from "zod";
 import { sha256 } from "../assets/digest.ts";
 import { findCoordinator } from "../cluster/coordinator.ts";
 import { factsOf, type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
+import type { NodeFactReader } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { assertClusterInstalled, blameUnreachable } from "../cluster/preconditions.ts";
-import { required } from "../cluster/required_facts.ts";
-import { installedNodes, selectNodes } from "../cluster/select_nodes.ts";
+import { readAgainHint, required, UnreadableError } from "../cluster/required_facts.ts";
+import { installedNodes } from "../cluster/select_nodes.ts";
 import type { KubernetesNode } from "../cluster/facts/cluster_state.ts";
 import { kubernetesNodes } from "../cluster/facts/facts.ts";
-import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { linesIf } from "../text.ts";
+import {
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../definition/cluster_definition.ts";
+import { linesIf, listNames } from "../text.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
 import { ask, type Change, type Operation } from "./change.ts";
 import { drainForecastFields, withDrainForecast } from "./drain_forecast.ts";
-import { type DrainLimits, drainNote } from "./drain_limits.ts";
 import { scriptsField } from "./planned_scripts.ts";
+import { candidates, chosenNodes, type NodeChoice } from "./rollout/choose_nodes.ts";
+import { controlsOf } from "./rollout/controls.ts";
+import { type Pace, paceNotes, workersAtOnce } from "./rollout/pace.ts";
+import { type Controls, nodeByNode, type Rollout } from "./rollout/rollout.ts";
 import { splitIntoBatches } from "./sequence.ts";
-import { oneByOne, type Run } from "./stage_runs.ts";
+import type { Run } from "./stage_runs.ts";
+import { output } from "../cluster/facts/state_protocol.ts";
 
 export const rebootPlanDocument = jsonDocument("RebootPlan", {
   commands: ["reboot"],
@@ -26,19 +35,22 @@ export const rebootPlanDocument = jsonDocument("RebootPlan", {
   clusterName: z.string().describe("Name of the cluster."),
   masters: z.array(z.string()).describe("Masters, rebooted first and one at a time."),
   workers: z.array(z.array(z.string()))
-    .describe("Workers, rebooted last. Each inner list reboots in parallel."),
+    .describe("Workers, rebooted last. As many reboot in parallel as the first inner list has."),
   resumes: z.boolean().describe(
     "Whether an earlier reboot was interrupted. Then only the remaining nodes are listed.",
   ),
   command: z.string().optional().describe("The command that runs on each node before it reboots."),
+  skipped: z.array(z.string()).optional().describe(
+    "With `--if-needed`: the nodes whose system asks for no reboot.",
+  ),
   ...drainForecastFields,
   ...scriptsField,
 });
 
 /** What the user asks for. */
-export interface RebootRequest extends DrainLimits {
-  /** The nodes that the user named; none for all nodes. */
-  readonly names: readonly string[];
+export interface RebootRequest extends Pace, NodeChoice {
+  /** Whether nodes are left out if their system asks for no reboot. With a command, each node decides after that. */
+  readonly ifNeeded?: boolean | undefined;
   /** A shell command that runs as root on each drained node before it reboots. */
   readonly command: string | undefined;
 }
@@ -47,15 +59,21 @@ export interface RebootRequest extends DrainLimits {
 export function reboot(request: RebootRequest): Operation {
   return {
     prepare(cluster) {
-      const nodes = selectNodes(cluster.plan, request.names);
+      const nodes = candidates(cluster.plan, request);
       assertClusterInstalled(cluster);
       return nodes;
     },
     async plan(cluster) {
-      const nodes = selectNodes(cluster.plan, request.names);
-      const plan = await blameUnreachable(cluster, nodes, () => planIdle(cluster, nodes, request));
+      const nodes = candidates(cluster.plan, request);
+      const plan = await blameUnreachable(cluster, nodes, () => planIdle(cluster, request));
       const coordinator = await findCoordinator(cluster);
-      const change = rebootChange(cluster.plan.definition, plan, coordinator, request);
+      const change = rebootChange(
+        cluster.plan.definition,
+        plan,
+        coordinator,
+        request,
+        controlsOf(cluster, request),
+      );
       return await withDrainForecast(cluster, change);
     },
   };
@@ -63,38 +81,68 @@ export function reboot(request: RebootRequest): Operation {
 
 async function planIdle(
   cluster: LiveCluster,
-  nodes: readonly NodeDefinition[],
   request: RebootRequest,
 ): Promise<RebootPlan> {
   const planNow = async (): Promise<RebootPlan> => {
     const seen = await observe(cluster, { kubernetesNodes });
+    const nodes = chosenNodes(cluster.plan, request, seen.kubernetesNodes);
     const installed = installedNodes(cluster, seen).filter((node) => nodes.includes(node));
     const listed = new Map(required(seen.kubernetesNodes).map((node) => [node.name, node]));
-    const boots = installed.map((node) => ({ node, inCluster: listed.get(node.nodeName) }));
+    const current = request.ifNeeded && request.command === undefined
+      ? await nodesWithoutNeed(cluster, installed)
+      : [];
+    const boots = installed.map((node) => ({
+      node,
+      inCluster: listed.get(node.nodeName),
+      isCurrent: current.includes(node.nodeName),
+    }));
     return planReboot(boots, request, cluster.ports.clock.now());
   };
   const plan = await planNow();
   // The runs may be the reboots of an interrupted command, to which this one attaches. Wait for all others, and until
   // all nodes are marked.
   const mustWait = factsOf(cluster.runs).values().some(({ run }) =>
-    run !== null && (!plan.resumes || run.runId.includes("-plan-reboot-"))
+    run !== null && (!plan.resumes || !run.runId.includes("-reboot-node-"))
   );
   if (!mustWait) return plan;
   await refreshFacts(cluster);
   return await planNow();
 }
 
+const rebootReason: NodeFactReader<string> = {
+  from: "nodes",
+  request: "reboot_need",
+  read: async ({ askFor }) =>
+    (await askFor(z.object({ reason: output }), "reboot_need")).reason.trim(),
+};
+
+/** Names the nodes that say that they need no reboot. @throws if one does not say either */
+async function nodesWithoutNeed(
+  cluster: LiveCluster,
+  nodes: readonly NodeDefinition[],
+): Promise<string[]> {
+  const { reasons, failures } = await observe(cluster, { reasons: rebootReason }, nodes);
+  const silent = namesOf(nodes).find((name) => !reasons.get(name));
+  if (silent === undefined) return namesOf(nodes).filter((name) => reasons.get(name) === "none");
+  throw failures.get(silent) ??
+    new UnreadableError(`"${silent}" did not say whether it needs a reboot`, [readAgainHint]);
+}
+
 /** A node, and what the API says about its boot. */
 export interface NodeBoot {
   readonly node: NodeDefinition;
-  readonly inCluster: Pick<KubernetesNode, "bootId" | "rebootMark"> | undefined;
+  readonly inCluster:
+    | Pick<KubernetesNode, "bootId" | "rebootMark"> & { readonly isBeingUpgraded?: boolean }
+    | undefined;
+  /** Whether its system asks for no reboot. */
+  readonly isCurrent?: boolean;
 }
 
 /** The order of a reboot. Within each list, the nodes are in the definition's order. */
 export interface RebootPlan {
   /** One master after another. */
   readonly masters: readonly RebootingNode[];
-  /** One batch after another. The workers of a batch reboot at the same time. */
+  /** As many reboot at the same time as the first list has. */
   readonly workers: readonly (readonly RebootingNode[])[];
   /** Whether an earlier reboot was interrupted, and this one does the rest. */
   readonly resumes: boolean;
@@ -102,6 +150,10 @@ export interface RebootPlan {
   readonly replaces: boolean;
   /** `HASH.START`, as in the marks. A command that ran for another request has to run again. */
   readonly request: string;
+  /** Names of the nodes that are still drained from an earlier command. */
+  readonly interrupted: readonly string[];
+  /** Names of the nodes that need no reboot. */
+  readonly skipped: readonly string[];
 }
 
 export interface RebootingNode {
@@ -120,14 +172,20 @@ const maxSeconds = 3 * 24 * 3600;
  */
 export function planReboot(
   nodes: readonly NodeBoot[],
-  { maxUnavailable, names, command = "" }: RebootRequest,
+  { maxUnavailable, names, role, selector, ifNeeded, command = "" }: RebootRequest,
   now: Date,
 ): RebootPlan {
-  const hash = sha256(JSON.stringify([names, command])).slice(0, 12);
+  // The marks of hakube 0.3.0 have a hash of only the first two values.
+  const conditions = role || selector || ifNeeded ? [role, selector, ifNeeded] : [];
+  const hash = sha256(JSON.stringify([names, command, ...conditions])).slice(0, 12);
   const seconds = Math.floor(now.getTime() / 1000);
   const marks = nodes.map(({ inCluster }) => inCluster?.rebootMark);
   const ours = marks.find((mark) => mark?.hash === hash && seconds - mark.start < maxSeconds);
-  const left = ours === undefined ? nodes : nodes.filter((_, index) => marks[index]?.hash === hash);
+  const left = nodes.filter(({ isCurrent, inCluster }) =>
+    ours ? inCluster?.rebootMark?.hash === hash : !isCurrent || inCluster?.isBeingUpgraded
+  );
+  const namesOfBoots = (boots: readonly NodeBoot[]): string[] =>
+    boots.map(({ node }) => node.nodeName);
   const ofRole = (role: "master" | "worker"): RebootingNode[] =>
     left.filter(({ node }) => node.role === role).map(({ node, inCluster }) => ({
       node: node.nodeName,
@@ -135,26 +193,44 @@ export function planReboot(
     }));
   return {
     masters: ofRole("master"),
-    workers: splitIntoBatches(ofRole("worker"), maxUnavailable),
+    workers: splitIntoBatches(
+      ofRole("worker"),
+      workersAtOnce(maxUnavailable, nodes.map(({ node }) => node)),
+    ),
+    interrupted: namesOfBoots(left.filter(({ inCluster }) => inCluster?.isBeingUpgraded)),
+    skipped: ours ? [] : namesOfBoots(nodes.filter((one) => !left.includes(one))),
     resumes: ours !== undefined,
     replaces: ours === undefined && marks.some(Boolean),
     request: `${hash}.${ours?.start ?? seconds}`,
   };
 }
 
-/** @param coordinator name of the master that marks the nodes and drains workers */
+/** @param coordinator name of the master that marks the nodes */
 export function rebootChange(
   definition: ClusterDefinition,
   plan: RebootPlan,
   coordinator: string,
   request: RebootRequest,
+  controls: Controls,
 ): Change {
   const { clusterName } = definition;
-  const { resumes } = plan;
+  const { resumes, skipped } = plan;
   const { command } = request;
   const masters = plan.masters.map(({ node }) => node);
   const workers = plan.workers.map((batch) => batch.map(({ node }) => node));
-  const document = { kind: "RebootPlan", clusterName, masters, workers, resumes, command } as const;
+  const document = {
+    kind: "RebootPlan",
+    clusterName,
+    masters,
+    workers,
+    resumes,
+    command,
+    ...request.ifNeeded && { skipped },
+  } as const;
+  const confirmation = ask("Reboot these nodes?");
+  if (request.ifNeeded && masters.length + workers.length === 0) {
+    return { document, heading: "none of these nodes needs a reboot", stages: [], confirmation };
+  }
   return {
     document: document satisfies DocumentFields<typeof rebootPlanDocument>,
     heading: resumes
@@ -164,30 +240,46 @@ export function rebootChange(
       title: "reboot",
       work: { kind: "restart", nodes: [...masters, ...workers.flat()] },
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
-      runs: rebootRuns(plan, coordinator, request),
+      runs: nodeByNode(rebootRollout(plan, coordinator, request), controls),
     }],
-    notes: linesIf(
-      [
-        plan.replaces,
-        "An earlier reboot was interrupted. This one starts from the beginning, because the command or the " +
-        "nodes are different, or three days have passed.",
-      ],
-      [command !== undefined, `Before it reboots, each node runs: ${command}`],
-      [true, drainNote],
-      [
-        masters.length > 0 && definition.masters.length < 3,
-        "With fewer than three masters, the API is unavailable while a master reboots.",
-      ],
-    ),
-    confirmation: ask("Reboot these nodes?"),
+    notes: rebootNotes(definition, plan, request),
+    confirmation,
   };
 }
 
-function rebootRuns(
-  { masters, workers, resumes, request }: RebootPlan,
+function rebootNotes(
+  definition: ClusterDefinition,
+  { masters, workers, replaces, skipped }: RebootPlan,
+  request: RebootRequest,
+): string[] {
+  const { command, ifNeeded = false } = request;
+  return [
+    ...linesIf(
+      [
+        replaces,
+        "An earlier reboot was interrupted. This one starts from the beginning, because the command or the " +
+        "nodes are different, or three days have passed.",
+      ],
+      [skipped.length > 0, `These nodes need no reboot: ${listNames(skipped, 10)}`],
+      [command !== undefined, `Before it reboots, each node runs: ${command}`],
+      [
+        command !== undefined && ifNeeded,
+        "A node reboots only if its system asks for that afterwards.",
+      ],
+    ),
+    ...paceNotes(definition, request, workers[0]?.length ?? 0),
+    ...linesIf([
+      masters.length > 0 && definition.masters.length < 3,
+      "With fewer than three masters, the API is unavailable while a master reboots.",
+    ]),
+  ];
+}
+
+function rebootRollout(
+  { masters, workers, resumes, request, interrupted }: RebootPlan,
   coordinator: string,
-  { drainSeconds, command = "" }: RebootRequest,
-): Run[] {
+  { drainSeconds, command = "", ifNeeded }: RebootRequest,
+): Rollout {
   const bootIds = new Map(
     [...masters, ...workers.flat()].map(({ node, bootId }) => [node, bootId]),
   );
@@ -199,16 +291,19 @@ function rebootRuns(
   const reboot = (nodes: readonly RebootingNode[]): Run => ({
     operation: "reboot_node",
     nodes: nodes.map(({ node }) => node),
-    parameters: { drainSeconds },
+    parameters: { drainSeconds, ...ifNeeded && command !== "" && { ifNeeded } },
     inputs: (node) => ({
       boot: bootIds.get(node) ?? "",
       request,
       command: Buffer.from(command).toString("base64"),
     }),
   });
-  return [
-    ...resumes ? [] : [mark],
-    ...oneByOne({ ...reboot(masters), drain: "itself" }),
-    ...workers.map((batch) => ({ ...reboot(batch), drain: { master: coordinator, drainSeconds } })),
-  ];
+  return {
+    preparations: resumes ? [] : [mark],
+    groups: [
+      { ...reboot(masters), drain: "itself" },
+      { ...reboot(workers.flat()), drain: "by-master", width: workers[0]?.length },
+    ],
+    interrupted,
+  };
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { plainControls } from "../../tests/support/fakes/plain_controls.ts";
 import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
 import { allNodes } from "../definition/cluster_definition.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
@@ -45,13 +46,15 @@ async function play(plan: RebootPlan, failing?: string): Promise<string[]> {
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
   };
   const sequence = new OperationSequence({ run });
-  for (const stage of rebootChange(resolvedDefinition(), plan, "m0", updates).stages) {
+  for (
+    const stage of rebootChange(resolvedDefinition(), plan, "m0", updates, plainControls).stages
+  ) {
     await procedureOf(stage.runs).run(sequence);
   }
   return log;
 }
 
-Deno.test("rebootChange() reboots one master at a time, then workers in batches", async () => {
+Deno.test("rebootChange() reboots one master at a time, then several workers", async () => {
   assert.deepEqual(await play(planAt(nodes(), { ...request, maxUnavailable: 2 })), [
     "m0 plan_reboot m0 m1 m2 w0 w1",
     "m0 reboot_node b00-m0",

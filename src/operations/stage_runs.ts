@@ -17,8 +17,6 @@ export interface Run {
   readonly parameters?: ScriptValues;
   /** Returns more values for a node, just before the script starts there. */
   readonly inputs?: (node: string) => ScriptValues | Promise<ScriptValues>;
-  /** The script drains its node, or a master drains the nodes before the run and uncordons them afterwards. */
-  readonly drain?: "itself" | { readonly master: string; readonly drainSeconds: number };
   /** The stage has no more work for these nodes, so the live view shows their result at once. */
   readonly isLast?: boolean;
   /** With `isLast`: a node that is off does not stop the change. */
@@ -48,35 +46,21 @@ export function oneByOne(run: Run): Run[] {
 export function procedureOf(runs: readonly Run[] | Procedure): Procedure {
   if ("run" in runs) return runs;
   return {
-    nodes: [...new Set(runs.flatMap(withDrain).flatMap(({ nodes }) => nodes))],
+    nodes: [...new Set(runs.flatMap(({ nodes }) => nodes))],
     scripts: scriptsIn(runs),
-    drains: runs.filter(({ drain }) => drain !== undefined).map(({ nodes }) => nodes),
     run: (sequence) => runInOrder(sequence, runs),
   };
 }
 
-/** The scripts that these runs start, with those that drain their nodes. */
+/** The scripts that these runs start. */
 export function scriptsIn(runs: readonly Run[]): PlannedScript[] {
-  return runs.filter(({ nodes }) => nodes.length > 0).flatMap(withDrain)
+  return runs.filter(({ nodes }) => nodes.length > 0)
     .map(({ operation, parameters = {} }) => ({ operation, parameters: toInputs(parameters) }));
 }
 
 /** Carries out runs in their order. After a failure, the sequence marks the remaining nodes as not started. */
 export async function runInOrder(sequence: OperationSequence, runs: readonly Run[]): Promise<void> {
-  for (const run of runs) {
-    const { drain } = run;
-    if (typeof drain !== "object" || sequence.failed !== undefined) {
-      await runTogether(sequence, run);
-      continue;
-    }
-    await runTogether(sequence, drainRun(drain, run.nodes));
-    await runTogether(sequence, run);
-    const done = run.nodes.filter((node) => sequence.hasSucceeded(node));
-    if (done.length === 0) continue;
-    // These workers get pods again even if another one of the batch has failed.
-    const master = sequence.nameOf(drain.master);
-    sequence.add(await startRun(sequence.runs, uncordonRun(master, done), master));
-  }
+  for (const run of runs) await runTogether(sequence, run);
 }
 
 /** Starts a run on one node, whatever has happened before. */
@@ -95,23 +79,4 @@ async function runTogether(sequence: OperationSequence, run: Run): Promise<void>
     const start = (): Promise<NodeOutcome> => startRun(sequence.runs, run, node);
     return run.isLast ? sequence.finish(node, start, run.mayBeOff) : sequence.attempt(node, start);
   }));
-}
-
-function withDrain(run: Run): Run[] {
-  const { drain, nodes } = run;
-  if (typeof drain !== "object") return [run];
-  return [drainRun(drain, nodes), run, uncordonRun(drain.master, nodes)];
-}
-
-function drainRun(
-  { master, drainSeconds }: Extract<Run["drain"], object>,
-  nodes: readonly string[],
-): Run {
-  const inputs = (): ScriptValues => ({ nodes: nodes.join(" ") });
-  return { operation: "drain_nodes", nodes: [master], parameters: { drainSeconds }, inputs };
-}
-
-function uncordonRun(master: string, nodes: readonly string[]): Run {
-  const inputs = (): ScriptValues => ({ nodes: nodes.join(" ") });
-  return { operation: "uncordon_nodes", nodes: [master], inputs };
 }

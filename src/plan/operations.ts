@@ -41,6 +41,7 @@ const operations = {
   remove_member: noSecrets,
   drain_nodes: noSecrets,
   uncordon_nodes: noSecrets,
+  check_applications: noSecrets,
   plan_reboot: noSecrets,
   reboot_node: noSecrets,
   start_mirror: mirrorLogins,
@@ -48,6 +49,9 @@ const operations = {
   pull_images: noSecrets,
   upgrade_node: (secret) =>
     mirrorLogins(secret) || ownCertificates(secret) || isCertificateFile(secret),
+  fetch_old_versions: mirrorLogins,
+  roll_back_node: mirrorLogins,
+  roll_back_cluster: noSecrets,
   load_balancer: noSecrets,
   release_address: noSecrets,
   api_address: noSecrets,

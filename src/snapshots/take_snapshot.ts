@@ -121,7 +121,7 @@ export async function takeSnapshot(
 }
 
 /** Saves a snapshot on this machine, because the master that it is taken from could be the one that fails. */
-export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<void> {
+export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<SnapshotRecord> {
   const { masters, runs: { failures, scripts }, ports: { files } } = cluster;
   const target = { path, replace: false };
   await assertPathFree(files, target);
@@ -132,7 +132,7 @@ export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<
     cluster.ports.clock,
   );
   await makeIgnoredDirectory(files, dirname(path));
-  await takeSnapshot(source, target, cluster, scripts);
+  return await takeSnapshot(source, target, cluster, scripts);
 }
 
 function snapshotOrigin(

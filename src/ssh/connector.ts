@@ -6,6 +6,7 @@
 import { type Semaphore, semaphore } from "../concurrency.ts";
 import { ConnectionError } from "../errors.ts";
 import type {
+  ByteStream,
   Clock,
   HostKey,
   LoginKey,
@@ -198,6 +199,10 @@ class JumpHostConnection implements SshConnection {
 
   run(command: string): Promise<SshChannel> {
     return this.inner.run(command);
+  }
+
+  forward(host: string, port: number): Promise<ByteStream> {
+    return this.inner.forward(host, port);
   }
 
   interactive(command: string | undefined): Promise<SshExit> {

@@ -22,6 +22,8 @@ const reports: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 const commands = [
   ["upgrade", "--dry-run", "--json"],
   ["reboot", "--dry-run", "--json"],
+  ["reboot", "--if-needed", "--dry-run", "--json"],
+  ["rollback", "--dry-run", "--json"],
   ["apply", "--remove-nodes", "--dry-run", "--json"],
   ["reset", "w0", "w9", "--dry-run"],
 ];

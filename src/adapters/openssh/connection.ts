@@ -1,5 +1,12 @@
 import { ConnectionError } from "../../errors.ts";
-import type { PasswordAttempts, SshChannel, SshConnection, SshExit } from "../../ports.ts";
+import type {
+  ByteStream,
+  PasswordAttempts,
+  SshChannel,
+  SshConnection,
+  SshExit,
+} from "../../ports.ts";
+import { notForwarding } from "../byte_streams.ts";
 import { asOptions, privateFiles } from "./client_arguments.ts";
 import { runSsh, runSshAtTerminal, startSsh } from "./ssh_program.ts";
 
@@ -56,6 +63,18 @@ export class OpenSshConnection implements SshConnection {
     const { code, signal } = await runSshAtTerminal(args);
     if (code === 255 && !await this.#isAlive()) throw this.#lostError();
     return signal === null ? { code, signal: undefined } : { code: undefined, signal };
+  }
+
+  forward(target: string, port: number): Promise<ByteStream> {
+    if (this.#closed || this.#lost) return Promise.reject(this.#lostError());
+    const process = startSsh([
+      ...this.#sessionOptions("-T"),
+      "-W",
+      `[${target}]:${port}`,
+      "--",
+      host,
+    ]);
+    return Promise.resolve(forwardedStream(process, this.#connection.nodeName));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -146,6 +165,25 @@ export class SessionChannel implements SshChannel {
       if (!stream.locked) await stream.cancel();
     }
   }
+}
+
+/** The input and output of `ssh -W`. */
+function forwardedStream(process: Deno.ChildProcess, nodeName: string): ByteStream {
+  const [input, output] = [process.stdin.getWriter(), process.stdout.getReader()];
+  const errors = new Response(process.stderr).text();
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    let hasData = false;
+    for (let next; !(next = await output.read()).done; hasData = true) yield next.value;
+    if (!hasData && (await errors).includes("forwarding")) {
+      throw notForwarding(nodeName, (await errors).trim());
+    }
+  }
+  return {
+    chunks: chunks(),
+    write: (bytes) => input.write(bytes).catch(() => {}),
+    // Without its pipes, `ssh` exits.
+    [Symbol.dispose]: () => void Promise.allSettled([input.abort(), output.cancel()]),
+  };
 }
 
 async function waitForExit(

@@ -1,9 +1,10 @@
 import { Buffer } from "node:buffer";
-import type { Duplex, Readable } from "node:stream";
+import type { Duplex } from "node:stream";
 // @ts-types="@types/ssh2"
 import type { ClientChannel } from "ssh2";
 import { ConnectionError } from "../../errors.ts";
 import type { SshChannel, SshExit } from "../../ports.ts";
+import { readableChunks } from "../byte_streams.ts";
 
 /** A remote command that runs over an ssh2 channel. */
 export class Ssh2Channel implements SshChannel {
@@ -75,36 +76,5 @@ export class Ssh2Channel implements SshChannel {
   #settle(write: { resolve(): void; reject(reason: unknown): void }): void {
     if (this.#ended instanceof ConnectionError) write.reject(this.#ended);
     else write.resolve();
-  }
-}
-
-/**
- * The chunks of a stream. Leaving the loop early does not close the stream, and another loop continues where it
- * stopped. The stream's own iterator supports neither.
- */
-function readableChunks(stream: Readable): AsyncIterable<Uint8Array> {
-  return { [Symbol.asyncIterator]: () => readChunks(stream) };
-}
-
-async function* readChunks(stream: Readable): AsyncGenerator<Uint8Array> {
-  let ended = false;
-  let wake = (): void => {};
-  const onEnd = (): void => {
-    ended = true;
-    wake();
-  };
-  const onReadable = (): void => wake();
-  stream.on("readable", onReadable).on("end", onEnd).on("close", onEnd);
-  try {
-    while (true) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      wake = resolve;
-      const chunk: Buffer | null = stream.read();
-      if (chunk !== null) yield chunk;
-      else if (ended || stream.readableEnded) return;
-      else await promise;
-    }
-  } finally {
-    stream.off("readable", onReadable).off("end", onEnd).off("close", onEnd);
   }
 }

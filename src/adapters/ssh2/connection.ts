@@ -3,12 +3,14 @@ import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { ConnectionError } from "../../errors.ts";
 import {
+  type ByteStream,
   formatAddress,
   type SshChannel,
   type SshConnection,
   type SshExit,
   type SshTarget,
 } from "../../ports.ts";
+import { byteStream, notForwarding } from "../byte_streams.ts";
 import { Ssh2Channel } from "./channel.ts";
 import { runInteractively } from "./interactive.ts";
 import type { Terminal } from "./terminal.ts";
@@ -63,18 +65,27 @@ export class Ssh2Connection implements SshConnection {
     return await runInteractively(channel, terminal);
   }
 
+  async forward(host: string, port: number): Promise<ByteStream> {
+    const refused = (_: SshTarget, { message }: Error): ConnectionError =>
+      notForwarding(this.#target.nodeName, message);
+    return byteStream(await this.openStream({ ...this.#target, host, port }, refused));
+  }
+
   /**
    * Opens a TCP connection from the server to a target, as through a jump host.
    * @throws ConnectionError `lost` if our connection was lost; `unreachable` if the server cannot reach the target, or
    *   does not forward connections
    */
-  openStream(target: SshTarget): Promise<Duplex> {
+  openStream(
+    target: SshTarget,
+    refused: typeof notForwardedError = notForwardedError,
+  ): Promise<Duplex> {
     return new Promise((resolve, reject) => {
       if (this.#closed) return reject(this.#lostError());
       try {
         this.#client.forwardOut("127.0.0.1", 0, target.host, target.port, (error, stream) => {
           if (error === undefined) resolve(stream);
-          else reject(this.#closed ? this.#lostError() : notForwardedError(target, error));
+          else reject(this.#closed ? this.#lostError() : refused(target, error));
         });
       } catch (error) {
         reject(this.#lostError(error));

@@ -60,6 +60,8 @@ export const programParts = {
     ..."etcd master cluster certificates versions settings in_effect adoption recovery workloads"
       .split(" ")
       .map((name) => `sessions/state/${name}.sh`),
+    "sessions/state/outlook.sh",
+    "shared/reboot_reason.sh",
     "preflight/json.sh",
     "preflight/firewall.sh",
     "sessions/state.sh",

@@ -40,6 +40,7 @@ interface Run {
 }
 
 const workerOperations = [
+  ...["fetch_old_versions", "roll_back_node"],
   ...["api_address", "apply_settings", "upgrade_node", "reboot_node", "ssh_key", "clean"],
   ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services", "pull_images"],
   "restore_pod_range",

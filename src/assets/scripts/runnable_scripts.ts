@@ -4,7 +4,12 @@ import { type ClusterPlan, getNodePlan, sharedScriptPath } from "../../plan/plan
 import type { CheckedAssets } from "../check_assets.ts";
 import { sha256 } from "../digest.ts";
 import type { Manifest } from "../manifest.ts";
-import { operationValuesFile, type ScriptRenderer, scriptRenderer } from "../render_script.ts";
+import {
+  applicationCheckFile,
+  operationValuesFile,
+  type ScriptRenderer,
+  scriptRenderer,
+} from "../render_script.ts";
 import type { Templates } from "../templates.ts";
 import { addonFiles } from "./addon_files.ts";
 import {
@@ -85,7 +90,7 @@ export class RunnableScripts {
       ? await this.#scriptOf(nodeName)
       : scriptRenderer(plan, this.templates).bootScript(getNodePlan(plan, nodeName), "");
     const replaced = isDefined ? replacements(this.plan, plan, nodeName) : [];
-    const data = [...replaced, ...operation === "addons" ? await this.#addons() : []];
+    const data = [...replaced, ...await this.#filesOfUser(operation)];
     const parameters = { operation, inputs, replaced: sha256(JSON.stringify(data)) };
     return {
       script,
@@ -103,7 +108,11 @@ export class RunnableScripts {
     return programText(name, await this.#readParts(programParts[name], this.source));
   }
 
-  async #addons(): Promise<[path: string, text: string][]> {
+  async #filesOfUser(operation: OperationName): Promise<[path: string, text: string][]> {
+    if (operation === "check_applications") {
+      return [[applicationCheckFile, await this.#read(applicationCheckFile, this.source)]];
+    }
+    if (operation !== "addons") return [];
     const files: [string, string][] = [];
     for (const path of addonFiles(this.plan.definition).keys()) {
       files.push([path, await this.#read(path, this.source)]);
@@ -178,7 +187,9 @@ export function replacements(
     const nodePlan = getNodePlan(plan, nodeName);
     const groups = [...nodeValues(plan, nodePlan, ""), ...sharedValues(plan, nodePlan.node)];
     // No operation reads an associative array that can differ: they have checksums, or belong to a service.
-    const values = groups.flatMap((group) => Object.entries(group.values))
+    const values = groups.filter(({ isReadonly }) => !isReadonly).flatMap((group) =>
+      Object.entries(group.values)
+    )
       .flatMap(([name, value]) => value instanceof Map ? [] : [[name, [value].flat()] as const]);
     return new Map([
       ...values.map(([name, words]) =>

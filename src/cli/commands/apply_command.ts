@@ -9,9 +9,9 @@ import {
   ignorePreflightOption,
   openFirewallOption,
   operationCommand,
-  parseCount,
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
+import { paceOf, withPace } from "../rollout_options.ts";
 import { runOperation } from "../session/change_command.ts";
 
 const description =
@@ -27,7 +27,7 @@ const description =
 
 /** `hakube apply DEFINITION` */
 export function addApplyCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "apply", needs.install)
+  withPace(operationCommand(program, "apply", needs.install))
     .summary("change the cluster to match the definition")
     .description(description)
     .addOption(openFirewallOption())
@@ -44,8 +44,10 @@ export function addApplyCommand(program: Program, context: CommandContext): void
       "--undo-edits",
       "if someone has edited objects of add-ons in the cluster, undo these edits",
     )
-    .option("--max-unavailable <number>", "workers to change in parallel", parseCount, 1)
-    .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
+    .option(
+      "--skip-upgrade",
+      "make all other changes, and leave the versions of existing nodes as they are",
+    )
     .addHelpText("after", example("hakube apply", "hakube apply --render --dry-run"))
     .action((path, options, command) =>
       runOperation(path, command, context, async () => {
@@ -57,8 +59,8 @@ export function addApplyCommand(program: Program, context: CommandContext): void
           removesAddons: options.removeAddons ?? false,
           opensFirewall: options.openFirewall ?? false,
           undoesEdits: options.undoEdits ?? false,
-          maxUnavailable: options.maxUnavailable,
-          drainSeconds: options.drainTimeout,
+          ...paceOf(options),
+          skipsUpgrade: options.skipUpgrade,
           ignored: parseIgnoredChecks(options.ignorePreflight),
         });
       })

@@ -23,11 +23,13 @@ const otherCommands: Readonly<Record<string, string>> = {
   backup: "to save a snapshot: hakube etcd snapshot; to save the assets: hakube assets export",
   check: "to check a definition: hakube validate; to check machines: hakube preflight",
   config: "to print the complete definition: hakube show",
+  downgrade: "to take the last upgrade back: hakube rollback",
   exec: "to run a command on a node: hakube ssh NODE -- COMMAND",
   generate: "to generate the scripts: hakube render",
   kubectl: "to use kubectl with the cluster: hakube kubeconfig --merge",
   lint: "to check a definition: hakube validate",
   node: "to add nodes: add them to the definition, then hakube apply; " + reset,
+  proxy: "to reach the Kubernetes API through SSH: hakube tunnel",
   restart: "to reboot nodes one after another: hakube reboot",
   restore:
     "to restore a snapshot: hakube etcd restore; to restore the assets: hakube assets import",
@@ -46,7 +48,7 @@ const otherOptions: Readonly<Record<string, string>> = {
 };
 
 /** Commands that delete data. They are never suggested for a misspelled name. */
-const destructive = ["reset", "restore", "recover"];
+const destructive = ["reset", "restore", "recover", "rollback"];
 
 /**
  * Turns an error of commander into one with hints.

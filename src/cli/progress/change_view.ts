@@ -62,16 +62,17 @@ export class ChangeView implements RunView, ChangeObserver {
     this.#view.show(isEnd ? { ...event, outcome: this.#pasteable(event.outcome) } : event);
   }
 
-  /** Makes room for the questions of a login. Otherwise, the progress of other nodes would be drawn over them. */
+  /** Makes room for questions. Otherwise, the progress of other nodes would be drawn over them. */
   around(prompter: Prompter): Prompter {
     return {
       ...prompter,
+      confirm: (question, initial) => this.#holdDuring(() => prompter.confirm(question, initial)),
       text: (question, options) => this.#holdDuring(() => prompter.text(question, options)),
       secret: (question) => this.#holdDuring(() => prompter.secret(question)),
     };
   }
 
-  async #holdDuring(ask: () => Promise<string>): Promise<string> {
+  async #holdDuring<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
     const held: ProgressEvent[] = [];
     this.#held = held;
     this.#view.pause();

@@ -142,8 +142,8 @@ export class EventNotes {
         if (!event.attached) return undefined;
         return note(event.node, "attached to the run in progress", "dim");
       case "output":
-        // An add-on can take minutes, and its script says why.
-        return /^(not ready|note): /.test(event.line)
+        // An add-on or the check of the applications can take minutes, and its script says why.
+        return /^(not ready|note|check): /.test(event.line)
           ? note(event.node, event.line, "dim")
           : undefined;
       case "waiting":

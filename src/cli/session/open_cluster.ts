@@ -74,6 +74,9 @@ export async function openCluster(
     stop: interrupts.stop,
     show: (event) => view.show(event),
     say: (line) => view.say(line),
+    confirm: context.ports.prompter.interactive
+      ? view.around(context.ports.prompter).confirm
+      : undefined,
     async connect(more) {
       await runs.connect(await add(more));
       view.pause();

@@ -20,22 +20,30 @@ export interface PendingRender {
   readonly write: () => Promise<unknown>;
 }
 
+/** What decides whether a command starts with a render. */
+export type PendingFlags = RenderFlags & {
+  readonly render?: true | undefined;
+  readonly yes?: true | undefined;
+  /** The command has a new text for the definition. It is saved just before its render. */
+  readonly edit?: { readonly text: string; readonly save: () => Promise<unknown> } | undefined;
+};
+
+type Loaded = OpenedAssets & { readonly render?: PendingRender };
+
 /**
  * Loads a cluster. If its definition has changed, it has the assets that a render would write.
  * @throws AssetsError if it has changed, unless the user has asked for a render or can approve one
  */
 export async function loadOrRender(
   path: string,
-  options: RenderFlags & {
-    readonly render?: true | undefined;
-    readonly yes?: true | undefined;
-  },
+  options: PendingFlags,
   context: CommandContext,
-): Promise<OpenedAssets & { readonly render?: PendingRender }> {
+): Promise<Loaded> {
   const { ports } = context;
-  const text = await readDefinitionText(path, ports.files, context.readInput);
+  const text = options.text ?? await readDefinitionText(path, ports.files, context.readInput);
   try {
-    return await openAssets(path, { ...options, text }, context);
+    const opened = await openAssets(path, { ...options, text }, context);
+    if (options.edit === undefined) return opened;
   } catch (error) {
     const { offersRender, runsBootScripts } = context.needs();
     const isFirst = error instanceof NoAssetsError && runsBootScripts;
@@ -46,7 +54,18 @@ export async function loadOrRender(
     error.hints = [...error.hints, "or, to render and apply it in one command, add --render"];
     if (!options.render && (options.yes || !ports.prompter.interactive)) throw error;
   }
-  const { assetsDir } = options;
+  return await renderInMemory(path, {
+    ...options,
+    text: { ...text, text: options.edit?.text ?? text.text },
+  }, context);
+}
+
+async function renderInMemory(
+  path: string,
+  options: PendingFlags,
+  context: CommandContext,
+): Promise<Loaded> {
+  const [{ ports }, { assetsDir }] = [context, options];
   const readState = () =>
     Promise.all(
       [assetPaths.manifest, assetPaths.cluster].map((name) =>
@@ -54,7 +73,7 @@ export async function loadOrRender(
       ),
     );
   const before = await readState();
-  const { workspace, preview, write } = await prepareRender(path, { ...options, text }, context);
+  const { workspace, preview, write } = await prepareRender(path, options, context);
   const { changes, report: { warnings }, files } = await preview();
   const [{ plan }, check] = [workspace, { allowEdited: false }];
   const assets = changeableAssets(
@@ -65,6 +84,7 @@ export async function loadOrRender(
   );
   const writeIfSame = async (): Promise<void> => {
     if (!isDeepStrictEqual(await readState(), before)) throw changedAssetsError(assetsDir);
+    await options.edit?.save();
     await write(keepSecrets);
     await assets.reload();
   };

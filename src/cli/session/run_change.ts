@@ -34,15 +34,13 @@ import { chooseScripts } from "./choose_scripts.ts";
 import { confirmChange, type ConfirmFlags } from "./confirm.ts";
 import { type ClusterLogin, openCluster } from "./open_cluster.ts";
 import { confirmPulledSecrets } from "./outside_files.ts";
-import { loadOrRender } from "./pending_render.ts";
+import { loadOrRender, type PendingFlags } from "./pending_render.ts";
 import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
-import type { RenderFlags } from "./prepare_render.ts";
 import { printPlan, type ShownPlan } from "./print_plan.ts";
 import { approveRecipients, type RecipientFlags, showRecipients } from "./approve_recipients.ts";
 
 /** The options of commands that change machines. Each command has only some of them. */
-export type ChangeOptions = OperationOptions & ConfirmFlags & RenderFlags & RecipientFlags & {
-  readonly render?: true | undefined;
+export type ChangeOptions = OperationOptions & ConfirmFlags & PendingFlags & RecipientFlags & {
   readonly allowEdited?: true | undefined;
   readonly allowOldSecrets?: true | undefined;
   readonly allowOldFiles?: true | undefined;
@@ -135,7 +133,10 @@ async function approve(
   const { prompter } = context.ports;
   const { clusterName, recipients } = plan.definition;
   const hasWork = change.stages.length > 0 || render !== undefined;
-  const confirmation = render ? ask("Render the assets, and apply them?") : change.confirmation;
+  const isRenderOfUser = render !== undefined && options.edit === undefined;
+  const confirmation = isRenderOfUser && change.confirmation.kind !== "name"
+    ? ask("Render the assets, and apply them?")
+    : change.confirmation;
   if (hasWork) await confirmChange(confirmation, clusterName, options, prompter);
   const wasAsked = hasWork && confirmation.kind === "question" && prompter.interactive &&
     !options.yes;

@@ -27,6 +27,7 @@ export interface KubernetesNode {
   readonly knownMasters: readonly string[];
   /** `KEY=VALUE:EFFECT` or `KEY:EFFECT`. */
   readonly taints: readonly string[];
+  readonly labels: Readonly<Record<string, string>>;
 }
 
 /** What an unfinished `hakube reboot` has written on a node that still has to reboot. */
@@ -156,6 +157,7 @@ export function parseNodes(list: string): KubernetesNode[] {
       rebootMark: parseRebootMark(labels["node-restriction.kubernetes.io/hakube-reboot"]),
       knownMasters: annotations["hakube/masters"]?.split(",") ?? [],
       taints: spec.taints.map(formatTaint),
+      labels,
     };
   });
 }

@@ -62,7 +62,7 @@ export interface Background {
   readonly plan: ClusterPlan;
   readonly now: Date;
   readonly keys?: readonly AcceptedKeys[] | undefined;
-  readonly record?: Pick<ClusterRecord, "repairs" | "recovery"> | undefined;
+  readonly record?: Pick<ClusterRecord, "repairs" | "recovery" | "lastUpgrade"> | undefined;
   readonly manifest?: Manifest | undefined;
   /** One sentence for each signing key of a repository that ends before long. */
   readonly endingKeys?: readonly string[];

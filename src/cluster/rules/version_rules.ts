@@ -8,6 +8,7 @@ import {
 } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import { listNames } from "../../text.ts";
 import { knownOr } from "../observation.ts";
 import {
   etcd,
@@ -18,7 +19,7 @@ import {
   type ObservedState,
 } from "../facts/facts.ts";
 import { labelOf } from "./etcd_rules.ts";
-import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { type Background, type Finding, findingIf, type Rule, rule } from "./rule.ts";
 
 /** The rules about versions: nodes have those of the definition, and users learn about newer ones. */
 export const versionRules: readonly Rule[] = [
@@ -26,21 +27,25 @@ export const versionRules: readonly Rule[] = [
     id: "version",
     reads: { masters, etcd, kubernetesNodes },
     blocks: [],
-    find: ({ masters, etcd, kubernetesNodes }, { plan: { definition } }) => [
-      ...[...masters].flatMap(([node, { versions: { containerd } }]) =>
-        findOther(node, "containerd", containerd, definition.containerdVersion)
-      ),
-      ...knownOr(etcd, []).flatMap((member) =>
-        findOther(labelOf(member), "etcd", member.status?.version, definition.etcdVersion)
-      ),
-      ...knownOr(kubernetesNodes, []).flatMap(({ name, version }) =>
-        findOther(name, "Kubernetes", version, definition.kubernetesVersion).map((finding) =>
-          hasJoinedItself(definition, name)
-            ? { ...finding, message: `${finding.message}: replace its machine`, isNote: true }
-            : finding
-        )
-      ),
-    ],
+    find({ masters, etcd, kubernetesNodes }, background) {
+      const listed = knownOr(kubernetesNodes, []);
+      const interrupted = listed.filter(({ isBeingUpgraded }) => isBeingUpgraded).map(({ name }) =>
+        name
+      );
+      const find = (program: Program, running: Running): Finding[] =>
+        findOthers(program, running, interrupted, background);
+      return withRemainder(background.plan.definition, [
+        ...find(
+          "containerd",
+          [...masters].map(([node, { versions }]) => [node, versions.containerd]),
+        ),
+        ...find(
+          "etcd",
+          knownOr(etcd, []).map((member) => [labelOf(member), member.status?.version]),
+        ),
+        ...find("Kubernetes", listed.map(({ name, version }) => [name, version])),
+      ]);
+    },
   }),
   rule({
     id: "new-versions",
@@ -56,15 +61,51 @@ export const versionRules: readonly Rule[] = [
   }),
 ];
 
-/** @param running empty or undefined if it is unknown */
-function findOther(
-  node: string,
-  program: string,
-  running: string | undefined,
-  defined: string,
+const keysOfPrograms = {
+  Kubernetes: "kubernetesVersion",
+  etcd: "etcdVersion",
+  containerd: "containerdVersion",
+} as const;
+
+type Program = keyof typeof keysOfPrograms;
+
+/** The version is empty or undefined if it is unknown. */
+type Running = readonly (readonly [node: string, version: string | undefined])[];
+
+/** An older version is no problem while a node waits for its turn in an upgrade. @param interrupted nodes whose turn has failed */
+function findOthers(
+  program: Program,
+  running: Running,
+  interrupted: readonly string[],
+  { plan: { definition }, record }: Background,
 ): Finding[] {
-  const message = `runs ${program} ${running}, but the definition has ${defined}`;
-  return findingIf(Boolean(running) && running !== defined, { node, message });
+  const key = keysOfPrograms[program];
+  const defined = definition[key];
+  const hasBegun = record?.lastUpgrade?.to[key] === defined;
+  return running.flatMap(([node, version]) => {
+    if (!version || version === defined) return [];
+    const message = `runs ${program} ${version}, but the definition has ${defined}`;
+    if (hasJoinedItself(definition, node)) {
+      return { node, message: `${message}: replace its machine`, isNote: true };
+    }
+    return {
+      node,
+      message,
+      isNote: hasBegun && compareVersions(version, defined) < 0 && !interrupted.includes(node),
+    };
+  });
+}
+
+function withRemainder(definition: ClusterDefinition, findings: readonly Finding[]): Finding[] {
+  const waiting = new Set(
+    findings.flatMap(({ node = "", isNote }) =>
+      isNote && !hasJoinedItself(definition, node) ? node : []
+    ),
+  );
+  const message = `the upgrade of ${
+    listNames([...waiting], 10)
+  } remains; to continue: hakube upgrade DEFINITION`;
+  return [...findings, ...findingIf(waiting.size > 0, { message, isNote: true })];
 }
 
 /** Notes the default versions of this hakube that the cluster does not have. It keeps its own until the user agrees. */

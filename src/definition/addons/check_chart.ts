@@ -67,7 +67,14 @@ export function excludingRange(
   metadata: ChartMetadata,
   kubernetesVersion: string,
 ): string | undefined {
-  const range = valueAt(documentOf(metadata, "Chart.yaml"), ["kubeVersion"]);
+  return rangeWithout(
+    valueAt(documentOf(metadata, "Chart.yaml"), ["kubeVersion"]),
+    kubernetesVersion,
+  );
+}
+
+/** @returns this value of `kubeVersion` if it excludes the version */
+export function rangeWithout(range: unknown, kubernetesVersion: string): string | undefined {
   if (typeof range !== "string" || range.length > 200) return undefined;
   // Helm's library also joins conditions with commas. What this one does not understand is left to the master.
   const understood = validRange(range.replaceAll(",", " "), { loose: true });

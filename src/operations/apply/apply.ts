@@ -30,6 +30,9 @@ import { planForNodes } from "../install/plan_bootstrap.ts";
 import { planPackService } from "../serve_pack.ts";
 import { findCorrectedSettings } from "../settings/check_settings.ts";
 import { assertPackagesExist } from "../upgrade/check_packages.ts";
+import { installedVersions } from "../upgrade/installed_versions.ts";
+import { lookAhead } from "../upgrade/look_ahead.ts";
+import { changedNodes, upgradedNodes } from "../upgrade/plan_upgrade.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { assertTasksCanRun, remainingProblems } from "./check_tasks.ts";
 import { describeApply } from "./describe_apply.ts";
@@ -96,8 +99,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     ...request,
     mustRead: stages.length === 0 && ready.length > 0,
   });
-  const isDone = stages.length + addons.stages.length === 0;
-  const described = describeApply(situation, isDone);
+  const described = await describeWithOutlook(situation, stages.length + addons.stages.length);
   return {
     ...described,
     document: { ...described.document, ...addons.fields },
@@ -112,8 +114,22 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
     checkMachines: () => checkMachines(situation),
     leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
     confirmation: ask("Change the cluster?"),
-    verify: () => assertAllInEffect(cluster, request.removesSettings),
+    verify: () => assertAllInEffect(cluster, request.removesSettings, differences.postponed),
     correctRecord: () => correctRecord(situation, corrected),
+  };
+}
+
+async function describeWithOutlook(
+  situation: Situation,
+  stageCount: number,
+): Promise<ReturnType<typeof describeApply>> {
+  const { cluster, inEffect: { observed }, differences: { upgrade } } = situation;
+  const { document, notes = [], ...others } = describeApply(situation, stageCount === 0);
+  const outlook = await lookAhead(cluster, installedVersions(cluster, observed), upgrade);
+  return {
+    ...others,
+    document: { ...document, ...outlook.fields },
+    notes: [...notes, ...outlook.notes],
   };
 }
 
@@ -137,14 +153,13 @@ async function correctRecord(
 async function checkMachines(
   { cluster, request, differences, service: { pack } }: Situation,
 ): Promise<PreflightReport | undefined> {
-  const { missing, damaged, changedScripts, upgrade } = differences;
+  const { missing, damaged, changedScripts, upgrade, postponed = [] } = differences;
   const { plan, assets, runs } = cluster;
-  await assertPackagesExist(cluster, upgrade, pack);
+  await assertPackagesExist(cluster, upgradedNodes(upgrade), pack);
   const names = [...missing, ...damaged, ...changedScripts];
   if (names.length === 0) return undefined;
   const nodes = selectNodes(plan, names);
-  const upgraded = [...upgrade.etcd, ...upgrade.masters, ...upgrade.workers.flat()]
-    .map(({ node }) => node);
+  const upgraded = [...changedNodes(upgrade), ...postponed];
   const { kubernetesVersion: version, etcdVersion, containerdVersion } = plan.definition;
   const target = {
     kubeadmVersion: version,

@@ -10,16 +10,19 @@ import { PreconditionError } from "../../errors.ts";
 /**
  * Reads the cluster once more, because scripts without errors do not prove that a change is in effect.
  * @param removesSettings otherwise, settings that a person has added may stay
+ * @param postponed names of the nodes whose etcd gets its new files only with its upgrade
  * @throws PreconditionError with everything that still differs, or that could not be read
  */
 export async function assertAllInEffect(
   cluster: LiveCluster,
   removesSettings: boolean,
+  postponed: readonly string[] = [],
 ): Promise<void> {
   await cluster.assets.reload();
   const differences = await readDifferences(cluster);
   const left = differences.filter((one) =>
     !one.isNote && !cluster.runs.failures.has(one.node ?? "") &&
+    !(one.repair === "etcd" && postponed.includes(one.node ?? "")) &&
     (removesSettings || !(one.repair === "settings" && one.isManual))
   );
   if (left.length === 0) return;

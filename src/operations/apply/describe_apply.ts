@@ -1,10 +1,12 @@
 import { z } from "zod";
+import { versionKeys } from "../../assets/versions.ts";
 import {
   describeDifference,
   differenceFields,
   differenceSchema,
 } from "../../cluster/compare/difference.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { linesIf } from "../../text.ts";
 import { addonsField } from "../addons/addons.ts";
 import type { Change } from "../change.ts";
 import { drainForecastFields } from "../drain_forecast.ts";
@@ -12,8 +14,9 @@ import { repairsMeaning } from "../etcd/repair_restored.ts";
 import { comparisonHint, loadBalancerNote } from "../install/install_plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { describeChanges, settingFields } from "../settings/settings.ts";
+import { remainingHint, upgradeNotes, upgradeStepFields } from "../upgrade/describe_upgrade.ts";
+import { outlookFields } from "../upgrade/look_ahead.ts";
 import { isEmpty } from "../upgrade/plan_upgrade.ts";
-import { upgradeNotes, upgradeStepFields } from "../upgrade/upgrade.ts";
 import type { ExtraNode } from "./differences.ts";
 import { changesVersions } from "./order_tasks.ts";
 import { joiningMasters, type Situation } from "./task_stages.ts";
@@ -32,6 +35,10 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
   differences: z.array(differenceSchema)
     .describe("Settings, services and files that differ in the cluster, as in `status`."),
   upgrade: z.object(upgradeStepFields).describe("Versions that will change."),
+  postponed: z.array(z.string()).optional().describe(
+    "With `--skip-upgrade`: the nodes that keep their old versions.",
+  ),
+  ...outlookFields,
   update: z.array(z.string()).describe("Nodes whose boot script will run again."),
   remove: z.array(z.string())
     .describe(
@@ -53,7 +60,7 @@ export function describeApply(
 ): Pick<Change, "document" | "heading" | "notes" | "hints"> {
   const { cluster: { plan, assets, runs, pendingFiles }, settings, differences, present } =
     situation;
-  const { missing, changedScripts, otherScripts, upgrade } = differences;
+  const { missing, changedScripts, otherScripts, upgrade, postponed } = differences;
   const extra = differences.extra.map(({ name }) => name);
   const document: DocumentFields<typeof applyPlanDocument> = {
     kind: "ApplyPlan",
@@ -64,6 +71,7 @@ export function describeApply(
     settings: describeChanges(settings, plan),
     differences: situation.inEffect.differences.map(differenceFields),
     upgrade,
+    postponed,
     update: [...differences.damaged, ...changedScripts],
     remove: extra,
     unreachable: [...runs.failures.keys()],
@@ -72,13 +80,11 @@ export function describeApply(
   };
   return {
     document,
-    heading: !isDone
-      ? undefined
-      : runs.failures.size === 0
-      ? "the cluster already matches the definition"
-      : "the nodes that answered match the definition",
+    heading: isDone ? idleHeading(situation) : undefined,
     notes: [
-      ...(isEmpty(upgrade) ? [] : upgradeNotes(upgrade, present)),
+      ...(isEmpty(upgrade)
+        ? []
+        : upgradeNotes(plan.definition, upgrade, present, situation.request)),
       ...runs.failures.entries().map(([name, { message }]) =>
         `${name} is left out: ${message}; run hakube apply again when it is back`
       ),
@@ -91,8 +97,29 @@ export function describeApply(
     hints: [
       ...pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, plan.nodes.length),
       ...firewallHints(situation),
+      ...upgradeHints(situation),
     ],
   };
+}
+
+function idleHeading({ cluster: { runs }, differences: { postponed = [] } }: Situation): string {
+  if (postponed.length > 0) return "nothing but the upgrade is left to do";
+  return runs.failures.size === 0
+    ? "the cluster already matches the definition"
+    : "the nodes that answered match the definition";
+}
+
+function upgradeHints({ cluster: { plan, assets }, differences }: Situation): string[] {
+  const hasBegun = versionKeys.every((key) =>
+    assets.clusterRecord?.lastUpgrade?.to[key] === plan.definition[key]
+  );
+  return [
+    ...remainingHint(differences.postponed ?? []),
+    ...linesIf([
+      hasBegun && changesVersions(differences),
+      "this finishes the upgrade; to leave it for later, add --skip-upgrade",
+    ]),
+  ];
 }
 
 /** A colleague may have added a master that works, so no hint removes it. */

@@ -21,6 +21,7 @@ import { allNodes, type ClusterDefinition, namesOf } from "../../definition/clus
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
+import { type Pace, workersAtOnce } from "../rollout/pace.ts";
 import type { SettingsRequest } from "../settings/settings.ts";
 import {
   type InstalledVersions,
@@ -28,7 +29,14 @@ import {
   type NodeVersions,
   targetVersions,
 } from "../upgrade/installed_versions.ts";
-import { isEmpty, onlyTunesEtcd, planUpgrade, type UpgradePlan } from "../upgrade/plan_upgrade.ts";
+import {
+  changedNodes,
+  isEmpty,
+  onlyTunesEtcd,
+  planUpgrade,
+  upgradedNodes,
+  type UpgradePlan,
+} from "../upgrade/plan_upgrade.ts";
 
 /** What differs between a running cluster and its definition. All lists have the names of nodes. */
 export interface Differences {
@@ -57,6 +65,8 @@ export interface Differences {
   readonly changesTaints: boolean;
   readonly spreadsDns?: boolean;
   readonly upgrade: UpgradePlan;
+  /** Nodes that need an upgrade, but keep their versions because the user wants that. */
+  readonly postponed?: readonly string[];
   /** Whether that upgrade changes only the key `etcd`. */
   readonly onlyTunesEtcd?: boolean;
   /** Whether all nodes need new certificates. */
@@ -76,7 +86,7 @@ export async function findDifferences(
   cluster: LiveCluster,
   { observed, differences }: ComparedCluster,
   settings: RecordedSettings,
-  { maxUnavailable, removesSettings }: Pick<SettingsRequest, "maxUnavailable" | "removesSettings">,
+  request: UpgradeChoices & Pick<SettingsRequest, "removesSettings">,
 ): Promise<Differences> {
   const { plan, assets, runs } = cluster;
   const { definition } = plan;
@@ -92,27 +102,49 @@ export async function findDifferences(
     if (!isCurrent || facts.unfinished || changesAddress) changed.push(nodeName);
   }
   const names = namesOf(missing.map(({ node }) => node));
-  const versions = workingVersions(cluster, observed, names);
-  const upgrade = planUpgrade(versions, targetVersions(definition), maxUnavailable);
+  const versions = findUpgrade(definition, workingVersions(cluster, observed, names), request);
   const own = differences.filter(({ node }) => !names.includes(node ?? ""));
   return {
     missing: names,
     replaced: namesOf(missing.filter((node) => isReplaced(node, observed)).map(({ node }) => node)),
     startsServices: own.some(({ repair }) => repair === "start"),
-    ...orderBootScripts(own, changed, isEmpty(upgrade) && !changesAddress),
+    ...orderBootScripts(own, changed, isEmpty(versions.upgrade) && !changesAddress),
     otherScripts,
     extra: extraNodes(definition, observed),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
     changesSettings: hasOtherSettings(settings, plan) ||
-      inSettings(own).some(({ isManual }) => removesSettings || !isManual),
+      inSettings(own).some(({ isManual }) => request.removesSettings || !isManual),
     changesAddress,
     changesApiFiles: usesOtherApiServerFiles(settings, plan),
     changesNetwork: own.some(({ repair }) => repair === "network"),
     changesTaints: own.some(({ repair }) => repair === "taints"),
     spreadsDns: own.some(({ repair }) => repair === "dns"),
-    upgrade,
-    onlyTunesEtcd: onlyTunesEtcd(upgrade, versions, targetVersions(definition)),
+    ...versions,
     ...await findRenewals(cluster, observed),
+  };
+}
+
+type UpgradeChoices = Pick<Pace, "maxUnavailable"> & {
+  readonly skipsUpgrade?: boolean | undefined;
+};
+
+function findUpgrade(
+  definition: ClusterDefinition,
+  versions: InstalledVersions,
+  { maxUnavailable, skipsUpgrade }: UpgradeChoices,
+): Pick<Differences, "upgrade" | "onlyTunesEtcd" | "postponed"> {
+  const target = targetVersions(definition);
+  const whole = planUpgrade(versions, target, workersAtOnce(maxUnavailable, definition.workers));
+  if (!skipsUpgrade) {
+    return { upgrade: whole, onlyTunesEtcd: onlyTunesEtcd(whole, versions, target) };
+  }
+  // New settings of etcd are no upgrade, but they restart each member with the version of the definition.
+  const tuning = { ...whole, masters: [], workers: [] };
+  const tunes = onlyTunesEtcd(tuning, versions, target);
+  return {
+    upgrade: tunes ? tuning : { ...tuning, etcd: [] },
+    onlyTunesEtcd: tunes,
+    postponed: tunes ? upgradedNodes(whole) : changedNodes(whole),
   };
 }
 

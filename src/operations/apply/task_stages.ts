@@ -12,29 +12,32 @@ import { selectNodes } from "../../cluster/select_nodes.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import type { AddonChoices } from "../addons/addons.ts";
 import type { Stage, StageWork } from "../change.ts";
-import type { DrainLimits } from "../drain_limits.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { firewallStage, type PreflightChoices } from "../install/check_machines.ts";
 import { bootScriptStage, joiningStages } from "../install/install.ts";
 import { describeRestarts } from "../install/restarts.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { planRemoval, removalStage } from "../reset/reset.ts";
+import { type Pace, workersAtOnce } from "../rollout/pace.ts";
 import { anyMaster } from "../sequence.ts";
 import type { PackService } from "../serve_pack.ts";
 import { settingsStage } from "../settings/settings.ts";
 import { procedureOf } from "../stage_runs.ts";
-import { upgradedNodes, upgradeStage } from "../upgrade/upgrade.ts";
+import { upgradedNodes } from "../upgrade/plan_upgrade.ts";
+import { upgradeStage } from "../upgrade/upgrade_stage.ts";
 import type { Differences } from "./differences.ts";
 import { servicesStage } from "./start_services.ts";
 import { networkStage } from "./network_stage.ts";
 import { taintsStage } from "./taints_stage.ts";
 import { changesVersions, type Task } from "./order_tasks.ts";
 
-export interface ApplyRequest extends DrainLimits, PreflightChoices, AddonChoices {
+export interface ApplyRequest extends Pace, PreflightChoices, AddonChoices {
   /** Whether nodes that are not in the definition leave the cluster. */
   readonly removesNodes: boolean;
   /** Whether settings that a person has added to the cluster are removed. */
   readonly removesSettings: boolean;
+  /** Whether the nodes of the cluster keep their versions. */
+  readonly skipsUpgrade?: boolean | undefined;
 }
 
 /** Everything that the stages are made from. */
@@ -93,6 +96,7 @@ export async function stagesOf(task: Task, situation: Situation): Promise<Stage[
     case "settings":
       return [settingsStage(cluster, {
         ...request,
+        maxUnavailable: workersAtOnce(request.maxUnavailable, present),
         record: settings,
         inEffect,
         differences: inSettings(inEffect.differences),
@@ -116,12 +120,14 @@ function upgradeOrTuning(
   { cluster, request, differences, present, inEffect: { observed } }: Situation,
 ): Stage {
   const stage = upgradeStage(cluster, differences.upgrade, {
-    ...request,
+    pace: request,
     nodes: present,
     observed,
   });
   if (changesVersions(differences)) return stage;
-  return { ...stage, title: "change the settings of etcd, one member after another" };
+  const title = "change the settings of etcd, one member after another";
+  // Nodes that keep their versions must not count as upgraded.
+  return { ...stage, title, ...request.skipsUpgrade && { after: () => {} } };
 }
 
 function onPresentNodes({ inEffect, differences: { missing } }: Situation): Difference[] {
@@ -161,13 +167,13 @@ function updateStage(situation: Situation, nodes: readonly string[]): Promise<St
 
 /** Runs boot scripts, and says what they will repair and restart. */
 async function explainedScripts(
-  { cluster, inEffect }: Situation,
+  { cluster, inEffect, differences: { postponed } }: Situation,
   title: string,
   names: readonly string[],
   options: { readonly work?: StageWork } = {},
 ): Promise<Stage> {
   const nodes = selectNodes(cluster.plan, names);
-  const stage = bootScriptStage(cluster, title, nodes, options);
+  const stage = bootScriptStage(cluster, title, nodes, { ...options, postponed });
   const isRepaired = ({ repair, node = "" }: Difference): boolean =>
     repair === "dns" || repair === "boot-script" && names.includes(node);
   const reasons = inEffect.differences.filter(isRepaired).map(describeDifference);

@@ -12,6 +12,9 @@ type Master = Pick<ConnectedNode, "connection" | "node"> & {
   readonly facts: Pick<NodeFacts, "claim">;
 };
 
+/** The `source` of the restore in a rollback starts with this, so that `hakube etcd restore` cannot finish only half of it. */
+export const rollbackSource = "rollback-";
+
 export interface ClaimOptions {
   readonly clusterName: string;
   /** The operation, which is the same when the user runs the same command again. */
@@ -105,11 +108,16 @@ function findResumed(
     .find((claim) => claim?.command === command && claim.source === source);
   for (const { node, facts: { claim } } of masters) {
     if (takeOver || claim === undefined || claim.token === resumed?.token) continue;
+    const isRollback = claim.command === "restore" && claim.source.startsWith(rollbackSource);
     throw new PreconditionError(
-      `${quote(node.nodeName)} is claimed by "hakube etcd ${claim.command}", ` +
+      `${quote(node.nodeName)} is claimed by "hakube ${
+        isRollback ? "rollback" : `etcd ${claim.command}`
+      }", ` +
         `which ${claim.startedBy} started at ${claim.startedAt}`,
       [
-        claim.command === "recover"
+        isRollback
+          ? "if it was interrupted, complete it: hakube rollback DEFINITION"
+          : claim.command === "recover"
           ? `if it was interrupted, complete it: hakube etcd recover DEFINITION ${
             quoteForShell(claim.source)
           }`

@@ -33,7 +33,8 @@ import {
 import type { Change, Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
-import type { MasterClaims } from "./master_claims.ts";
+import { type Run, scriptsIn } from "../stage_runs.ts";
+import { type MasterClaims, rollbackSource } from "./master_claims.ts";
 import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
 import { finishRestore, finishRestoreLater, repairScripts } from "./repair_restored.ts";
 import {
@@ -57,7 +58,8 @@ export interface RestoreRequest extends OpenOptions {
   readonly takeOver: boolean;
 }
 
-interface FittedSnapshot extends CheckedSnapshot {
+/** A snapshot that can be restored to this cluster. */
+export interface FittedSnapshot extends CheckedSnapshot {
   /** Of the file that the user has, which may be encrypted. */
   readonly path: string;
   /** undefined if hakube cannot read the snapshot. */
@@ -100,24 +102,39 @@ interface PlannedRestore {
   readonly inputs: RestoreInputs;
   /** Names of the masters without a control plane. */
   readonly bare: readonly string[];
+  readonly rollback: Run | undefined;
 }
 
-async function planData(
+/** Plans the restore of a checked snapshot. @param rollback gives the masters their old programs while etcd is stopped */
+export async function planData(
   cluster: LiveCluster,
   snapshot: FittedSnapshot,
   takeOver: boolean,
+  rollback?: Run,
 ): Promise<PlannedRestore> {
   const { masters } = cluster.plan.definition;
   // An interrupted restore may still be running. Plan from the state that it leaves.
   await refreshFacts(cluster);
   const bare = namesOf(masters).filter((name) => !cluster.runs.nodes.get(name)?.facts.controlPlane);
-  const source = snapshot.sha256;
+  const source = rollback ? rollbackSource + snapshot.sha256 : snapshot.sha256;
   const claims = await planClaims(cluster, { command: "restore", source }, takeOver);
-  const inputs = planRestore(masters, claims.claim, source, bare.length === masters.length);
-  return { snapshot, claims, inputs, bare };
+  const inputs = planRestore(
+    masters,
+    claims.claim,
+    snapshot.sha256,
+    bare.length === masters.length,
+  );
+  return {
+    snapshot,
+    claims,
+    inputs: { ...inputs, ...rollback && { rollback: "yes" } },
+    bare,
+    rollback,
+  };
 }
 
-function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
+/** Makes the stage, and what the user reads about it. */
+export function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
   const { definition } = cluster.plan;
   const { snapshot, claims, inputs, bare } = planned;
   const { resumed } = claims;
@@ -135,6 +152,7 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
   };
   const scripts = [
     ...restoreScripts(inputs),
+    ...scriptsIn(planned.rollback ? [planned.rollback] : []),
     ...inputs.bare === "yes" ? [] : repairScripts(definition),
   ];
   return {
@@ -158,21 +176,21 @@ function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
 async function replaceData(
   sequence: OperationSequence,
   cluster: LiveCluster,
-  { snapshot, claims, inputs }: PlannedRestore,
+  { snapshot, claims, inputs, rollback }: PlannedRestore,
 ): Promise<RestoreResult> {
   const { masters, workers } = cluster.plan.definition;
   await uploadSnapshot(cluster, snapshot, inputs);
   if (snapshot.fit !== undefined) await prepareRepairs(snapshot.fit, cluster);
   const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
-  return await restoreEtcd(sequence, nodes, inputs, claims.resumed !== undefined);
+  return await restoreEtcd(sequence, nodes, inputs, claims.resumed !== undefined, rollback);
 }
 
 /**
  * The masters get the certificates from the assets. With expired ones, etcd could not reach quorum.
  * @throws AssetsError
  */
-async function assertNoExpiredCertificates(
-  { plan, assets }: LoadedCluster,
+export async function assertNoExpiredCertificates(
+  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
   now: Date,
 ): Promise<void> {
   const expired = (await expiringCertificates(plan, assets, now))
@@ -185,10 +203,10 @@ async function assertNoExpiredCertificates(
 }
 
 /** A decrypted copy has all Secrets of the cluster, so it exists only during this check. */
-async function checkSnapshot(
+export async function checkSnapshot(
   path: string,
   cluster: Pick<LoadedCluster, "plan" | "assets"> & Pick<WorkContext, "ports">,
-  request: RestoreRequest,
+  request: Omit<RestoreRequest, "file">,
 ): Promise<FittedSnapshot> {
   const { ports } = cluster;
   const check = async (directory: string): Promise<FittedSnapshot> => {

@@ -3,6 +3,7 @@ import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import { OperationSequence } from "../sequence.ts";
+import { type Run, runInOrder } from "../stage_runs.ts";
 
 /** Inputs for the scripts on the masters. */
 export type RestoreInputs = {
@@ -16,6 +17,8 @@ export type RestoreInputs = {
   readonly revisionFloor: string;
   /** Whether no master has a control plane. `hakube install` must create one then, whatever the restored data says. */
   readonly bare: "yes" | "no";
+  /** The masters also get older programs. */
+  readonly rollback?: "yes";
 };
 
 /** Describes the etcd cluster that a restore creates. */
@@ -81,16 +84,22 @@ export function recoveryScripts({ members }: RestoreInputs): PlannedScript[] {
  * Replaces etcd's data with a snapshot. The masters must have received the snapshot before. Each operation runs on all
  * masters before the next one starts.
  * @param resumes whether an interrupted run may have started the restored etcd already
+ * @param whileStopped runs on masters that have the new data, before etcd starts
  */
 export async function restoreEtcd(
   sequence: OperationSequence,
   nodes: RestoreNodes,
   inputs: RestoreInputs,
   resumes: boolean,
+  whileStopped?: Run,
 ): Promise<RestoreResult> {
   const { masters } = nodes;
   if (!await sequence.runAll(masters, "restore_prepare", inputs)) return { isUnchanged: !resumes };
   if (await sequence.runAll(masters, "restore_data", inputs)) {
+    // A claimed master accepts only runs with this token.
+    if (whileStopped) {
+      await runInOrder(sequence, [{ ...whileStopped, inputs: () => ({ token: inputs.token }) }]);
+    }
     return await startRestored(sequence, nodes, inputs);
   }
   // Only before the first restored etcd starts: later there could be two clusters.

@@ -95,7 +95,8 @@ export function describeRestore(
   ];
 }
 
-function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
+/** Says what hakube updates in the restored data. */
+export function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
   if (fit === undefined) {
     return ["hakube cannot read this snapshot, so it does not compare its keys and settings."];
   }

@@ -35,6 +35,7 @@ import {
   loadBalancerNote,
 } from "./install_plan.ts";
 import { Installation } from "./installation.ts";
+import type { BootstrapRequest } from "./plan_bootstrap.ts";
 import { describeRestarts, orderRiskyRuns } from "./restarts.ts";
 
 export interface InstallRequest extends PreflightChoices {
@@ -136,8 +137,9 @@ export function bootScriptStage(
   cluster: LiveCluster,
   title: string,
   nodes: readonly NodeDefinition[],
-  { planned, isLastForWorkers = false, work = bootScriptWork(cluster, nodes) }: {
+  { planned, postponed, isLastForWorkers = false, work = bootScriptWork(cluster, nodes) }: {
     planned?: Installation;
+    postponed?: BootstrapRequest["postponed"];
     isLastForWorkers?: boolean;
     work?: StageWork;
   } = {},
@@ -146,7 +148,7 @@ export function bootScriptStage(
   const known = planned ?? { inProgress: [], changed: [] };
   const mayReturn = planned === undefined || planned.bootstrap.returning !== undefined;
   const restored = nodesWithUncheckedRange(cluster);
-  const current = async () => planned ??= await planInstallation(cluster, nodes, false);
+  const current = async () => planned ??= await planInstallation(cluster, nodes, false, postponed);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const installation = await current();
     const turns = await orderRiskyRuns(cluster, nodes);
@@ -200,11 +202,13 @@ async function planInstallation(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
   allowPartial: boolean,
+  postponed?: readonly string[],
 ): Promise<Installation> {
   const installation = await Installation.plan({
     ...cluster,
     nodes,
     allowPartial,
+    postponed,
     onEvent: cluster.show,
   });
   const { plan, assets: { clusterRecord } } = cluster;

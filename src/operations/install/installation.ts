@@ -172,12 +172,15 @@ export class Installation {
   }
 
   async #runPhase(nodeName: string, phase: "node" | "cluster"): Promise<NodeOutcome> {
-    const { runs, plan } = this.#options;
+    const { runs, plan, postponed } = this.#options;
     const { node, secrets } = getNodePlan(plan, nodeName);
     return await runs.runScript(nodeName, {
       phase,
       name: phase,
-      inputs: () => this.#inputs(),
+      inputs: () => ({
+        ...this.#inputs(),
+        ...postponed?.includes(nodeName) && { keepsVersions: "yes" },
+      }),
       code: () => runs.scripts.boot(nodeName),
       secrets,
       // A master also joins again if it has lost its control plane.

@@ -32,6 +32,7 @@ export interface ClusterFacts {
   readonly facts: ReadonlyMap<string, NodeFacts>;
   /** Names of the nodes to install. */
   readonly selected: ReadonlySet<string>;
+  readonly postponed?: BootstrapRequest["postponed"];
   /** Whether the assets record that this cluster has been created. */
   readonly hasClusterRecord: boolean;
   /** As in `ClusterIdentity`. */
@@ -167,10 +168,10 @@ function assertEtcdNotMoved(
   );
 }
 
-function assertInstalledVersions({ facts, definition, selected }: ClusterFacts): void {
+function assertInstalledVersions({ facts, definition, selected, postponed }: ClusterFacts): void {
   const differences = allNodes(definition).flatMap(({ nodeName, role }) => {
     const known = facts.get(nodeName);
-    if (known === undefined || !selected.has(nodeName)) return [];
+    if (known === undefined || !selected.has(nodeName) || postponed?.includes(nodeName)) return [];
     const versions: [string, string, string][] = [
       ["kubeadm", known.kubeadmVersion, definition.kubernetesVersion],
       ["kubelet", known.kubeletVersion, definition.kubernetesVersion],
@@ -187,6 +188,7 @@ function assertInstalledVersions({ facts, definition, selected }: ClusterFacts):
   throw new PreconditionError("installed versions differ from the definition", [
     ...differences,
     "to install the versions in the definition: hakube apply DEFINITION",
+    "to leave the upgrade for later: hakube apply --skip-upgrade DEFINITION",
     "to keep the installed versions, write them into the definition and render again",
   ]);
 }
@@ -236,6 +238,8 @@ export interface BootstrapRequest {
   /** In the definition's order. */
   readonly nodes: readonly NodeDefinition[];
   readonly allowPartial: boolean;
+  /** Names of the nodes that keep their versions, although the definition has others. */
+  readonly postponed?: readonly string[] | undefined;
 }
 
 /**
@@ -244,7 +248,7 @@ export interface BootstrapRequest {
  *   another script is running on a node
  */
 export async function planForNodes(
-  { plan, assets, nodes, allowPartial }: BootstrapRequest,
+  { plan, assets, nodes, allowPartial, postponed }: BootstrapRequest,
   connected: Pick<ConnectedNodes, "failures"> & {
     readonly nodes: ReadonlyMap<string, { readonly facts: NodeFacts }>;
   },
@@ -254,6 +258,7 @@ export async function planForNodes(
     definition,
     facts: new Map([...connected.nodes].map(([name, { facts }]) => [name, facts])),
     selected: new Set(namesOf(nodes)),
+    postponed,
     hasClusterRecord: assets.clusterRecord !== undefined,
     caSha256: await readCADigests(assets),
     allowPartial,

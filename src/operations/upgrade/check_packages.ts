@@ -9,7 +9,6 @@ import { NodeFindings } from "../../preflight/preflight_checks.ts";
 import { openPreflight } from "../../preflight/preflight_protocol.ts";
 import { ignoredChecks, makeReport } from "../../preflight/preflight_report.ts";
 import { listRepositories } from "../../preflight/repositories.ts";
-import type { UpgradePlan } from "./plan_upgrade.ts";
 
 /** How many nodes read the repositories at a time. */
 const concurrency = 32;
@@ -21,11 +20,11 @@ const concurrency = 32;
  */
 export async function assertPackagesExist(
   { plan: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
-  { masters, workers }: UpgradePlan,
+  names: readonly string[],
   pack: PackFacts | undefined,
+  purpose: "upgrade" | "rollback" = "upgrade",
 ): Promise<void> {
   const ignored = ignoredChecks(definition, []);
-  const names = [...masters, ...workers.flat()].map(({ node }) => node);
   if (names.length === 0 || ignored.has("sources")) return;
   const program = await runs.scripts.program("preflight");
   const found = await mapLimit(names, concurrency, async (name) => {
@@ -46,7 +45,7 @@ export async function assertPackagesExist(
     .filter(({ severity }) => severity === "error");
   if (errors.length === 0) return;
   throw new PreconditionError(
-    `the nodes of "${definition.clusterName}" cannot get the packages for the upgrade`,
+    `the nodes of "${definition.clusterName}" cannot get the packages for the ${purpose}`,
     errors.flatMap((
       { nodes, measured, remedy },
     ) => [`${listNames(nodes, 5)}: ${measured}`, remedy]),

@@ -4,7 +4,8 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { installedNodes } from "../../cluster/select_nodes.ts";
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
-import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import type { NodeDefinition, Versions } from "../../definition/cluster_definition.ts";
+import { compareVersions } from "../../definition/version.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { type EtcdTuning, etcdTuning } from "./etcd_tuning.ts";
@@ -15,6 +16,8 @@ export interface InstalledVersions {
   readonly nodes: readonly NodeVersions[];
   /** The target version of a `kubeadm upgrade apply` that did not finish; usually empty. */
   readonly unfinishedApply: string;
+  /** The version in kubeadm's ConfigMap, which `kubeadm upgrade node` gives to a master. */
+  readonly stored?: string | undefined;
 }
 
 /** The versions on a node, for example `1.37.2`. They are empty if there is none, or if the node is unreachable. */
@@ -58,6 +61,7 @@ export function installedVersions(
   const listed = new Map(unlessDown(observed.kubernetesNodes)?.map((node) => [node.name, node]));
   return {
     unfinishedApply: unlessDown(observed.unfinishedUpgrade) ?? "",
+    stored: /^kubernetesVersion: v(\S+)$/m.exec(unlessDown(observed.stored)?.cluster ?? "")?.[1],
     nodes: installedNodes(cluster, observed).map((node): NodeVersions => {
       const { nodeName } = node;
       const facts = runs.nodes.get(nodeName)?.facts;
@@ -94,7 +98,42 @@ export function hasEtcdSettings(
 
 /** The versions in the definition. */
 export function targetVersions(
-  { kubernetesVersion, etcdVersion, containerdVersion }: ClusterDefinition,
+  { kubernetesVersion, etcdVersion, containerdVersion }: Versions,
 ): TargetVersions {
   return { kubernetes: kubernetesVersion, etcd: etcdVersion, containerd: containerdVersion };
+}
+
+/** Names of the nodes that an interrupted command has left drained. */
+export function drainedNodes({ nodes }: InstalledVersions): string[] {
+  return nodes.filter(({ inCluster }) => inCluster?.isBeingUpgraded).map(({ node }) =>
+    node.nodeName
+  );
+}
+
+/** A program that would have to go back. */
+export interface NewerVersion {
+  readonly program: "Kubernetes" | "containerd" | "etcd";
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Finds the programs of a node that are newer than the target, on its disk or in its memory. */
+export function newerVersions(
+  { kubeadm, kubelet, apiServer, inCluster, containerd, etcd }: NodeVersions,
+  target: TargetVersions,
+): NewerVersion[] {
+  const newer = (
+    program: NewerVersion["program"],
+    to: string,
+    ...versions: (string | undefined)[]
+  ): NewerVersion[] => {
+    const from = versions.flatMap((version) => version || []).toSorted(compareVersions).at(-1) ??
+      to;
+    return compareVersions(from, to) > 0 ? [{ program, from, to }] : [];
+  };
+  return [
+    ...newer("Kubernetes", target.kubernetes, kubeadm, kubelet, apiServer, inCluster?.version),
+    ...newer("containerd", target.containerd, containerd),
+    ...newer("etcd", target.etcd, etcd?.installed, etcd?.running),
+  ];
 }

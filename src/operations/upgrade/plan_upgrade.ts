@@ -1,6 +1,12 @@
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { splitIntoBatches } from "../sequence.ts";
-import type { InstalledVersions, NodeVersions, TargetVersions } from "./installed_versions.ts";
+import {
+  type InstalledVersions,
+  newerVersions,
+  type NodeVersions,
+  type TargetVersions,
+} from "./installed_versions.ts";
 
 /** The steps of an upgrade, in this order. Within each step, the nodes are in the definition's order. */
 export interface UpgradePlan {
@@ -8,7 +14,7 @@ export interface UpgradePlan {
   readonly etcd: readonly PlannedChange[];
   /** One master after another. */
   readonly masters: readonly MasterUpgrade[];
-  /** One batch after another. The workers of a batch are upgraded at the same time. */
+  /** As many are upgraded at the same time as the first list has. */
   readonly workers: readonly (readonly PlannedChange[])[];
 }
 
@@ -27,19 +33,23 @@ export interface MasterUpgrade extends PlannedChange {
  * Plans an upgrade. It contains only what is left to do, so that planning again after an interruption continues the
  * upgrade.
  * @param maxUnavailable how many workers are upgraded at the same time
+ * @param chosen by default, all nodes
  */
 export function planUpgrade(
-  { nodes, unfinishedApply }: InstalledVersions,
+  { nodes: all, unfinishedApply, stored }: InstalledVersions,
   target: TargetVersions,
   maxUnavailable: number,
+  chosen?: readonly NodeDefinition[],
 ): UpgradePlan {
+  const nodes = all.filter(({ node }) => chosen?.includes(node) ?? true);
   const masters = nodes.filter(({ node }) => node.role === "master");
   const planChange = (state: NodeVersions): PlannedChange[] => {
     const changes = nodeChanges(state, target);
     return changes.length === 0 ? [] : [{ node: state.node.nodeName, changes }];
   };
   const hasApplied = unfinishedApply === "" &&
-    masters.some(({ apiServer }) => apiServer === target.kubernetes);
+    (stored ?? target.kubernetes) === target.kubernetes &&
+    all.some(({ apiServer }) => apiServer === target.kubernetes);
   const pending = masters.flatMap((master) => {
     const [change] = planChange(master);
     if (change !== undefined) return [change];
@@ -63,6 +73,16 @@ export function planUpgrade(
 /** Whether there is nothing to do. */
 export function isEmpty({ etcd, masters, workers }: UpgradePlan): boolean {
   return etcd.length + masters.length + workers.length === 0;
+}
+
+/** Names of the nodes that get a new Kubernetes or containerd. */
+export function upgradedNodes({ masters, workers }: UpgradePlan): string[] {
+  return [...masters, ...workers.flat()].map(({ node }) => node);
+}
+
+/** Like {@link upgradedNodes}, with the masters on which only etcd changes. */
+export function changedNodes(plan: UpgradePlan): string[] {
+  return [...new Set([...plan.etcd.map(({ node }) => node), ...upgradedNodes(plan)])];
 }
 
 function etcdChanges({ etcd }: NodeVersions, target: TargetVersions): string[] {
@@ -126,6 +146,27 @@ export function versionViolations({ nodes }: InstalledVersions, target: TargetVe
   return nodes.flatMap((node) => checkVersions(node, target));
 }
 
+/** Checks that no worker gets a newer kubelet than one of the API servers that stay as they are. */
+export function skewViolations(
+  { nodes, unfinishedApply }: InstalledVersions,
+  target: TargetVersions,
+  chosen: readonly NodeDefinition[],
+): string[] {
+  const rises = nodes.some(({ node, kubelet }) =>
+    node.role === "worker" && chosen.includes(node) && kubelet !== target.kubernetes
+  );
+  const behind = nodes.filter(({ node, apiServer, inCluster }) =>
+    node.role === "master" && !chosen.includes(node) &&
+    (unfinishedApply !== "" || (apiServer || inCluster?.version) !== target.kubernetes)
+  ).map(({ node }) => node.nodeName);
+  return !rises || behind.length === 0 ? [] : [
+    `a kubelet must not be newer than an API server, and the upgrade of ${
+      behind.join(", ")
+    } to ${target.kubernetes} is not done`,
+    "upgrade the masters first: hakube upgrade DEFINITION --role master",
+  ];
+}
+
 /** Names of the masters on which an upgrade has stopped halfway. That may be why their API servers are not ready. */
 export function interruptedMasters({ nodes }: InstalledVersions, target: TargetVersions): string[] {
   // kubeadm is the first program that gets the new version, and the kubelet the last.
@@ -134,15 +175,12 @@ export function interruptedMasters({ nodes }: InstalledVersions, target: TargetV
   ).map(({ node }) => node.nodeName);
 }
 
-function checkVersions(
-  { node, kubeadm, kubelet, containerd, apiServer, etcd, inCluster }: NodeVersions,
-  target: TargetVersions,
-): string[] {
-  const etcdVersions = [etcd?.installed ?? "", etcd?.running ?? ""];
+function checkVersions(versions: NodeVersions, target: TargetVersions): string[] {
+  const { node, apiServer, etcd, inCluster } = versions;
   const violations = [
-    checkDowngrade("Kubernetes", newest([kubeadm, kubelet, apiServer]), target.kubernetes),
-    checkDowngrade("containerd", containerd, target.containerd),
-    checkDowngrade("etcd", newest(etcdVersions), target.etcd),
+    ...newerVersions({ ...versions, inCluster: undefined }, target).map(({ program, from, to }) =>
+      `${program} cannot be downgraded from ${from} to ${to}`
+    ),
     checkSkippedMinor("Kubernetes", apiServer, target.kubernetes),
     checkKubeletSkew(inCluster?.version ?? "", target.kubernetes),
     checkSkippedMinor("etcd", etcd?.running ?? "", target.etcd),
@@ -152,11 +190,6 @@ function checkVersions(
   return violations.flatMap((violation) =>
     violation === undefined ? [] : [`${node.nodeName}: ${violation}`]
   );
-}
-
-function checkDowngrade(name: string, installed: string, target: string): string | undefined {
-  if (installed === "" || compareVersions(installed, target) <= 0) return undefined;
-  return `${name} cannot be downgraded from ${installed} to ${target}`;
 }
 
 function checkSkippedMinor(name: string, running: string, target: string): string | undefined {
@@ -180,8 +213,4 @@ function checkEtcdPatch(running: string, target: string): string | undefined {
 
 function minorNumber(version: string): number {
   return Number(version.split(".")[1]);
-}
-
-function newest(versions: readonly string[]): string {
-  return versions.filter((version) => version !== "").toSorted(compareVersions).at(-1) ?? "";
 }

@@ -2,143 +2,135 @@
  * This folder gives etcd, the masters and the workers the versions of the definition, while the cluster stays in use.
  */
 
-import { z } from "zod";
 import { recordVersions } from "../../assets/cluster_record.ts";
 import { expiringSoon } from "../../cluster/certificates/list_certificates.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
-import {
-  type ComparedCluster,
-  compareLiveCluster,
-} from "../../cluster/compare/compare_live_cluster.ts";
+import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
-import type { Work } from "../../cluster/rules/rule.ts";
-import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
-import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
-import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import type { OperationName } from "../../plan/operations.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import { ask, type Change, type Operation, type PlanDocument, type Stage } from "../change.ts";
-import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
-import { type DrainLimits, drainNote } from "../drain_limits.ts";
-import { scriptsField } from "../planned_scripts.ts";
-import { renewalStage, renewAssets } from "../renew/renew.ts";
-import { anyMaster } from "../sequence.ts";
-import { oneByOne, type Run } from "../stage_runs.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { withDrainForecast } from "../drain_forecast.ts";
+import { renewalStage } from "../renew/renew.ts";
+import { candidates, chosenNodes, type NodeChoice } from "../rollout/choose_nodes.ts";
+import { type Pace, workersAtOnce } from "../rollout/pace.ts";
 import { planPackService } from "../serve_pack.ts";
 import { assertManifestsCanChange, undoneEdits } from "./check_edits.ts";
 import { assertPackagesExist } from "./check_packages.ts";
+import { remainingHint, upgradeFields, upgradeNotes } from "./describe_upgrade.ts";
 import { installedVersions, targetVersions } from "./installed_versions.ts";
+import { recordRenewedMasters } from "./last_upgrade.ts";
+import { lookAhead } from "./look_ahead.ts";
 import {
-  interruptedMasters,
+  changedNodes,
   isEmpty,
-  type PlannedChange,
   planUpgrade,
+  upgradedNodes,
   type UpgradePlan,
-  versionViolations,
 } from "./plan_upgrade.ts";
+import { upgradeStage } from "./upgrade_stage.ts";
 
-const change = {
-  node: z.string().describe("Name of the node."),
-  changes: z.array(z.string()).describe("Text such as `Kubernetes 1.36.3 → 1.37.2`."),
-};
-
-/** The steps of an upgrade. */
-export const upgradeStepFields = {
-  etcd: z.array(z.object(change)).describe("etcd members, upgraded first and one at a time."),
-  masters: z.array(z.object({
-    ...change,
-    apply: z.boolean().describe("Whether this master also upgrades cluster-wide resources."),
-  })).describe("Masters, upgraded next and one at a time."),
-  workers: z.array(z.array(z.object(change)))
-    .describe("Workers, upgraded last. Each inner list is upgraded in parallel."),
-};
-
-export const upgradePlanDocument = jsonDocument("UpgradePlan", {
-  commands: ["upgrade", "apply"],
-  meaning:
-    "The planned upgrade. Events follow, except with `--dry-run` or if all nodes are up to " +
-    "date.",
-}, {
-  clusterName: z.string().describe("Name of the cluster."),
-  ...upgradeStepFields,
-  snapshot: z.string().optional().describe(
-    "File on this machine for an etcd snapshot. Absent if the upgrade does not change etcd data.",
-  ),
-  renewsCertificates: z.boolean()
-    .describe(
-      "True for every upgrade, which ends with new certificates. If all nodes are up to date: whether some expire soon.",
-    ),
-  ...drainForecastFields,
-  ...scriptsField,
-});
-
-/** Gives all nodes the versions of the definition, while the cluster stays in use. */
-export function upgrade(limits: DrainLimits): Operation {
+/** Gives the chosen nodes the versions of the definition, while the cluster stays in use. */
+export function upgrade(request: Pace & NodeChoice): Operation {
   return {
     installsKeys: true,
-    prepare: ({ plan }) => allNodes(plan.definition),
+    prepare({ plan }) {
+      candidates(plan, request);
+      // The versions of the other nodes decide what is allowed, and what remains.
+      return allNodes(plan.definition);
+    },
     plan(cluster) {
-      const nodes = allNodes(cluster.plan.definition);
-      return blameUnreachable(cluster, nodes, () => planChange(cluster, limits));
+      const needed = new Set([
+        ...cluster.plan.definition.masters,
+        ...candidates(cluster.plan, request),
+      ]);
+      return blameUnreachable(cluster, [...needed], () => planChange(cluster, request));
     },
   };
 }
 
-async function planChange(cluster: LiveCluster, limits: DrainLimits): Promise<Change> {
-  const { plan: { definition }, assets, ports } = cluster;
+async function planChange(cluster: LiveCluster, request: Pace & NodeChoice): Promise<Change> {
+  const { definition } = cluster.plan;
   await refreshFacts(cluster);
   const { observed, differences } = await compareLiveCluster(cluster);
   const versions = installedVersions(cluster, observed);
-  const plan = planUpgrade(versions, targetVersions(definition), limits.maxUnavailable);
-  const confirmation = ask("Upgrade the cluster?");
-  if (isEmpty(plan)) {
-    const expire = await hasExpiringCertificates(cluster);
-    return {
-      document: upgradeFields(definition.clusterName, plan, undefined, expire),
-      heading: "all nodes already have the versions in the definition",
-      stages: [],
-      observed,
-      ifIdle: { kind: "compare", nodes: [] },
-      hints: linesIf([expire, "some certificates expire soon: hakube certs renew DEFINITION"]),
-      confirmation,
-      // The last upgrade may have ended without hakube, or with another copy of the assets.
-      correctRecord: () => recordVersions(ports, assets.directory, definition),
-    };
-  }
-  const nodes = versions.nodes.map(({ node }) => node);
+  const target = targetVersions(definition);
+  const chosen = chosenNodes(cluster.plan, request, observed.kubernetesNodes);
+  const { nodes = [], leftOut = [] } = Object.groupBy(
+    versions.nodes.map(({ node }) => node),
+    (node) => chosen.includes(node) ? "nodes" : "leftOut",
+  );
+  const plan = planUpgrade(versions, target, workersAtOnce(request.maxUnavailable, nodes), nodes);
+  const remaining = changedNodes(planUpgrade(versions, target, 1, leftOut));
+  if (isEmpty(plan)) return { ...await idleChange(cluster, plan, remaining), observed };
   assertManifestsCanChange(cluster.plan, observed.nodes, differences);
   const service = await planPackService(cluster, { startsMirrors: true });
-  const stage = upgradeStage(cluster, plan, { ...limits, nodes, observed });
-  // The upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest.
-  const renewal = renewalStage(cluster, nodes, upgradedNodes(plan));
+  const stage = upgradeStage(cluster, plan, { pace: request, nodes, leftOut, observed });
+  const outlook = await lookAhead(cluster, versions, plan);
   return await withDrainForecast(cluster, {
-    document: stage.document(),
+    document: { ...stage.document(), ...remaining.length > 0 && { remaining }, ...outlook.fields },
     observed,
     heading: `"${definition.clusterName}" is upgraded in this order:`,
-    stages: [...service.stages, stage, { ...renewal, document: undefined }],
-    checkMachines: () => assertPackagesExist(cluster, plan, service.pack),
-    notes: [...undoneEdits(plan, differences), ...upgradeNotes(plan, nodes)],
+    stages: [...service.stages, stage, finalRenewal(cluster, plan, nodes)],
+    checkMachines: () => assertPackagesExist(cluster, upgradedNodes(plan), service.pack),
+    notes: [
+      ...undoneEdits(plan, differences),
+      ...upgradeNotes(definition, plan, [...nodes, ...leftOut], request),
+      ...outlook.notes,
+    ],
+    hints: remainingHint(remaining),
     confirmation,
+    nextSteps: () => remainingHint(remaining),
   });
 }
 
-/** Says what an upgrade of these nodes needs from the cluster, and why their versions do not allow it. */
-function upgradeWork(
+const confirmation = ask("Upgrade the cluster?");
+
+/** @param remaining names of the nodes that are not chosen, and need the upgrade */
+async function idleChange(
   cluster: LiveCluster,
-  observed: ComparedCluster["observed"],
-  nodes: readonly NodeDefinition[],
-): Work {
-  const all = installedVersions(cluster, observed);
-  const versions = { ...all, nodes: all.nodes.filter(({ node }) => nodes.includes(node)) };
-  const target = targetVersions(cluster.plan.definition);
-  const mayRepair = interruptedMasters(versions, target);
+  plan: UpgradePlan,
+  remaining: readonly string[],
+): Promise<Change> {
+  const { plan: { definition }, assets, ports } = cluster;
+  const expire = await hasExpiringCertificates(cluster);
+  const isAll = remaining.length === 0;
   return {
-    kind: "restart",
-    nodes: namesOf(nodes),
-    mayRepair,
-    objections: versionViolations(versions, target),
+    document: {
+      ...upgradeFields(definition.clusterName, plan, undefined, expire),
+      ...!isAll && { remaining },
+    },
+    heading: `${isAll ? "all" : "these"} nodes already have the versions in the definition`,
+    stages: [],
+    ifIdle: { kind: "compare", nodes: [] },
+    hints: [
+      ...remainingHint(remaining),
+      ...linesIf([expire, "some certificates expire soon: hakube certs renew DEFINITION"]),
+    ],
+    confirmation,
+    // The last upgrade may have ended without hakube, or with another copy of the assets.
+    ...isAll && { correctRecord: () => recordVersions(ports, assets.directory, definition) },
+  };
+}
+
+/** The upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest. */
+function finalRenewal(
+  cluster: LiveCluster,
+  plan: UpgradePlan,
+  chosen: readonly NodeDefinition[],
+): Stage {
+  const { plan: { definition: { masters } }, assets: { clusterRecord } } = cluster;
+  const upgraded = upgradedNodes(plan);
+  const isRest = isEmpty({ ...plan, workers: [] }) && clusterRecord?.lastUpgrade?.hasRenewedMasters;
+  const nodes = isRest ? chosen.filter(({ nodeName }) => upgraded.includes(nodeName)) : chosen;
+  return {
+    ...renewalStage(cluster, nodes, upgraded),
+    document: undefined,
+    ...masters.every((node) => nodes.includes(node))
+      ? { after: () => recordRenewedMasters(cluster) }
+      : { title: "finish the renewal of their certificates", details: [] },
   };
 }
 
@@ -146,103 +138,4 @@ async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
   const renewable = (await observeCertificates(cluster))
     .filter(({ renewal }) => renewal === "render" || renewal === "renew");
   return expiringSoon(renewable, clusterRenewalDays(cluster.plan.definition)).length > 0;
-}
-
-/**
- * Takes a snapshot, and upgrades the nodes.
- * @param options.nodes that are in the cluster by then
- */
-export function upgradeStage(
-  cluster: LiveCluster,
-  plan: UpgradePlan,
-  { nodes, observed, drainSeconds }: DrainLimits & Pick<ComparedCluster, "observed"> & {
-    readonly nodes: readonly NodeDefinition[];
-  },
-): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
-  const { plan: { definition }, assets, ports } = cluster;
-  const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
-  const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
-  return {
-    title: "upgrade, one node after another",
-    work: upgradeWork(cluster, observed, nodes),
-    repairs: upgradedNodes(plan),
-    details: [
-      ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
-      ...describeUpgrade(plan),
-    ],
-    // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
-    runs: [...definition.pack ? [] : [pullRun(plan)], ...upgradeRuns(plan, drainSeconds)],
-    document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
-    async check() {
-      const { observed } = await compareLiveCluster(cluster);
-      return { observed, work: upgradeWork(cluster, observed, nodes) };
-    },
-    async before() {
-      if (snapshot !== undefined) await saveSnapshot(cluster, snapshot);
-      const masters = nodes.filter(({ nodeName }) =>
-        plan.masters.some(({ node }) => node === nodeName)
-      );
-      if (masters.length > 0) await renewAssets(cluster, masters, true);
-    },
-    after: () => recordVersions(ports, assets.directory, definition),
-  };
-}
-
-/** Names of the nodes that get a new Kubernetes or containerd. */
-export function upgradedNodes({ masters, workers }: UpgradePlan): string[] {
-  return [...masters, ...workers.flat()].map(({ node }) => node);
-}
-
-function pullRun(plan: UpgradePlan): Run {
-  return { operation: "pull_images", nodes: upgradedNodes(plan) };
-}
-
-/** Upgrades etcd, then the masters one after another, and then the workers in batches. */
-export function upgradeRuns({ etcd, masters, workers }: UpgradePlan, drainSeconds: number): Run[] {
-  const run = (operation: OperationName, changes: readonly PlannedChange[]): Run => ({
-    operation,
-    nodes: changes.map(({ node }) => node),
-    parameters: { drainSeconds },
-    inputs: (name) => ({
-      apply: operation === "upgrade_node" &&
-        masters.some(({ node, apply }) => node === name && apply),
-    }),
-  });
-  const drain = { master: anyMaster, drainSeconds };
-  return [
-    ...oneByOne(run("upgrade_etcd", etcd)),
-    ...oneByOne({ ...run("upgrade_node", masters), drain: "itself" }),
-    ...workers.map((batch) => ({ ...run("upgrade_node", batch), drain })),
-  ];
-}
-
-/** One line per step of an upgrade. */
-export function describeUpgrade({ etcd, masters, workers }: UpgradePlan): string[] {
-  const text = ({ node, changes }: PlannedChange): string => `${node}: ${changes.join(", ")}`;
-  return [
-    ...etcd.map(text),
-    ...masters.map((master) => `${text(master)}${master.apply ? ", cluster-wide resources" : ""}`),
-    ...workers.map((batch) => batch.map(text).join("; ")),
-  ];
-}
-
-/** What an upgrade interrupts. @param nodes that are in the cluster during it */
-export function upgradeNotes(plan: UpgradePlan, nodes: readonly NodeDefinition[]): string[] {
-  return linesIf(
-    [plan.masters.length + plan.workers.length > 0, drainNote],
-    [
-      nodes.filter(({ role }) => role === "master").length < 3,
-      "With fewer than three masters, the API is unavailable while a master restarts.",
-    ],
-  );
-}
-
-/** Describes the steps of an upgrade, as JSON. */
-export function upgradeFields(
-  clusterName: string,
-  plan: UpgradePlan,
-  snapshot: string | undefined,
-  renewsCertificates: boolean,
-): DocumentFields<typeof upgradePlanDocument> {
-  return { kind: "UpgradePlan", clusterName, ...plan, snapshot, renewsCertificates };
 }

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import { plainControls } from "../../../tests/support/fakes/plain_controls.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
+import { nodeByNode } from "../rollout/rollout.ts";
 import { OperationSequence } from "../sequence.ts";
-import { runInOrder } from "../stage_runs.ts";
 import type { UpgradePlan } from "./plan_upgrade.ts";
-import { upgradeRuns } from "./upgrade.ts";
+import { upgradeGroups } from "./upgrade_stage.ts";
 
 const change = (node: string) => ({ node, changes: [] });
 const plan: UpgradePlan = {
@@ -27,12 +28,13 @@ async function play(failing?: string): Promise<{ log: string[]; outcomes: NodeOu
     return Promise.resolve({ ...skippedOutcome(node, ""), changed: [operation], state });
   };
   const sequence = new OperationSequence({ run });
-  sequence.coordinator = "m0";
-  await runInOrder(sequence, upgradeRuns(plan, 300));
+  await nodeByNode({ groups: upgradeGroups(plan, 300), interrupted: [] }, plainControls).run(
+    sequence,
+  );
   return { log, outcomes: sequence.outcomes };
 }
 
-Deno.test("upgradeRuns() follows the plan", async () => {
+Deno.test("upgradeGroups() follows the plan", async () => {
   const { log, outcomes } = await play();
   assert.deepEqual(log, [
     "m0 upgrade_etcd",
@@ -57,7 +59,7 @@ Deno.test("upgradeRuns() follows the plan", async () => {
   assert.deepEqual(outcomes[1]?.changed, ["upgrade_etcd", "upgrade_node"]);
 });
 
-Deno.test("upgradeRuns() starts nothing after a failure", async () => {
+Deno.test("upgradeGroups() starts nothing after a failure", async () => {
   const { log, outcomes } = await play("m1 upgrade_node");
   assert.equal(log.at(-1), "m1 upgrade_node");
   assert.deepEqual(outcomes.map(({ node, state }) => `${node} ${state}`), [
@@ -69,7 +71,7 @@ Deno.test("upgradeRuns() starts nothing after a failure", async () => {
   ]);
 });
 
-Deno.test("upgradeRuns() uncordons upgraded workers even if another one of the batch has failed", async () => {
+Deno.test("upgradeGroups() uncordons upgraded workers even if another one has failed", async () => {
   const { log, outcomes } = await play("w0 upgrade_node");
   assert.equal(log.at(-1), "m0 uncordon_nodes w1");
   assert.deepEqual(outcomes.slice(2).map(({ state }) => state), ["failed", "ok", "skipped"]);

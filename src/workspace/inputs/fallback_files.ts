@@ -97,7 +97,9 @@ export function withoutMissingSettings(
   const value = structuredClone(parsed.value);
   for (const { kind, path, reference } of fileReferences(value).toReversed()) {
     if (kind !== "setting" && kind !== "certificates" || texts.has(reference)) continue;
-    const [parent, key = ""] = [valueAt(value, path.slice(0, -1)), path.at(-1)];
+    // A check cannot do without its script.
+    const removed = path[0] === "applicationCheck" ? path.slice(0, 1) : path;
+    const [parent, key = ""] = [valueAt(value, removed.slice(0, -1)), removed.at(-1)];
     if (Array.isArray(parent)) parent.splice(Number(key), 1);
     else Reflect.deleteProperty(parent as object, key);
   }

@@ -3,6 +3,7 @@
 # nodes (`nodes`) and the time limit per node (`drainSeconds`).
 
 use operations/parts/cordon.sh
+use operations/parts/report_fact.sh
 
 drain_nodes_steps() {
   step drain 21600 nodes_are_drained  drain_nodes
@@ -10,23 +11,28 @@ drain_nodes_steps() {
 
 nodes() { decision nodes | tr ' ' '\n'; }
 
+# A node that is reported may be back in service before the slowest one is drained.
 nodes_are_drained() {
   local node
-  while read -r node; do is_drained "$node"; done < <(nodes)
+  while read -r node; do [ -e "$bundle/reported-$node" ] || is_drained "$node"; done < <(nodes)
 }
 
+# The drains run side by side. If one fails, its node accepts pods again, and the others go on.
 drain_nodes() {
-  local node
-  while read -r node; do
-    if ! in_new_shell drain "$node" </dev/null; then
-      # No work starts on these nodes now, so make those that were already drained schedulable again.
-      uncordon_nodes >/dev/null
-      return 1
-    fi
-  done < <(nodes)
+  local names index job jobs=() code=0
+  mapfile -t names < <(nodes)
+  for index in "${!names[@]}"; do
+    in_new_shell drain_and_report "${names[index]}" "$index" &
+    jobs+=($!)
+  done
+  for job in "${jobs[@]}"; do wait "$job" || code=1; done
+  return $code
 }
 
-uncordon_nodes() {
-  local node
-  while read -r node; do uncordon "$node" </dev/null; done < <(nodes)
+# hakube starts its work on a node as soon as it gets this report.
+drain_and_report() { # NODE INDEX
+  drain "$1"
+  is_drained "$1"
+  touch "$bundle/reported-$1"
+  report_fact drained "$2"
 }

@@ -3,8 +3,9 @@
 #
 # run.json contains the ID of the boot that has to end (`boot`), a command to run before, in base64 (`command`), and
 # identifies this reboot of all nodes (`request`). The reboot stops this script. When the machine is back, hakube
-# starts it again, and the probes find what is done.
+# starts it again, and the probes find what is done. With `ifNeeded`, the node reboots only if its system asks for that.
 
+use shared/reboot_reason.sh
 use operations/parts/running.sh
 use operations/parts/restart.sh
 use operations/parts/control_plane_stop.sh
@@ -68,6 +69,7 @@ current_boot() { cat /proc/sys/kernel/random/boot_id; }
 
 node_has_rebooted() {
   local boot
+  if [ "$(decision ifNeeded)" = yes ] && [ "$(reboot_reason)" = none ]; then return 0; fi
   boot=$(recorded_boot)
   [ "$(current_boot)" != "${boot:-$(decision boot)}" ] || die "$node_name has not rebooted"
 }

@@ -19,7 +19,9 @@ restore_prepare_steps() {
     steps_before containerd node_steps
   fi
   step pki             60 secrets_are_installed   install_secrets
-  step etcd           300 etcd_is_in_place        put_etcd_in_place
+  if [ "$(decision rollback)" != yes ]; then # it installs its old etcd when the new one has stopped
+    step etcd         300 etcd_is_in_place        put_etcd_in_place
+  fi
   wait_step snapshot 1800 check_snapshot
   step new-data      3600 new_data_is_ready       create_new_data
 }

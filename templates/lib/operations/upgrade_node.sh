@@ -169,10 +169,6 @@ uncordon_node() { uncordon "$node_name"; }
 # ---------------------------------------------------------------------------------------------------------
 # packages, containerd, kubelet
 
-# installed_time PROGRAM: prints when its package was unpacked. The modification time would be older,
-# because packages preserve it.
-installed_time() { stat --format=%Z "$(command -v "$1")"; }
-
 containerd_is_current() {
   containerd_is_configured
   runs_since containerd "$(installed_time containerd)"
@@ -194,8 +190,6 @@ new_kubelet_is_registered() {
   [ "$(retry_for 120 registered_version)" = "v$kubernetes_version" ] ||
     die "the API server does not report kubelet version $kubernetes_version for $node_name"
 }
-
-registered_version() { kubectl_node get node "$node_name" --output='jsonpath={.status.nodeInfo.kubeletVersion}'; }
 
 restart_kubelet() {
   if ! is_master; then

@@ -20,6 +20,9 @@
 #              recovery                     the keys that this master has got from the assets
 #              ready HOST:PORT              the answer of this API server to /readyz
 #              workloads                    what decides whether a drain succeeds
+#              deprecated_apis              the old APIs that clients have asked this API server for
+#              charts                       the metadata of the charts that Helm has installed
+#              reboot_need                  why this node needs a reboot
 #              quit
 #   node       one line of JSON per request: the output of programs in base64, empty if they do not answer
 set -uo pipefail
@@ -69,6 +72,7 @@ main() {
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
       etcd | master | status | in_effect | accepted | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | recovery | ready | workloads) "${words[@]}" ;;
+      deprecated_apis | charts | reboot_need) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -22,6 +22,14 @@ package_state() { # PACKAGE
 
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and holds the packages
 install_versions() {
+  download_versions "$@"
+  if_listed start_early_downloads
+  apt_install "$@"
+  # Without the hold, unattended upgrades could change the version of a node or restart its containers.
+  apt-mark hold "${@%%=*}"
+}
+
+download_versions() { # PACKAGE=VERSION...
   if_listed package_files write
   if_listed package_secrets install_secret
   # containerd needs libseccomp2. kubeadm's preflight checks require the others.
@@ -32,14 +40,11 @@ install_versions() {
   repair_dpkg
   retry_for 120 update_lists
   assert_available "$@"
-  # --no-remove protects what is already installed.
-  local install=(install --no-remove --allow-change-held-packages "$@")
-  retry_for 120 cluster_apt --download-only "${install[@]}"
-  if_listed start_early_downloads
-  cluster_apt "${install[@]}"
-  # Without the hold, unattended upgrades could change the version of a node or restart its containers.
-  apt-mark hold "${@%%=*}"
+  retry_for 120 apt_install --download-only "$@"
 }
+
+# --no-remove protects what is already installed. Only a rollback has more options.
+apt_install() { cluster_apt install --no-remove --allow-change-held-packages "${rollback_apt_options[@]}" "$@"; }
 
 # If an extended key has replaced its old copy, it does not say that it was valid when an older list was signed. sqv, which
 # checks for apt on Debian 13, then refuses the list. gpg does not need the old copy.

@@ -12,6 +12,13 @@ installed_version() { # PACKAGE
 
 # install_versions PACKAGE=VERSION...: installs from the cluster's repositories, and locks the versions
 install_versions() {
+  download_versions "$@"
+  if_listed start_early_downloads
+  cluster_dnf install "${@/=/-}"
+  lock_versions "${@%%=*}"
+}
+
+download_versions() { # PACKAGE=VERSION...
   if_listed package_files write
   # containerd needs its policy for SELinux. kubeadm's preflight checks require most others.
   local needed=(conntrack-tools container-selinux ethtool iproute iproute-tc iptables-nft libseccomp
@@ -20,13 +27,9 @@ install_versions() {
   install_with_later_packages "${needed[@]}"
   repositories add_repository
   forget_old_versions "${@%%=*}"
-  local packages=("${@/=/-}")
   retry_for 120 update_lists
   assert_available "$@"
-  retry_for 120 cluster_dnf install --downloadonly "${packages[@]}"
-  if_listed start_early_downloads
-  cluster_dnf install "${packages[@]}"
-  lock_versions "${@%%=*}"
+  retry_for 120 cluster_dnf install --downloadonly "${@/=/-}"
 }
 
 update_lists() {

@@ -4,8 +4,10 @@
 installed_etcd() { if [ -x /usr/local/bin/etcd ]; then /usr/local/bin/etcd --version | sed -n 's/^etcd Version: //p'; fi; }
 
 etcd_is_started() {
-  [ "$(installed_etcd)" = "$etcd_version" ] || die "etcd $etcd_version is not installed"
-  etcd_files file_matches
+  if ! keeps_versions; then
+    [ "$(installed_etcd)" = "$etcd_version" ] || die "etcd $etcd_version is not installed"
+    etcd_files file_matches
+  fi
   etcd_is_running
 }
 

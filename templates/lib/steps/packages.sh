@@ -4,6 +4,7 @@
 packages_are_installed() {
   if_listed package_files file_matches
   if_listed package_secrets secret_is_installed
+  if keeps_versions; then return 0; fi
   repositories repository_matches
   is_installed containerd.io "$containerd_version"
   is_installed kubelet "$kubernetes_version"
@@ -12,7 +13,15 @@ packages_are_installed() {
   systemctl is-enabled --quiet kubelet || die 'the kubelet is not enabled, so it would not start at boot'
 }
 
+# `hakube apply --skip-upgrade` runs this script on nodes that still have older versions.
+keeps_versions() { [ "$(decision keepsVersions 2>/dev/null)" = yes ]; }
+
 install_packages() {
+  if keeps_versions; then
+    if_listed package_files write
+    if_listed package_secrets install_secret
+    return 0
+  fi
   assert_same_version containerd.io "$containerd_version"
   assert_same_version kubelet "$kubernetes_version"
   assert_same_version kubeadm "$kubernetes_version"

@@ -8,6 +8,7 @@ export interface HakubeEvent {
   readonly kind: string;
   readonly event?: string;
   readonly node?: string;
+  readonly master?: string;
   readonly step?: string;
   readonly result?: string;
   readonly seconds?: number;
@@ -28,6 +29,7 @@ export class HakubeProcess {
     directory: string,
     args: readonly string[],
     onEvent: (event: HakubeEvent) => void = () => {},
+    env: Record<string, string> = {},
   ) {
     // Start hakube directly, not through the lab's script, so that kill() hits hakube itself.
     const network = `--net=/run/netns/${networkNamespace}`;
@@ -35,6 +37,7 @@ export class HakubeProcess {
     this.#process = new Deno.Command("nsenter", {
       args: [network, "--", ...hakubeCommand(), ...args, "--json"],
       cwd: directory,
+      env,
       stdin: "null",
       stdout: "piped",
       stderr: "piped",
@@ -47,10 +50,10 @@ export class HakubeProcess {
     return this.#events;
   }
 
-  /** Kills the process with SIGKILL. Does nothing if it has already exited. */
-  async kill(): Promise<void> {
+  /** Sends a signal, and waits for the end. Does nothing if it has already exited. */
+  async kill(signal: Deno.Signal = "SIGKILL"): Promise<void> {
     try {
-      this.#process.kill("SIGKILL");
+      this.#process.kill(signal);
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
     }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Programs as conda-forge builds them. They need no compiling, and the lab did not choose their flags.
 
-is_from_conda() { [[ " $conda_releases " == *" $1 "* ]]; }
+is_from_conda() { [[ " $conda_releases $earlier_patch " == *" $1 "* ]]; }
 
 # fetch_kubernetes VERSION: puts the programs of this release into $bin/VERSION
 fetch_kubernetes() {

@@ -74,7 +74,7 @@ each_etcd() {
 
 kubernetes_of_release() {
   kubernetes_packages "$1" "$2"
-  if is_for_tests; then kubernetes_rpms "$1"; fi
+  if is_for_tests && [ "$1" != "$earlier_patch" ]; then kubernetes_rpms "$1"; fi
 }
 
 containerd_of_release() {

@@ -26,9 +26,10 @@ kubernetes_packages() {
     'Sets up a Kubernetes cluster' 'systemctl daemon-reload || true'
   pack_empty "$to/$arch" cri-tools "${1%.*}.0-$revision"
   # The real lists also have the earlier patch releases.
-  if [ "${1##*.}" != 0 ]; then
+  if [ ! -e "$to/$arch/kubelet_${1%.*}.0-${revision}_$arch.deb" ]; then
     for program in kubeadm kubectl kubelet; do pack_empty "$to/$arch" "$program" "${1%.*}.0-$revision"; done
   fi
+  rm -f "$to"/{Packages*,*Release*} # of another patch release
   index_flat "$to"
   if is_abandoned "$1"; then abandon "$to"; fi
 }

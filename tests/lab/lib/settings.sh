@@ -21,6 +21,9 @@ declare -A other_releases=(
 # Go. Its programs call themselves by the number of the release, because hakube installs no others.
 candidate=1.38.0-rc.0 candidate_go=1.27.3
 conda_releases='1.31.4 1.32.3 1.33.4 1.34.3'
+# conda-forge also has this earlier patch of its newest release. Only the test of a rollback needs it, and only for apt.
+earlier_patch=1.34.0
+other_releases[$earlier_patch]=${other_releases[${conda_releases##* }]}
 # The client for conda-forge, and what a prebuilt site takes from there besides Kubernetes.
 rattler=0.30.0 conda_cni_plugins=1.3.0 conda_crane=0.21.6
 kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'

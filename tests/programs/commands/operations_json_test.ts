@@ -23,6 +23,7 @@ const table: readonly (readonly [kind: string, code: number, ...args: string[]])
   ["Error", 7, "etcd", "recover", "cluster.json", "m0", "--dry-run"],
   ["Error", 7, "etcd", "snapshot", "cluster.json"],
   ["Error", 7, "reboot", "cluster.json", "--dry-run"],
+  ["Error", 7, "rollback", "cluster.json", "--dry-run"],
   ["Error", 7, "reset", "cluster.json", "w0", "--dry-run"],
   ["RotationPlan", 0, "rotate", "ssh-keys", "cluster.json", "--dry-run"],
   ["Error", 7, "rotate", "encryption-key", "cluster.json", "--dry-run"],

@@ -79,7 +79,7 @@ case "$*" in
 esac
 `;
 
-Deno.test("drain_nodes uncordons the whole batch if one node cannot be drained", async () => {
+Deno.test("drain_nodes uncordons a node that cannot be drained, and reports the others", async () => {
   await using node = await ScriptedNode.make("drain_nodes");
   await node.addProgram("kubectl", kubectlWithState);
   await node.write("/run/cordoned-w2", "true");
@@ -88,9 +88,13 @@ Deno.test("drain_nodes uncordons the whole batch if one node cannot be drained",
   }
   // w2 is already cordoned, and must stay cordoned.
   await node.writeDecisions({ nodes: "w0 w2 w1", drainSeconds: "5" });
-  const { code, stderr } = await node.call("drain_nodes");
+  await node.write("/var/lib/hakube/journal.jsonl", "");
+  const { code, stderr, stdout: records } = await node.call("drain_nodes");
+  assert.deepEqual(records.match(/(?<="drained","value":")\d/g)?.sort(), ["0", "1"]);
   assert.equal(code, 1);
   assert.match(stderr, /^w1 could not be drained.*\n(.*\n)?w1 accepts pods again\.$/m);
+  await node.call("uncordon", "w0");
+  await node.call("uncordon", "w2");
   const { stdout } = await node.node.shell("cd /run && grep --with-filename . noted-* cordoned-*");
   assert.equal(stdout, "cordoned-w2:true\n");
 });

@@ -77,6 +77,8 @@ const withoutEffect: Record<string, string> = {
   "etcdCACertExpiry": "it is for the next CA",
   "etcdCACommonName": "it is for the next CA",
   "ignorePreflight": "it is for checks",
+  "applicationCheck.script": "a master gets it with each check",
+  "applicationCheck.timeout": "a master gets it with each check",
   "workers.0.publicIP": "it is for the login",
   "workers.0.schedulable": "validate refuses it",
   "onlyAtJoin": "it says what later runs do with a taint",

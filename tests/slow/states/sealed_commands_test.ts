@@ -55,6 +55,7 @@ const rows: Readonly<Record<string, Row>> = {
   "reboot": ["keeps", "w0 --dry-run"],
   "render": ["changes", ""],
   "reset": ["keeps", "w0 --yes"],
+  "rollback": ["keeps", "--yes"],
   "rotate ca": ["changes", "--yes"],
   "rotate encryption-key": ["changes", "--yes"],
   "rotate service-account-key": ["changes", "--yes"],
@@ -62,6 +63,7 @@ const rows: Readonly<Record<string, Row>> = {
   "show": ["keeps", ""],
   "ssh": ["keeps", "m0 -- true"],
   "status": ["keeps", ""],
+  "tunnel": ["keeps", ""],
   "upgrade": ["changes", "--yes"],
   "user-data": ["keeps", "--ttl 1h"],
   "verify": ["keeps", "--dry-run"],
@@ -88,6 +90,9 @@ async function prepare(name: string, packing: Packing): Promise<SimulatedCluster
   }
   const cluster = await SimulatedCluster.install(undefined, { recipients });
   if (name === "upgrade") await cluster.edit({ kubernetesVersion: "1.36.3" });
+  if (name === "rollback") {
+    for (const node of cluster.nodes.values()) node.kubernetesVersion = "1.36.3";
+  }
   if (name === "user-data") await cluster.edit({ autoscaling: { namePrefix: "auto-" } });
   if (name === "pack") {
     cluster.files.edit("/site/cluster.json", JSON.stringify({ ...packing.definition, recipients }));

@@ -19,13 +19,14 @@ export interface ListedNode {
   readonly version?: string;
   readonly isCordoned?: boolean;
   readonly taints?: readonly unknown[];
+  readonly labels?: object;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
 export function nodeJson(name: string, node: ListedNode = {}): string {
   const { address, ready = "True", version, isCordoned = false, taints = [], annotations } = node;
   return JSON.stringify({
-    metadata: { name, creationTimestamp: "2026-11-01T00:00:00Z", annotations },
+    metadata: { name, creationTimestamp: "2026-11-01T00:00:00Z", annotations, labels: node.labels },
     spec: { unschedulable: isCordoned, taints },
     status: {
       conditions: [{ type: "Ready", status: ready, reason: "KubeletReady" }],

@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { setImmediate } from "node:timers/promises";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import type { CliContext } from "../../../src/cli/cli_context.ts";
 import { runProgram } from "../../../src/cli/program.ts";
@@ -79,8 +80,25 @@ export async function runInProcess(
     },
     environment: (name) => environment[name],
   };
-  const code = await runProgram(args, context);
+  const code = await runProgram(
+    args,
+    args[0] === "tunnel" ? stoppedWhenReady(context, terminal) : context,
+  );
   return { code, stdout: terminal.stdout, stderr: terminal.stderr };
+}
+
+/** Only a signal ends a tunnel. Its pauses must let other work run, so they take a moment of real time. */
+function stoppedWhenReady(context: CliContext, terminal: FakeTerminal): CliContext {
+  let interrupt = (_: "SIGINT"): void => {};
+  context.ports.clock.sleep = async () => {
+    await setImmediate();
+    if (/leads to|Tunnel/.test(terminal.stdout + terminal.stderr)) interrupt("SIGINT");
+  };
+  const onInterrupt: CliContext["onInterrupt"] = (handler) => {
+    interrupt = handler;
+    return () => {};
+  };
+  return { ...context, onInterrupt };
 }
 
 /** Ports without a terminal and without a network. @param now the fixed time of the clock */
@@ -90,6 +108,7 @@ export function offlinePorts(files: Files, now?: string): Ports {
     http: { get: rejectConnection },
     ssh: noNetwork,
     installedSsh: { connect: rejectConnection },
+    listen: () => Promise.resolve({ [Symbol.dispose]: () => {} }),
     prompter: noTerminal,
     clock: new FixedClock(now),
     random: new SeededRandom(),

@@ -23,6 +23,7 @@ const definitions = {
   },
   setting: { addons: undefined, kubeadm: { kubeletConfiguration: { maxPods: 150 } } },
   version: { kubeadm: undefined, kubernetesVersion: "1.36.3" },
+  older: { kubernetesVersion: "1.36.0", containerdVersion: "2.3.5" },
 };
 
 type Column = readonly [group: Group, line: string, definition?: keyof typeof definitions];
@@ -31,6 +32,10 @@ export const columns: Readonly<Record<string, Column>> = {
   "status": ["status", "status --json"],
   "reboot": ["restart", "reboot --dry-run"],
   "upgrade": ["restart", "upgrade --dry-run", "version"],
+  "reboot if needed": ["restart", "reboot --if-needed --selector !gpu --dry-run"],
+  "rollback": ["restart", "rollback --dry-run", "older"],
+  "tunnel": ["api", "tunnel"],
+  "apply without the upgrade": ["restart", "apply --skip-upgrade --dry-run", "version"],
   "apply of a version": ["restart", "apply --dry-run", "version"],
   "apply of a setting": ["restart", "apply --dry-run", "setting"],
   "apply": ["apply", "apply --dry-run"],
@@ -70,6 +75,8 @@ export async function* preparedColumns(): AsyncGenerator<PreparedColumn> {
   cluster.files.files.set("/site/lab.db", { bytes: sealedSnapshot(512), mode: 0o600 });
   for (const [definition, changes] of Object.entries(definitions)) {
     await cluster.edit(changes);
+    const { containerdVersion } = installed.definition;
+    cluster.ownState = () => ({ facts: { containerdVersion } });
     for (const [name, [group, line, needed = "same"]] of Object.entries(columns)) {
       if (needed !== definition) continue;
       const run = (state: Partial<DamagedState>) => {

@@ -83,6 +83,10 @@ class HostileNode implements SshConnection {
     return Promise.resolve(runProgram(program));
   }
 
+  forward(): Promise<never> {
+    return Promise.reject(new Error("unexpected forwarding"));
+  }
+
   interactive(): Promise<never> {
     return Promise.reject(new Error("unexpected interactive shell"));
   }

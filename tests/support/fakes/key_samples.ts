@@ -131,6 +131,7 @@ export const sampleFiles: Readonly<Record<string, string>> = {
   "admission.yaml": apiFile("AdmissionConfiguration", "plugins: []"),
   "tracing.yaml": apiFile("TracingConfiguration", "samplingRatePerMillion: 1"),
   "audit.yaml": "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]\n",
+  "check.sh": "kubectl get nodes\n",
   "site.tar": "a pack",
 };
 

@@ -25,6 +25,7 @@ export function launcherConnection({ stdout, stderr = "" }: LauncherOutput): {
         },
         exit: Promise.resolve({ code: 1, signal: undefined }),
       }),
+    forward: () => Promise.reject(new Error("unexpected forwarding")),
     interactive: () => Promise.reject(new Error("unexpected interactive shell")),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };

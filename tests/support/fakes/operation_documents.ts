@@ -5,6 +5,7 @@ import {
   nodeCertificateUse,
 } from "../../../src/cluster/certificates/list_certificates.ts";
 import { knownOr } from "../../../src/cluster/observation.ts";
+import { upgradeFields } from "../../../src/operations/upgrade/describe_upgrade.ts";
 import { receiveSnapshot } from "../../../src/snapshots/receive_snapshot.ts";
 import type { SnapshotRecord } from "../../../src/snapshots/snapshot_record.ts";
 import { checkCluster } from "../../../src/cluster/status.ts";
@@ -27,7 +28,6 @@ import { planReset } from "../../../src/operations/reset/plan_reset.ts";
 import { resetFields } from "../../../src/operations/reset/reset.ts";
 import { sshKeysPlan } from "../../../src/operations/rotate/rotate_ssh_keys.ts";
 import { planUpgrade } from "../../../src/operations/upgrade/plan_upgrade.ts";
-import { upgradeFields } from "../../../src/operations/upgrade/upgrade.ts";
 import { verifyPlan } from "../../../src/operations/verify/verify.ts";
 import { VerifyFindings } from "../../../src/operations/verify/verify_report.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
@@ -36,6 +36,7 @@ import { guardedMembers } from "./guard_table.ts";
 import { MemoryFiles } from "./memory_files.ts";
 import { nodeFacts } from "./node_facts.ts";
 import { observedMasters } from "./observed_masters.ts";
+import { plainControls } from "./plain_controls.ts";
 import { resolvedDefinition } from "./resolved_definition.ts";
 import { sealedSnapshot } from "./sealed_snapshot.ts";
 import { newVersions, versionsOf } from "./installed_versions.ts";
@@ -215,7 +216,7 @@ function rebooting(command: string | undefined) {
     request,
     now,
   );
-  return rebootChange(definition, plan, "m0", request).document;
+  return rebootChange(definition, plan, "m0", request, plainControls).document;
 }
 
 function leaving() {

@@ -438,6 +438,9 @@ export class SimulatedCluster {
       node.kubernetesVersion = this.#loaded.plan.definition.kubernetesVersion;
       if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
     }
+    if (phase === "roll_back_node") {
+      node.kubernetesVersion = JSON.parse(bundle.get("run.json") ?? "").kubernetes;
+    }
     if (phase === "renew") {
       this.#installSecrets(name, bundle);
       if (isDue(apiCertificate, days)) await this.#renewWithKubeadm(name);
@@ -482,6 +485,7 @@ export class SimulatedCluster {
             command.endsWith(" hakube-pack") && this.runPackProgram
               ? await this.runPackProgram(nodeName, command)
               : channelTo(await start(nodeName, command), this.received),
+          forward: () => Promise.reject(new Error("unexpected forwarding")),
           interactive: () => Promise.resolve({ code: 0, signal: undefined }),
           [Symbol.asyncDispose]: () => Promise.resolve(),
         });
@@ -609,6 +613,7 @@ export class SimulatedCluster {
         taints: taints.map((taint) =>
           /^(?<key>[^=:]+)=?(?<value>.*):(?<effect>\w+)$/.exec(taint)?.groups
         ),
+        labels: this.#node(nodeName).definition.labels,
         annotations: { "hakube/masters": known.join() },
       });
     }));
@@ -689,6 +694,9 @@ export class SimulatedCluster {
       },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
       workloads: { nodes: "complete", pods: "complete", budgets: "complete", volumes: "complete" },
+      deprecated_apis: { lines: "complete" },
+      charts: { lines: "complete" },
+      reboot_need: { reason: "/run/reboot-required exists" },
       ...this.ownState(name).answers,
       ...this.answers,
     };

@@ -23,6 +23,7 @@ export function processConnection(enter: readonly string[]): ProcessConnection {
       pids.push(child.pid);
       return Promise.resolve(processChannel(child));
     },
+    forward: () => Promise.reject(new Error("unexpected forwarding")),
     interactive: () => Promise.reject(new Error("not interactive")),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };

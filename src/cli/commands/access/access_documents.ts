@@ -30,3 +30,14 @@ export const kubeconfigWrittenDocument = jsonDocument("KubeconfigWritten", {
   expires: z.iso.datetime().describe("When the certificate expires."),
   backup: z.string().optional().describe("With `--merge`: a copy of the file as it was."),
 });
+
+export const tunnelDocument = jsonDocument("Tunnel", {
+  commands: ["tunnel"],
+  meaning: "Printed when the tunnel is ready, and each time that it changes its master.",
+}, {
+  server: z.string().describe("URL of the Kubernetes API on this machine."),
+  master: z.string().optional().describe(
+    "The master that gets new connections. Absent while none is ready.",
+  ),
+  reason: z.string().optional().describe("Why the master before it is out of use."),
+});

@@ -8,10 +8,12 @@ import { kubeconfigLimits } from "../../../kubeconfig/kubeconfig_limits.ts";
 import { assertUserName } from "../../../kubeconfig/user_names.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 import { safe, safeDocument, safeJson, safeLines } from "../../../safe_text.ts";
+import { linesIf } from "../../../text.ts";
 import { homeDirectory } from "../../../workspace/context.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";
+import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { parseOutputPath, writeOutput } from "../../output/write_output.ts";
@@ -25,7 +27,7 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
     .description(
       "Create a kubeconfig for kubectl, with a new client certificate. It points to the " +
         "cluster's load balancer. If each node has its own load balancer, it points to a master " +
-        "instead.\n\n" +
+        "instead. To survive the loss of that master, or to get past a jump host, use hakube tunnel.\n\n" +
         "--merge keeps all other entries, and saves the old file as FILE.hakube-backup. Each file may " +
         `have ${kubeconfigLimits.mebibytes} MiB and ${kubeconfigLimits.tokens} YAML tokens.`,
     )
@@ -102,7 +104,30 @@ async function runKubeconfig(
   }, ports);
   if (!options.quiet) warnAboutEarlyExpiry(kubeconfig, options.ttl, terminal);
   if (!options.quiet && !options.json) noteDefaults(options, terminal);
+  if (!options.quiet && !options.json && server === undefined) {
+    terminal.err(
+      safeLines(withDefinition(tunnelNote(definition), clusterArguments(path, options.assetsDir))),
+    );
+  }
   await saveKubeconfig(kubeconfig, options, context);
+}
+
+/** The default server may be out of reach, or a single point of failure. */
+function tunnelNote({ masters, loadBalancer, masterFQDNs }: ClusterDefinition): string[] {
+  const [reason] = linesIf(
+    [
+      masters.some(({ ssh }) => ssh.jumpHost !== undefined),
+      "the masters are behind a jump host, so kubectl may not reach them",
+    ],
+    [
+      loadBalancer.type === "local" && masters.length > 1 && masterFQDNs.length === 0,
+      `kubectl works only while ${masters[0]?.nodeName} is up`,
+    ],
+  );
+  return reason === undefined ? [] : [
+    `note: ${reason}`,
+    `  to use any master, add --server https://127.0.0.1:${apiServerPort} and keep this running: hakube tunnel DEFINITION`,
+  ];
 }
 
 /** Writes the kubeconfig to a file or to standard output, and shows how to use the file. */

@@ -20,7 +20,7 @@ import { decodeText } from "../../../formats/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { askServer } from "./addon_servers.ts";
-import type { EditedDefinition } from "./edited_definition.ts";
+import type { EditedDefinition } from "../../session/edited_definition.ts";
 
 export type RenderFlags = ReadOptions & { readonly host?: string | undefined };
 

@@ -18,7 +18,7 @@ import { decodeText } from "../../../formats/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
 import { readLogin } from "../../../workspace/secrets/user_secrets.ts";
 import { confirmOutsideFiles } from "../../session/outside_files.ts";
-import type { EditedDefinition } from "./edited_definition.ts";
+import type { EditedDefinition } from "../../session/edited_definition.ts";
 
 /** The download of an add-on from its own server. `mirrors.manifests` has only a copy of one version. */
 export function originalDownload(

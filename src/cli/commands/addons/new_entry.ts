@@ -16,7 +16,7 @@ import { quote } from "../../../text.ts";
 import { definitionDirectory } from "../../../workspace/context.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { askServer, confirmLogins, currentChecksum, originalDownload } from "./addon_servers.ts";
-import type { EditedDefinition } from "./edited_definition.ts";
+import type { EditedDefinition } from "../../session/edited_definition.ts";
 
 type TextFlag =
   | "chart"

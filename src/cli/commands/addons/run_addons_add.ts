@@ -16,7 +16,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
 import type { DefinitionText } from "../../../workspace/load_definition.ts";
-import { EditedDefinition, textField } from "./edited_definition.ts";
+import { EditedDefinition, textField } from "../../session/edited_definition.ts";
 import { type EntryFlags, lookUpEntry, writtenEntries } from "./new_entry.ts";
 import { addressesInUse } from "../../../definition/addons/address_pools.ts";
 

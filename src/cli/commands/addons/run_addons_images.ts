@@ -21,7 +21,12 @@ import { printDocument } from "../../output/terminal.ts";
 import { confirmOutsideFiles } from "../../session/outside_files.ts";
 import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import { AddonRenderer, type RenderFlags } from "./addon_renderer.ts";
-import { EditedDefinition, type EditFlags, selectAddons, textField } from "./edited_definition.ts";
+import {
+  EditedDefinition,
+  type EditFlags,
+  selectAddons,
+  textField,
+} from "../../session/edited_definition.ts";
 
 const resultShape = z.object({
   name: z.string().describe("Name of the add-on."),

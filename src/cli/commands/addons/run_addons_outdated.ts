@@ -14,7 +14,7 @@ import { clusterArguments, exitCodeOf, reportError } from "../../output/error_re
 import { tableText } from "../../output/table.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
 import { askServer, confirmLogins, originalDownload } from "./addon_servers.ts";
-import { EditedDefinition, selectAddons } from "./edited_definition.ts";
+import { EditedDefinition, selectAddons } from "../../session/edited_definition.ts";
 
 const chartShape = z.object({
   name: z.string().describe("Name of the add-on."),

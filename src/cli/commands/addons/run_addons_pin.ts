@@ -6,7 +6,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
 import { confirmLogins, currentChecksum } from "./addon_servers.ts";
-import { EditedDefinition, selectAddons, textField } from "./edited_definition.ts";
+import { EditedDefinition, selectAddons, textField } from "../../session/edited_definition.ts";
 import { RenderedInputs } from "../../../assets/rendered_inputs.ts";
 import { addonFileNames, hasSameDownload } from "../../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";

@@ -1,6 +1,13 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Creating etcd's new data from a snapshot
 
+use operations/parts/old_etcd.sh
+
+# In a rollback, the newer etcd still runs, but the old one has to read the data.
+etcdutl_of_definition() {
+  if [ -e "$(old_etcd_directory)/complete" ]; then "$(old_etcd_directory)/etcdutl" "$@"; else /usr/local/bin/etcdutl "$@"; fi
+}
+
 # Prints the directory in which the new data waits until etcd has stopped.
 new_data_directory() { echo "$data/restoring-$(token)"; }
 
@@ -15,7 +22,7 @@ create_new_data() {
   snapshot=$snapshots/$(token).db new=$(new_data_directory)
   rm -rf "$new.incomplete"
   # etcdutl first verifies the checksum at the end of the snapshot.
-  /usr/local/bin/etcdutl snapshot restore "$snapshot" --data-dir="$new.incomplete" --name="$node_name" \
+  etcdutl_of_definition snapshot restore "$snapshot" --data-dir="$new.incomplete" --name="$node_name" \
     --initial-cluster="$(decision members)" --initial-cluster-token="$(token)" \
     --initial-advertise-peer-urls="$peer_url" --bump-revision="$(revision_bump "$snapshot")" --mark-compacted
   chown --recursive etcd:etcd "$new.incomplete"
@@ -30,7 +37,7 @@ create_new_data() {
 # continued since then, and one billion revisions are a week of 1,500 writes per second.
 revision_bump() { # SNAPSHOT
   local revision floor
-  revision=$(/usr/local/bin/etcdutl snapshot status "$1" --write-out=json | sed --quiet 's/.*"revision":\([0-9]*\).*/\1/p')
+  revision=$(etcdutl_of_definition snapshot status "$1" --write-out=json | sed --quiet 's/.*"revision":\([0-9]*\).*/\1/p')
   floor=$(decision revisionFloor)
   [ -n "$revision" ] || die 'etcdutl did not report the revision of the snapshot'
   if [ "$floor" -gt "$revision" ]; then echo $((floor - revision + 1000000000)); else echo 1000000000; fi

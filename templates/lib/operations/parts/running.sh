@@ -4,6 +4,13 @@
 # latest_mtime FILE...: prints when the newest of these files was written
 latest_mtime() { stat --format=%Y "$@" | sort --numeric-sort | tail --lines=1; }
 
+# installed_time PROGRAM: prints when its package was unpacked. The modification time would be older,
+# because packages preserve it.
+installed_time() { stat --format=%Z "$(command -v "$1")"; }
+
+# Prints the version that the kubelet of this node has reported to the API.
+registered_version() { kubectl_node get node "$node_name" --output='jsonpath={.status.nodeInfo.kubeletVersion}'; }
+
 # runs_since PROGRAM EPOCH-SECONDS: fails the step if the program was started earlier, or is not running
 runs_since() {
   local age

@@ -15,6 +15,7 @@ import { hostScenarios } from "./host_scenarios.ts";
 import { intruderScenarios } from "./intruder_scenarios.ts";
 import { lockOutScenarios } from "./lock_out_scenarios.ts";
 import { lostWorkerScenarios } from "./lost_worker_scenarios.ts";
+import { pacedScenarios } from "./paced_scenarios.ts";
 import { rebootScenarios } from "./reboot_scenarios.ts";
 import { ipv6Scenarios } from "./ipv6_scenarios.ts";
 import { loadBalancerScenarios } from "./load_balancer_scenarios.ts";
@@ -31,6 +32,7 @@ import { renewalScenarios } from "./renewal_scenarios.ts";
 import { replaceScenarios } from "./replace_scenarios.ts";
 import { registryScenarios } from "./registry_scenarios.ts";
 import { resetScenarios } from "./reset_scenarios.ts";
+import { rollbackScenarios } from "./rollback_scenarios.ts";
 import { rotationScenarios } from "./rotation_scenarios.ts";
 import type { Scenario } from "./scenario.ts";
 import { sizeScenarios } from "./size_scenarios.ts";
@@ -39,6 +41,7 @@ import { snapshotScenarios } from "./snapshot_scenarios.ts";
 import { sourceScenarios } from "./source_scenarios.ts";
 import { taintScenarios } from "./taint_scenarios.ts";
 import { teamScenarios } from "./team_scenarios.ts";
+import { tunnelScenarios } from "./tunnel_scenarios.ts";
 import { upgradeScenarios } from "./upgrade_scenarios.ts";
 import { userDataScenarios } from "./user_data_scenarios.ts";
 import { virtualIpScenarios } from "./virtual_ip_scenarios.ts";
@@ -75,6 +78,9 @@ const all: readonly Scenario[] = [
   ...differenceScenarios,
   ...refusalScenarios,
   ...upgradeScenarios,
+  ...rollbackScenarios,
+  ...pacedScenarios,
+  ...tunnelScenarios,
   ...compatibilityScenarios,
   ...taintScenarios,
   ...renewalScenarios,

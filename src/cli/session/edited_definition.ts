@@ -1,27 +1,27 @@
 import { z } from "zod";
-import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import { type JsonPath, valueAt } from "../../../definition/json_path.ts";
-import { didYouMean } from "../../../definition/suggest.ts";
-import { UsageError } from "../../../errors.ts";
-import { type NewValue, setValues } from "../../../importers/addons/set_values.ts";
-import { safeDocument, safeLines } from "../../../safe_text.ts";
-import { quote } from "../../../text.ts";
-import type { CommandContext } from "../../cli_context.ts";
-import type { ClusterFlags } from "../../options.ts";
-import { clusterArguments, withDefinition } from "../../output/error_report.ts";
+import type { Addon, ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { type JsonPath, valueAt } from "../../definition/json_path.ts";
+import { didYouMean } from "../../definition/suggest.ts";
+import { UsageError } from "../../errors.ts";
+import { type NewValue, setValues } from "../../importers/addons/set_values.ts";
+import { safeDocument, safeLines } from "../../safe_text.ts";
+import { quote } from "../../text.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { ClusterFlags } from "../options.ts";
+import { clusterArguments, withDefinition } from "../output/error_report.ts";
 import {
   checkDefinitionText,
   type DefinitionOptions,
   type DefinitionText,
   readDefinitionText,
-} from "../../../workspace/load_definition.ts";
-import type { RouteFlags } from "../../session/download_route.ts";
-import { parseDefinition } from "../../../definition/parse_definition.ts";
+} from "../../workspace/load_definition.ts";
+import type { RouteFlags } from "./download_route.ts";
+import { parseDefinition } from "../../definition/parse_definition.ts";
 
 /** The field of a JSON document that {@link EditedDefinition.save} fills. */
 export const textField = { text: z.string().optional().describe("With `-`: the new definition.") };
 
-/** The options of all `addons` commands. */
+/** The options of the commands that edit a definition. */
 export type EditFlags = ClusterFlags & RouteFlags & {
   readonly allowOutsideFiles?: true | undefined;
 };
@@ -70,9 +70,11 @@ export class EditedDefinition {
     throw new UsageError(
       `hakube cannot edit ${file}, because it has a YAML alias (*name) or an unusual layout; make these changes by hand`,
       values.map(({ path, value }) =>
-        `in the add-on ${quote(nameAt(path))}, set ${path.slice(2).join(".")} to ${
-          JSON.stringify(value)
-        }`
+        path.length === 1
+          ? `set ${path[0]} to ${JSON.stringify(value)}`
+          : `in the add-on ${quote(nameAt(path))}, set ${path.slice(2).join(".")} to ${
+            JSON.stringify(value)
+          }`
       ),
     );
   }

@@ -1,0 +1,68 @@
+import { readClusterRecord } from "../../../assets/cluster_record.ts";
+import { versionKeys } from "../../../assets/versions.ts";
+import type { Versions } from "../../../definition/cluster_definition.ts";
+import { UsageError } from "../../../errors.ts";
+import type { NewValue } from "../../../importers/addons/set_values.ts";
+import { rollbackVersions } from "../../../operations/rollback/plan_rollback.ts";
+import { rollback } from "../../../operations/rollback/rollback.ts";
+import { isPartial } from "../../../operations/rollout/choose_nodes.ts";
+import type { CommandContext } from "../../cli_context.ts";
+import { type ChoiceFlags, type PaceFlags, rolloutOf } from "../../rollout_options.ts";
+import { readDecryptionKey } from "../../session/age_secrets.ts";
+import { EditedDefinition } from "../../session/edited_definition.ts";
+import { type ChangeOptions, runChange } from "../../session/run_change.ts";
+
+type RollbackFlags = ChangeOptions & PaceFlags & ChoiceFlags & {
+  readonly snapshot?: string | undefined;
+  readonly takeOver?: true | undefined;
+  readonly identityFile?: string | undefined;
+};
+
+/** @returns the exit code */
+export async function runRollback(
+  path: string,
+  names: readonly string[],
+  options: RollbackFlags,
+  context: CommandContext,
+): Promise<number> {
+  const request = rolloutOf(names, options);
+  const definition = await EditedDefinition.read(path, options, context);
+  const last = (await readClusterRecord(context.ports.files, options.assetsDir))?.lastUpgrade;
+  const values = last === undefined || isPartial(request)
+    ? []
+    : await valuesFor(definition, rollbackVersions(last));
+  const edits = values.map(({ path, value }) => `${path.join(".")}: ${value}`);
+  if (edits.length > 0 && path === "-") {
+    throw new UsageError(
+      "hakube cannot write the old versions into a definition from standard input",
+      [`write ${edits.join(", ")} into it, and add --render`],
+    );
+  }
+  const operation = rollback({
+    ...request,
+    edits,
+    snapshot: options.snapshot,
+    takeOver: options.takeOver ?? false,
+    allowsOtherCluster: false,
+    readKey: (kind, name) => readDecryptionKey(kind, name, options, context.ports),
+    directory: context.directories().snapshots,
+    onInterrupt: context.onInterrupt,
+  });
+  const text = values.length > 0 ? definition.withValues(values) : undefined;
+  const edit = text === undefined ? undefined : { text, save: () => definition.save(text, []) };
+  return await runChange(path, operation, { ...options, text: definition.source, edit }, context);
+}
+
+/** Sets as few keys as it can. The defaults for etcd and containerd follow from the version of Kubernetes. */
+async function valuesFor(definition: EditedDefinition, wanted: Versions): Promise<NewValue[]> {
+  const assets = { directory: definition.options.assetsDir, rendersAgain: true };
+  const values: NewValue[] = [];
+  for (const key of versionKeys) {
+    const checked = await definition.check(
+      values.length > 0 ? definition.withValues(values) : undefined,
+      { assets },
+    );
+    if (checked[key] !== wanted[key]) values.push({ path: [key], value: wanted[key] });
+  }
+  return values;
+}

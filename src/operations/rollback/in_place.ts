@@ -1,0 +1,124 @@
+import { readyMasters } from "../../cluster/facts/facts.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { computeQuorum } from "../../cluster/quorum.ts";
+import { unlessDown } from "../../cluster/required_facts.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../text.ts";
+import { ask, type Change, type Stage, type StageWork } from "../change.ts";
+import { withDrainForecast } from "../drain_forecast.ts";
+import { isPartial } from "../rollout/choose_nodes.ts";
+import { controlsOf } from "../rollout/controls.ts";
+import { paceNotes, workersAtOnce } from "../rollout/pace.ts";
+import { nodeByNode } from "../rollout/rollout.ts";
+import { anyMaster } from "../sequence.ts";
+import type { Run } from "../stage_runs.ts";
+import { drainedNodes } from "../upgrade/installed_versions.ts";
+import type { PlannedChange } from "../upgrade/plan_upgrade.ts";
+import { returningNodes } from "./plan_rollback.ts";
+import {
+  describeChanged,
+  planDownloads,
+  recordRollback,
+  type Rollback,
+  rollbackFields,
+  rollbackRun,
+} from "./rollback_parts.ts";
+
+/** Takes nodes back one after another, while the cluster stays in use. It loses nothing. */
+export async function rollBackInPlace(rollback: Rollback): Promise<Change> {
+  const { cluster, request, steps, versions, observed } = rollback;
+  const { definition } = cluster.plan;
+  const downloads = await planDownloads(cluster, returningNodes(steps));
+  const width = Math.min(
+    steps.workers.length,
+    workersAtOnce(request.maxUnavailable, versions.nodes.map(({ node }) => node)),
+  );
+  const hasNodes = returningNodes(steps).length > 0;
+  return await withDrainForecast(cluster, {
+    ...downloads,
+    document: rollbackFields(rollback),
+    observed,
+    heading: `"${definition.clusterName}" goes back in this order, and keeps all its objects:`,
+    stages: [
+      ...downloads.stages,
+      ...hasNodes ? [nodesStage(rollback, width)] : [],
+      ...isPartial(request) ? [] : [clusterStage(cluster)],
+    ],
+    notes: [
+      ...hasNodes ? paceNotes(definition, request, width) : [],
+      ...linesIf([
+        steps.masters.length > 0 && definition.masters.length < 3,
+        "With fewer than three masters, the API is unavailable while a master restarts.",
+      ]),
+    ],
+    confirmation: ask("Take the upgrade back?"),
+  });
+}
+
+/** The order is that of an upgrade in reverse, so no kubelet is newer than an API server. But broken nodes come first. */
+function nodesStage(rollback: Rollback, width: number): Stage {
+  const { cluster, request, steps, versions } = rollback;
+  const broken = brokenNodes(rollback);
+  const working = (changed: readonly PlannedChange[]): PlannedChange[] =>
+    changed.filter(({ node }) => !broken.some((one) => one.node === node));
+  const names = (changed: readonly PlannedChange[]): string[] => changed.map(({ node }) => node);
+  const run = (changed: readonly PlannedChange[]): Run =>
+    rollbackRun(cluster, names(changed), false);
+  return {
+    title: "go back, one node after another",
+    work: nodesWork(rollback, names(broken)),
+    repairs: returningNodes(steps),
+    plan: cluster.plan,
+    details: [
+      ...describeChanged(broken).map((line) => `${line}; it is broken, so it is not drained`),
+      ...describeChanged([...working(steps.workers), ...working(steps.masters), ...steps.etcd]),
+    ],
+    runs: nodeByNode({
+      groups: [
+        { ...run(broken), drain: "impossible" },
+        { ...run(working(steps.workers)), drain: "by-master", width },
+        { ...run(working(steps.masters)), drain: "by-master" },
+        { operation: "upgrade_etcd", nodes: names(steps.etcd), drain: "unneeded" },
+      ],
+      interrupted: drainedNodes(versions),
+    }, controlsOf(cluster, request)),
+  };
+}
+
+/** The new version may be the reason why these nodes do not work. */
+function brokenNodes({ cluster, steps, observed }: Rollback): PlannedChange[] {
+  const ready = readyMasters(cluster.plan.definition, observed);
+  const notReady = (unlessDown(observed.kubernetesNodes) ?? []).filter((one) =>
+    one.ready !== "True"
+  ).map(({ name }) => name);
+  return [
+    ...steps.masters.filter(({ node }) => !ready.includes(node) || notReady.includes(node)),
+    ...steps.workers.filter(({ node }) => notReady.includes(node)),
+  ].filter(({ node }) => !observed.failures.has(node));
+}
+
+function nodesWork(
+  { cluster, steps, observed }: Rollback,
+  mayRepair: readonly string[],
+): StageWork {
+  const { definition } = cluster.plan;
+  const mayBeCause = readyMasters(definition, observed).length === 0 &&
+    namesOf(definition.masters).every((name) => mayRepair.includes(name));
+  if (
+    mayBeCause && observed.failures.size === 0 &&
+    computeQuorum(unlessDown(observed.etcd) ?? []).state === "ok"
+  ) {
+    return { exemptBecause: "the new version may be why no API server works" };
+  }
+  return { kind: "restart", nodes: returningNodes(steps), mayRepair };
+}
+
+function clusterStage(cluster: LiveCluster): Stage {
+  return {
+    title: "give kube-proxy and kubeadm's ConfigMap the old version",
+    work: { kind: "compare", nodes: [] },
+    details: [],
+    runs: [{ operation: "roll_back_cluster", nodes: [anyMaster] }],
+    after: () => recordRollback(cluster),
+  };
+}

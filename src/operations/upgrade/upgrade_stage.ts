@@ -1,0 +1,141 @@
+import { recordVersions } from "../../assets/cluster_record.ts";
+import {
+  type ComparedCluster,
+  compareLiveCluster,
+} from "../../cluster/compare/compare_live_cluster.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
+import { newSnapshotPath } from "../../snapshots/take_snapshot.ts";
+import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { linesIf } from "../../text.ts";
+import type { OperationName } from "../../plan/operations.ts";
+import type { PlanDocument, Stage } from "../change.ts";
+import { renewAssets } from "../renew/renew.ts";
+import { controlsOf } from "../rollout/controls.ts";
+import type { Pace } from "../rollout/pace.ts";
+import { type Group, nodeByNode } from "../rollout/rollout.ts";
+import type { Run } from "../stage_runs.ts";
+import { describeUpgrade, upgradeFields } from "./describe_upgrade.ts";
+import {
+  drainedNodes,
+  installedVersions,
+  newerVersions,
+  targetVersions,
+} from "./installed_versions.ts";
+import { beginUpgrade } from "./last_upgrade.ts";
+import {
+  interruptedMasters,
+  isEmpty,
+  type PlannedChange,
+  planUpgrade,
+  skewViolations,
+  upgradedNodes,
+  type UpgradePlan,
+  versionViolations,
+} from "./plan_upgrade.ts";
+
+/** The nodes of an upgrade, and what hakube has seen of them. */
+export interface UpgradeScope extends Pick<ComparedCluster, "observed"> {
+  readonly pace: Pace;
+  /** The chosen nodes that are in the cluster when the stage starts. */
+  readonly nodes: readonly NodeDefinition[];
+  /** The nodes of the cluster that the user has not chosen. */
+  readonly leftOut?: readonly NodeDefinition[];
+}
+
+/** Takes a snapshot, and upgrades the nodes. */
+export function upgradeStage(
+  cluster: LiveCluster,
+  plan: UpgradePlan,
+  scope: UpgradeScope,
+): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
+  const { plan: { definition }, assets, ports } = cluster;
+  const { pace, nodes, leftOut = [] } = scope;
+  let { observed } = scope;
+  const versions = installedVersions(cluster, observed);
+  const rest = planUpgrade(
+    { ...versions, unfinishedApply: "" },
+    targetVersions(definition),
+    1,
+    leftOut,
+  );
+  const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
+  const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
+  return {
+    title: "upgrade, one node after another",
+    work: upgradeWork(cluster, scope),
+    repairs: upgradedNodes(plan),
+    details: [
+      ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
+      ...describeUpgrade(plan),
+    ],
+    runs: nodeByNode({
+      // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
+      preparations: definition.pack
+        ? []
+        : [{ operation: "pull_images", nodes: upgradedNodes(plan) }],
+      groups: upgradeGroups(plan, pace.drainSeconds),
+      interrupted: [
+        ...drainedNodes(versions),
+        ...interruptedMasters(versions, targetVersions(definition)),
+      ],
+    }, controlsOf(cluster, pace)),
+    document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
+    async check() {
+      ({ observed } = await compareLiveCluster(cluster));
+      return { observed, work: upgradeWork(cluster, { ...scope, observed }) };
+    },
+    async before() {
+      await beginUpgrade(cluster, observed, snapshot);
+      const masters = nodes.filter(({ nodeName }) =>
+        plan.masters.some(({ node }) => node === nodeName)
+      );
+      if (masters.length > 0) await renewAssets(cluster, masters, true);
+    },
+    ...isEmpty({ ...rest, workers: [] }) &&
+      { after: () => recordVersions(ports, assets.directory, definition) },
+  };
+}
+
+/** Says what an upgrade of these nodes needs from the cluster, and why the versions do not allow it. */
+function upgradeWork(cluster: LiveCluster, { observed, nodes, leftOut = [] }: UpgradeScope): Work {
+  const all = installedVersions(cluster, observed);
+  const versions = {
+    ...all,
+    nodes: all.nodes.filter(({ node }) => nodes.includes(node) || leftOut.includes(node)),
+  };
+  const target = targetVersions(cluster.plan.definition);
+  const objections = [
+    ...versionViolations(versions, target),
+    ...skewViolations(versions, target, nodes),
+  ];
+  return {
+    kind: "restart",
+    nodes: namesOf(nodes),
+    mayRepair: interruptedMasters(versions, target),
+    objections,
+    ...versions.nodes.some((one) => newerVersions(one, target).length > 0) &&
+      { alternative: "to take an upgrade back: hakube rollback DEFINITION" },
+  };
+}
+
+/** Upgrades etcd, then the masters one after another, and then the workers. */
+export function upgradeGroups(
+  { etcd, masters, workers }: UpgradePlan,
+  drainSeconds: number,
+): Group[] {
+  const run = (operation: OperationName, changes: readonly PlannedChange[]): Run => ({
+    operation,
+    nodes: changes.map(({ node }) => node),
+    parameters: { drainSeconds },
+    inputs: (name) => ({
+      apply: operation === "upgrade_node" &&
+        masters.some(({ node, apply }) => node === name && apply),
+    }),
+  });
+  return [
+    { ...run("upgrade_etcd", etcd), drain: "unneeded" },
+    { ...run("upgrade_node", masters), drain: "itself" },
+    { ...run("upgrade_node", workers.flat()), drain: "by-master", width: workers[0]?.length },
+  ];
+}
