@@ -48,7 +48,12 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { importers: ["src/importers/"], pack: ["src/pack/"] },
   { operations: ["src/operations/"], workspace: ["src/workspace/"] },
   {
-    "cli/output": ["src/cli/output/", "src/cli/cli_context.ts", "src/cli/options.ts"],
+    "cli/output": [
+      "src/cli/output/",
+      "src/cli/cli_context.ts",
+      "src/cli/options.ts",
+      "src/cli/rollout_options.ts",
+    ],
   },
   { "cli/reference": ["src/cli/reference/"] },
   { "cli/progress": ["src/cli/progress/"] },

@@ -1,10 +1,13 @@
 import type { Duplex, Readable } from "node:stream";
 import { Buffer } from "node:buffer";
 import { ConnectionError, UsageError } from "../errors.ts";
-import type { ByteStream, Listen } from "../ports.ts";
+import type { ByteStream } from "../ports.ts";
 
 /** Listens with the sockets of Node. They are loaded only here, so that other commands start quickly. */
-export const listenOnLoopback: Listen = async (port, accept) => {
+export async function listenOnLoopback(
+  port: number,
+  accept: (client: ByteStream) => void,
+): Promise<Disposable> {
   const { createServer } = await import("node:net");
   const server = createServer((socket) => accept(byteStream(socket.setNoDelay(true))));
   await new Promise<void>((resolve, reject) => {
@@ -19,7 +22,7 @@ export const listenOnLoopback: Listen = async (port, accept) => {
     server.listen(port, "127.0.0.1", resolve);
   });
   return { [Symbol.dispose]: () => void server.close() };
-};
+}
 
 /** Wraps a socket, or a channel of the built-in SSH client. */
 export function byteStream(stream: Duplex): ByteStream {

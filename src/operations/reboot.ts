@@ -122,7 +122,10 @@ async function nodesWithoutNeed(
   nodes: readonly NodeDefinition[],
 ): Promise<string[]> {
   const { reasons, failures } = await observe(cluster, { reasons: rebootReason }, nodes);
-  const silent = namesOf(nodes).find((name) => !reasons.get(name));
+  // A node that is off stays in the plan, so the rules explain the refusal.
+  const silent = namesOf(nodes).find((name) =>
+    !reasons.get(name) && !cluster.runs.failures.has(name)
+  );
   if (silent === undefined) return namesOf(nodes).filter((name) => reasons.get(name) === "none");
   throw failures.get(silent) ??
     new UnreadableError(`"${silent}" did not say whether it needs a reboot`, [readAgainHint]);

@@ -8,10 +8,18 @@ const kubeconfig = ["kubeconfig", "/site/cluster.json", "--assets-dir", "/site/a
 
 const details = "  server https://10.88.0.9:6443, valid until 2026-11-24 12:00 UTC\n";
 
-async function renderedSite(masterLoadBalancerAddress = "10.88.0.9"): Promise<ProgramFiles> {
+async function renderedSite(
+  masterLoadBalancerAddress = "10.88.0.9",
+  changes: object = {},
+): Promise<ProgramFiles> {
   const files = new ProgramFiles();
-  const plain = { hooks: undefined, snapshots: undefined, dockerVersion: undefined };
-  const definition = validDefinition({ masterLoadBalancerAddress, ...plain });
+  const plain = {
+    hooks: undefined,
+    snapshots: undefined,
+    dockerVersion: undefined,
+    sshJumpHost: undefined,
+  };
+  const definition = validDefinition({ masterLoadBalancerAddress, ...plain, ...changes });
   files.edit("/site/cluster.json", JSON.stringify(definition));
   const args = ["render", "/site/cluster.json", "--assets-dir", "/site/assets"];
   const { code, stderr } = await runInProcess(args, { files });
@@ -322,4 +330,28 @@ Deno.test("kubeconfig --group suggests a command that needs no rights", async ()
   const words = [...kubeconfig, "--group", "viewers", "--output", "/site/viewer"];
   const { stderr } = await runInProcess(words, { files: await renderedSite() });
   assert.match(stderr, /^Next: kubectl --kubeconfig \/site\/viewer auth whoami$/m);
+});
+
+Deno.test("kubeconfig says when kubectl needs a tunnel", async () => {
+  const local = {
+    masterLoadBalancerAddress: undefined,
+    loadBalancer: undefined,
+    masterFQDNs: undefined,
+  };
+  for (
+    const [changes, reason] of [[{ sshJumpHost: "gate" }, "behind a jump host"], [
+      local,
+      "only while master0 is up",
+    ]] as const
+  ) {
+    const files = await renderedSite(undefined, changes);
+    assert.match(
+      (await runInProcess(kubeconfig, { files })).stderr,
+      new RegExp(`${reason}.*\\n.*hakube tunnel`),
+    );
+    assert.equal(
+      (await runInProcess([...kubeconfig, "--server=https://127.0.0.1:6443"], { files })).stderr,
+      "",
+    );
+  }
 });

@@ -60,7 +60,7 @@ export function isOff({ runs }: LiveCluster, { role, nodeName }: NodeDefinition)
 
 /** Borrows the stages for a task from the operation that knows it. */
 export async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
-  const { cluster, request, settings, inEffect, present } = situation;
+  const { cluster, request, inEffect } = situation;
   const { plan } = cluster;
   switch (task.kind) {
     case "start":
@@ -94,14 +94,7 @@ export async function stagesOf(task: Task, situation: Situation): Promise<Stage[
     case "repair":
       return repairStages(cluster, { onlyIfReady: false });
     case "settings":
-      return [settingsStage(cluster, {
-        ...request,
-        maxUnavailable: workersAtOnce(request.maxUnavailable, present),
-        record: settings,
-        inEffect,
-        differences: inSettings(inEffect.differences),
-        nodes: present,
-      })];
+      return [changeSettings(situation)];
     case "upgrade":
       return [upgradeOrTuning(situation)];
     case "renew":
@@ -109,6 +102,17 @@ export async function stagesOf(task: Task, situation: Situation): Promise<Stage[
     case "renew-workers":
       return [renewalStage(cluster, selectNodes(plan, task.names))];
   }
+}
+
+function changeSettings({ cluster, request, settings, inEffect, present }: Situation): Stage {
+  return settingsStage(cluster, {
+    ...request,
+    maxUnavailable: workersAtOnce(request.maxUnavailable, present),
+    record: settings,
+    inEffect,
+    differences: inSettings(inEffect.differences),
+    nodes: present,
+  });
 }
 
 function renewAll({ cluster, differences }: Situation): Stage {

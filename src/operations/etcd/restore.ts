@@ -96,7 +96,8 @@ export function restore(request: RestoreRequest): Operation {
   };
 }
 
-interface PlannedRestore {
+/** What a restore has found on the masters, and what it gives them. */
+export interface PlannedRestore {
   readonly snapshot: FittedSnapshot;
   readonly claims: MasterClaims;
   readonly inputs: RestoreInputs;

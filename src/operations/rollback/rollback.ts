@@ -13,6 +13,7 @@ import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster
 import { compareVersions } from "../../definition/version.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
 import { getRelease } from "../../plan/release_catalog.ts";
+import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import { linesIf, listNames } from "../../text.ts";
 import { ask, type Change, type Operation } from "../change.ts";
 import { candidates, chosenNodes, isPartial } from "../rollout/choose_nodes.ts";
@@ -72,9 +73,21 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
     }
   }
   const change = await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
+  const silent = [...observed.failures].filter(([name]) =>
+    rollback.versions.nodes.some(({ node }) => node.nodeName === name)
+  );
   return {
     ...change,
-    notes: [...change.notes ?? [], ...definitionNotes(rollback), ...joinedWorkerNotes(rollback)],
+    // The API says that their kubelets are old, but not which containerd they have.
+    leftOut: silent.map(([name, error]) => unreachableOutcome(name, error)),
+    notes: [
+      ...change.notes ?? [],
+      ...definitionNotes(rollback),
+      ...joinedWorkerNotes(rollback),
+      ...silent.map(([name, { message }]) =>
+        `${name} is left out: ${message}; run this again when it is back`
+      ),
+    ],
     nextSteps: () => [
       ...change.nextSteps?.() ?? [],
       "To test the cluster: hakube verify DEFINITION",

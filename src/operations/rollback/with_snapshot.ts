@@ -16,6 +16,7 @@ import {
   checkSnapshot,
   type FittedSnapshot,
   planData,
+  type PlannedRestore,
   restoreChange,
 } from "../etcd/restore.ts";
 import { backupDirectory } from "../etcd/restore_etcd.ts";
@@ -60,7 +61,6 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
   );
   const hasQuorum = ["ok", "slow"].includes(computeQuorum(unlessDown(observed.etcd) ?? []).state);
   const newSnapshot = hasQuorum && !resumes ? newSnapshotPath(cluster) : undefined;
-  const time = snapshot.record?.takenAt ?? "the start of the upgrade";
   const document = {
     ...rollbackFields(rollback),
     losesData: true,
@@ -82,14 +82,28 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
         after: () => recordRollback(cluster),
       })),
     ],
+    ...describeLoss(rollback, planned, newSnapshot),
+  };
+}
+
+function describeLoss(
+  { cluster, steps }: Rollback,
+  { snapshot, claims, inputs }: PlannedRestore,
+  newSnapshot: string | undefined,
+): Pick<Change, "notes" | "hints" | "confirmation" | "nextSteps"> {
+  const { clusterName } = cluster.plan.definition;
+  const [resumes, copy] = [claims.resumed !== undefined, backupDirectory(inputs)];
+  const time = snapshot.record?.takenAt.replace(/T(\d+:\d+).*/, " $1 UTC") ??
+    "the start of the upgrade";
+  return {
     notes: [
       `Everything that was written to the Kubernetes API since ${time} is lost. Data in volumes stays.`,
       "Pods that were created since then stop, whatever their disruption budgets say. Those of the snapshot start again.",
       ...linesIf([resumes, "This completes a rollback that was interrupted."], [
-        !hasQuorum && !resumes,
+        newSnapshot === undefined && !resumes,
         "etcd has no quorum, so hakube cannot take a new snapshot first.",
       ]),
-      `Each master keeps a copy of its current data in ${backupDirectory(planned.inputs)}`,
+      `Each master keeps a copy of its current data in ${copy}`,
       ...describeRepairs(snapshot.fit),
     ],
     hints: linesIf([
@@ -101,9 +115,7 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
       consequence: `this deletes all changes to "${clusterName}" since ${time}`,
     },
     nextSteps: () => [
-      `When the cluster works as expected, delete ${
-        backupDirectory(planned.inputs)
-      } on each master.`,
+      `When the cluster works as expected, delete ${copy} on each master.`,
     ],
   };
 }

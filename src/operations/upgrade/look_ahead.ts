@@ -1,4 +1,3 @@
-import { limitLines } from "../../cli/output/table.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { type Outlook, outlookSchema, readOutlook } from "../../cluster/outlook.ts";
 import { minorVersion } from "../../definition/version.ts";
@@ -26,7 +25,7 @@ export async function lookAhead(
   if (!changesApi) return { fields: {}, notes: [] };
   const outlook = await readOutlook(cluster);
   const section = (heading: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [heading, ...limitLines(lines)];
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
   const notes = [
     ...section(
       `warning: Kubernetes ${minorVersion(version)} no longer has these APIs:`,

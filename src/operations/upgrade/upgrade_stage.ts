@@ -53,12 +53,8 @@ export function upgradeStage(
   const { pace, nodes, leftOut = [] } = scope;
   let { observed } = scope;
   const versions = installedVersions(cluster, observed);
-  const rest = planUpgrade(
-    { ...versions, unfinishedApply: "" },
-    targetVersions(definition),
-    1,
-    leftOut,
-  );
+  const target = targetVersions(definition);
+  const rest = planUpgrade({ ...versions, unfinishedApply: "" }, target, 1, leftOut);
   const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
   const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
   return {
@@ -75,10 +71,7 @@ export function upgradeStage(
         ? []
         : [{ operation: "pull_images", nodes: upgradedNodes(plan) }],
       groups: upgradeGroups(plan, pace.drainSeconds),
-      interrupted: [
-        ...drainedNodes(versions),
-        ...interruptedMasters(versions, targetVersions(definition)),
-      ],
+      interrupted: [...drainedNodes(versions), ...interruptedMasters(versions, target)],
     }, controlsOf(cluster, pace)),
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
     async check() {

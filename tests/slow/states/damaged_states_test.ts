@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { rules } from "../../../src/cluster/rules/rules.ts";
 import type { ClusterStatus } from "../../../src/cluster/cluster_status.ts";
 import { exitCodes } from "../../../src/errors.ts";
-import { columns, preparedColumns } from "../../support/fakes/damaged_columns.ts";
+import { columns, preparedColumns, similarColumns } from "../../support/fakes/damaged_columns.ts";
 import { type Cell, type DamagedState, damagedStates } from "../../support/fakes/damaged_states.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { allCommands } from "../../support/fakes/all_commands.ts";
@@ -97,7 +97,8 @@ Deno.test("every command reports, refuses, repairs or continues as the table say
     });
     assert.equal(healthy.code === 0, name !== "etcd recover", `${name}\n${healthy.stderr}`);
     for (const state of damagedStates) {
-      const cell = state.except?.[name] ?? state.cells[group];
+      const cell = state.except?.[name] ?? state.except?.[similarColumns[name] ?? name] ??
+        state.cells[group];
       const result = resultOf(noticed.includes(state) ? await run(state) : healthy);
       const hasRules = group !== "status" ||
         state.rules.every((rule) => result.output.includes(`[${rule}]`));

@@ -6,6 +6,7 @@ import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { noTerminal } from "../../support/fakes/typing_prompter.ts";
 import { validHostKey } from "../../support/fakes/valid_definition.ts";
+import { documentsIn } from "../../support/json_documents.ts";
 
 const refused = exitCodes["check-failed"];
 const worker = (index: number) => ({
@@ -201,4 +202,18 @@ Deno.test("a minor release needs the first snapshot, the name of the cluster, an
   const record = "/site/assets/cluster.json";
   cluster.files.edit(record, cluster.files.text(record).replace('"cas": "', "$&other"));
   assert.match(await run(cluster, "rollback", refused), /the CAs have changed/);
+});
+
+Deno.test("a half upgraded cluster has documented JSON", async () => {
+  const cluster = await before("1.37.3");
+  const kinds = {
+    "upgrade m0": "RunSummary",
+    "apply --skip-upgrade --dry-run": "PreflightReport",
+    "reboot --if-needed --dry-run": "RebootPlan",
+    "rollback --dry-run": "RollbackPlan",
+    "tunnel": "Tunnel",
+  };
+  for (const [line, kind] of Object.entries(kinds)) {
+    assert.equal(documentsIn(await run(cluster, `${line} --json`)).at(-1)?.kind, kind);
+  }
 });

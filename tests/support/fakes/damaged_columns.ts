@@ -32,7 +32,7 @@ export const columns: Readonly<Record<string, Column>> = {
   "status": ["status", "status --json"],
   "reboot": ["restart", "reboot --dry-run"],
   "upgrade": ["restart", "upgrade --dry-run", "version"],
-  "reboot if needed": ["restart", "reboot --if-needed --selector !gpu --dry-run"],
+  "reboot if needed": ["restart", "reboot --if-needed --dry-run"],
   "rollback": ["restart", "rollback --dry-run", "older"],
   "tunnel": ["api", "tunnel"],
   "apply without the upgrade": ["restart", "apply --skip-upgrade --dry-run", "version"],
@@ -55,6 +55,13 @@ export const columns: Readonly<Record<string, Column>> = {
   "etcd snapshot": ["independent", "etcd snapshot --force"],
   "etcd restore": ["independent", "etcd restore /site/lab.db --dry-run"],
   "etcd recover": ["independent", "etcd recover m0 --dry-run"],
+};
+
+/** These columns also have the exceptions of another one. */
+export const similarColumns: Readonly<Record<string, string>> = {
+  "reboot if needed": "reboot",
+  "rollback": "reboot",
+  "apply without the upgrade": "apply of a setting",
 };
 
 /** One command, and a cluster whose definition gives it something to do. */

@@ -180,7 +180,12 @@ const settingStates: readonly DamagedState[] = [
     rules: ["settings-unchecked"],
     words: /ConfigMaps could not be read/,
     damages: [{ from: /.+/s, to: "" }],
-    except: { ...addedByHand.except, "upgrade": "refuses", "diff": "continues" },
+    except: {
+      ...addedByHand.except,
+      "upgrade": "refuses",
+      "diff": "continues",
+      "rollback": "refuses",
+    },
   },
 ];
 
@@ -238,7 +243,7 @@ const controlPlaneStates: readonly DamagedState[] = [
     words: /m1: its API server does not answer[^]*m2: its API server does not answer/,
     answers: [apiDown("12")],
     cells: { ...harmless, restart: "refuses", newKeys: "refuses", apply: "reports" },
-    except: { "drill": "stops" },
+    except: { "drill": "stops", "rollback": "continues" },
   },
   {
     title: "a master is off",
@@ -247,7 +252,7 @@ const controlPlaneStates: readonly DamagedState[] = [
     unreachable: ["m2"],
     answers: [...membersDown("2"), apiDown("2"), inNode("m2", '"True"', '"Unknown"')],
     cells: { ...harmless, restart: "refuses", newKeys: "refuses", apply: "reports", etcd: "stops" },
-    except: { "etcd restore": "stops" },
+    except: { "etcd restore": "stops", "rollback": "stops", "apply without the upgrade": "stops" },
   },
   {
     ...outage,
@@ -256,7 +261,7 @@ const controlPlaneStates: readonly DamagedState[] = [
     words: /etcd has no quorum.*start the masters that are off/,
     unreachable: ["m1", "m2"],
     answers: [...membersDown("12"), unhealthy("0"), ...noApi],
-    except: { ...outage.except, "etcd restore": "stops" },
+    except: { ...outage.except, "etcd restore": "stops", "rollback": "stops" },
   },
   {
     ...outage,
@@ -320,6 +325,7 @@ const workerStates: readonly DamagedState[] = [
     words: /w0: is not Ready/,
     answers: [inNode("w0", '"True"', '"False"')],
     cells: { ...harmless, restart: "refuses", apply: "reports" },
+    except: { "rollback": "continues" },
   },
   {
     title: "a worker was deleted from the cluster",
@@ -334,7 +340,7 @@ const workerStates: readonly DamagedState[] = [
     words: /w0(:| is left out:) .*no route to host/,
     unreachable: ["w0"],
     cells: { ...harmless, restart: "refuses", apply: "reports" },
-    except: { "apply of a setting": "reports", "rotate ca": "refuses" },
+    except: { "apply of a setting": "reports", "rotate ca": "refuses", "rollback": "reports" },
   },
   {
     title: "a worker has got a new address",
@@ -366,6 +372,7 @@ const workerStates: readonly DamagedState[] = [
       "rotate ca": "refuses",
       "apply of a setting": "reports",
       "apply of an add-on": "reports",
+      "rollback": "continues",
     },
   },
   {

@@ -104,19 +104,19 @@ async function runKubeconfig(
   }, ports);
   if (!options.quiet) warnAboutEarlyExpiry(kubeconfig, options.ttl, terminal);
   if (!options.quiet && !options.json) noteDefaults(options, terminal);
+  await saveKubeconfig(kubeconfig, options, context);
   if (!options.quiet && !options.json && server === undefined) {
     terminal.err(
       safeLines(withDefinition(tunnelNote(definition), clusterArguments(path, options.assetsDir))),
     );
   }
-  await saveKubeconfig(kubeconfig, options, context);
 }
 
 /** The default server may be out of reach, or a single point of failure. */
 function tunnelNote({ masters, loadBalancer, masterFQDNs }: ClusterDefinition): string[] {
   const [reason] = linesIf(
     [
-      masters.some(({ ssh }) => ssh.jumpHost !== undefined),
+      masters.every(({ ssh }) => ssh.jumpHost !== undefined),
       "the masters are behind a jump host, so kubectl may not reach them",
     ],
     [
