@@ -28,7 +28,7 @@ const lastUpgradeSchema = z.looseObject({
   from: versionsSchema,
   /** After a rollback, these are the same as `from`. */
   to: versionsSchema,
-  /** The last snapshot from before a master changed, and what identifies the masters and CAs of that time. */
+  /** The last snapshot from before a master got a new minor release, and what identifies the masters and CAs of that time. */
   snapshot: z.looseObject({
     name: z.string().regex(/^[\w.-]+$/),
     sha256: z.string(),
@@ -39,6 +39,8 @@ const lastUpgradeSchema = z.looseObject({
   }).optional(),
   /** Then the upgrade of the remaining workers restarts nothing on the masters. */
   hasRenewedMasters: z.boolean().optional(),
+  /** The last node of a command, until the check after it has passed. */
+  unchecked: z.string().regex(/^[a-z\d.-]+$/).optional(),
 });
 
 /** The last upgrade that has begun. `hakube rollback` takes it back. */

@@ -103,3 +103,11 @@ export function confirmQuorumLoss(name: string | undefined, clusterName: string)
     [`to allow etcd to lose its quorum: --force-quorum-loss ${clusterName}`],
   );
 }
+
+/** @param confirm the value of `--confirm` @throws UsageError if it names another cluster */
+export function assertClusterName(clusterName: string, confirm: string = clusterName): void {
+  if (confirm === clusterName) return;
+  throw new UsageError(`--confirm ${quote(confirm)} is not the name of the cluster`, [
+    `the definition belongs to ${quote(clusterName)}`,
+  ]);
+}

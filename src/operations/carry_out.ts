@@ -75,7 +75,8 @@ export async function carryOut(
       const own = error === undefined ? sequence.outcomes.map(({ node }) => node) : nodesOf(stage);
       const left = own.filter((name) => !ran.some(({ node }) => node === name));
       left.push(...stages.slice(index + 1).flatMap(nodesOf));
-      const message = `not finished: stage ${index + 1} of ${stages.length} did not succeed`;
+      const end = error instanceof InterruptedError ? "was stopped" : "did not succeed";
+      const message = `not finished: stage ${index + 1} of ${stages.length} ${end}`;
       for (const node of left) total.add(skippedOutcome(node, message));
     }
     return { outcomes: total.outcomes, finished: index, error };

@@ -1,4 +1,5 @@
-import { quote, quoteAll } from "../../text.ts";
+import { assertClusterName } from "../../cluster/preconditions.ts";
+import { quoteAll } from "../../text.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import type { Confirmation } from "../../operations/change.ts";
 import type { Prompter } from "../../ports.ts";
@@ -16,12 +17,7 @@ export async function confirmName(
     readonly prompter: Pick<Prompter, "interactive" | "text">;
   },
 ): Promise<void> {
-  if (confirm === clusterName) return;
-  if (confirm !== undefined) {
-    throw new UsageError(`--confirm ${quote(confirm)} is not the name of the cluster`, [
-      `the definition belongs to ${quote(clusterName)}`,
-    ]);
-  }
+  if (confirm !== undefined) return assertClusterName(clusterName, confirm);
   if (!prompter.interactive) {
     throw new UsageError(`not confirmed: ${consequence}`, [
       `to confirm, add --confirm ${clusterName}`,

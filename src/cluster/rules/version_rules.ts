@@ -85,6 +85,12 @@ function findOthers(
   return running.flatMap(([node, version]) => {
     if (!version || version === defined) return [];
     const message = `runs ${program} ${version}, but the definition has ${defined}`;
+    if (
+      version === record?.lastUpgrade?.to[key] && compareVersions(version, defined) > 0 &&
+      !hasJoinedItself(definition, node)
+    ) {
+      return { node, message: `${message}; to take the upgrade back: hakube rollback DEFINITION` };
+    }
     if (hasJoinedItself(definition, node)) {
       return { node, message: `${message}: replace its machine`, isNote: true };
     }

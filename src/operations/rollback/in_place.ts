@@ -47,6 +47,9 @@ export async function rollBackInPlace(rollback: Rollback): Promise<Change> {
     notes: [
       ...hasNodes ? paceNotes(definition, request, width) : [],
       ...linesIf([
+        hasNodes && definition.applicationCheck !== undefined && !request.skipsCheck,
+        "If the check fails because of the new version, add --skip-check.",
+      ], [
         steps.masters.length > 0 && definition.masters.length < 3,
         "With fewer than three masters, the API is unavailable while a master restarts.",
       ]),

@@ -1,7 +1,8 @@
 import type { LastUpgrade } from "../../assets/cluster_record.ts";
-import { versionsOf } from "../../assets/versions.ts";
+import { versionKeys, versionsOf } from "../../assets/versions.ts";
 import type { NodeDefinition, Versions } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
+import { PreconditionError } from "../../errors.ts";
 import {
   newerVersions,
   type NodeVersions,
@@ -19,8 +20,25 @@ export interface RollbackPlan {
   readonly etcd: readonly PlannedChange[];
 }
 
-/** The versions after a rollback. A patch release of Kubernetes is not worth the data, so it leaves a new minor release of etcd. */
-export function rollbackVersions({ from, to }: LastUpgrade): Versions {
+/**
+ * The versions after a rollback: those from before the upgrade, unless the user has written others.
+ * @throws PreconditionError if the definition asks for an upgrade that has not begun
+ */
+export function rollbackVersions({ from, to }: LastUpgrade, defined: Versions): Versions {
+  const ahead = versionKeys.find((key) => compareVersions(defined[key], to[key]) > 0);
+  if (ahead !== undefined) {
+    throw new PreconditionError(
+      `the assets know no upgrade to ${ahead} ${defined[ahead]}, so there is nothing to take back`,
+      [
+        `if it has not begun, write ${ahead}: ${to[ahead]} into the definition to give it up`,
+        "if someone else has upgraded the cluster, get their assets",
+      ],
+    );
+  }
+  if (versionKeys.some((key) => defined[key] !== from[key] && defined[key] !== to[key])) {
+    return versionsOf(defined);
+  }
+  // A patch release of Kubernetes is not worth the data, so it leaves a new minor release of etcd.
   const keepsEtcd = from.kubernetesVersion !== to.kubernetesVersion &&
     !isOtherMinor(from.kubernetesVersion, to.kubernetesVersion) &&
     isOtherMinor(from.etcdVersion, to.etcdVersion);

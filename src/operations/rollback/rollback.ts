@@ -7,10 +7,14 @@ import { isDeepStrictEqual } from "node:util";
 import { versionsOf } from "../../assets/versions.ts";
 import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
-import { assertClusterInstalled, blameUnreachable } from "../../cluster/preconditions.ts";
+import {
+  assertClusterInstalled,
+  assertClusterName,
+  blameUnreachable,
+} from "../../cluster/preconditions.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
-import { compareVersions } from "../../definition/version.ts";
+import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
 import { getRelease } from "../../plan/release_catalog.ts";
 import { unreachableOutcome } from "../../runs/node_outcome.ts";
@@ -23,10 +27,11 @@ import {
   newerVersions,
   targetVersions,
 } from "../upgrade/installed_versions.ts";
+import { isRestoring } from "./find_snapshot.ts";
 import { rollBackInPlace } from "./in_place.ts";
 import { planRollback, returningNodes } from "./plan_rollback.ts";
 import { type Rollback, rollbackFields, type RollbackRequest } from "./rollback_parts.ts";
-import { isRestoring, rollBackWithSnapshot } from "./with_snapshot.ts";
+import { rollBackWithSnapshot } from "./with_snapshot.ts";
 
 /** Without a choice of nodes, the definition must have the old versions, and the whole cluster gets them. */
 export function rollback(request: RollbackRequest): Operation {
@@ -34,6 +39,7 @@ export function rollback(request: RollbackRequest): Operation {
     installsKeys: true,
     prepare(cluster) {
       assertClusterInstalled(cluster);
+      assertClusterName(cluster.plan.definition.clusterName, request.confirmedName);
       const nodes = candidates(cluster.plan, request);
       if (isPartial(request) && request.selector === undefined) assertOnlyWorkers(nodes);
       return nodes;
@@ -106,6 +112,9 @@ async function readRollback(current: LiveCluster, request: RollbackRequest): Pro
     throw new PreconditionError(
       `all masters of "${clusterName}" must answer, because each may have a new version`,
       [
+        `switch on ${
+          namesOf(masters).filter((name) => current.runs.failures.has(name)).join(", ")
+        }`,
         "to take back only the workers: hakube rollback DEFINITION --role worker",
       ],
     );
@@ -191,7 +200,8 @@ function definitionNotes({ cluster: { plan, assets }, request }: Rollback): stri
       "The definition keeps its versions, so the next upgrade or apply upgrades these workers again.",
     ],
     [
-      (assets.clusterRecord?.lastUpgrade?.from.etcdVersion ?? etcdVersion) !== etcdVersion,
+      minorVersion(assets.clusterRecord?.lastUpgrade?.from.etcdVersion ?? etcdVersion) !==
+        minorVersion(etcdVersion),
       `etcd keeps ${etcdVersion}, because its older release would need the snapshot.`,
     ],
   );

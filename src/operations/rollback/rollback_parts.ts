@@ -42,6 +42,8 @@ export const rollbackPlanDocument = jsonDocument("RollbackPlan", {
 export interface RollbackRequest extends Pace, NodeChoice, Omit<RestoreRequest, "file"> {
   /** Where the snapshot of the upgrade is, if it has moved. */
   readonly snapshot?: string | undefined;
+  /** The value of `--confirm`. A wrong name stops even a rollback that needs none. */
+  readonly confirmedName?: string | undefined;
   /** What the command writes into the definition, such as `kubernetesVersion: 1.36.8`. */
   readonly edits: readonly string[];
 }

@@ -9,7 +9,7 @@ import type { EtcdMember } from "../../cluster/facts/etcd_members.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { required } from "../../cluster/required_facts.ts";
 import type { Versions } from "../../definition/cluster_definition.ts";
-import { compareVersions } from "../../definition/version.ts";
+import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import {
   type InstalledVersions,
@@ -66,14 +66,15 @@ export function nextRecord(
     some.every((one) => isDeepStrictEqual(oldestVersions([one], versions), versionsOf(versions)));
   if (haveAll(nodes, to)) return last;
   const oldest = oldestVersions(haveAll(masters, to) ? nodes : masters, to);
-  const isSame = isDeepStrictEqual(last?.to, to);
+  const isSame = isDeepStrictEqual(last?.to, to) && !isDeepStrictEqual(last?.from, to);
   const isUnfinished = last !== undefined &&
     versionKeys.some((key) => compareVersions(oldestVersions(masters, to)[key], last.to[key]) < 0);
   const continued = isSame || isUnfinished ? last : undefined;
   const from = continued?.from ?? oldest;
   const hasOldData = unfinishedApply === "" &&
     masters.every(({ apiServer, etcd }) =>
-      apiServer === from.kubernetesVersion && etcd?.installed === from.etcdVersion
+      minorVersion(apiServer) === minorVersion(from.kubernetesVersion) &&
+      minorVersion(etcd?.installed ?? "") === minorVersion(from.etcdVersion)
     );
   return { ...isSame && last, from, to, snapshot: hasOldData && snapshot || continued?.snapshot };
 }
@@ -93,12 +94,14 @@ function oldestVersions(nodes: readonly NodeVersions[], otherwise: Versions): La
   };
 }
 
-/** Records that all masters have the new certificates of this upgrade. */
-export function recordRenewedMasters({ ports, assets }: LiveCluster): Promise<void> {
+/** Records how far the last upgrade has come. */
+export function recordProgress(
+  { ports, assets }: LiveCluster,
+  progress: Pick<LastUpgrade, "hasRenewedMasters" | "unchecked">,
+): Promise<void> {
   return amendRecord(
     ports,
     assets.directory,
-    ({ lastUpgrade }) =>
-      lastUpgrade && { lastUpgrade: { ...lastUpgrade, hasRenewedMasters: true } },
+    ({ lastUpgrade }) => lastUpgrade && { lastUpgrade: { ...lastUpgrade, ...progress } },
   );
 }

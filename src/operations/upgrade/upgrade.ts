@@ -21,7 +21,7 @@ import { assertManifestsCanChange, undoneEdits } from "./check_edits.ts";
 import { assertPackagesExist } from "./check_packages.ts";
 import { remainingHint, upgradeFields, upgradeNotes } from "./describe_upgrade.ts";
 import { installedVersions, targetVersions } from "./installed_versions.ts";
-import { recordRenewedMasters } from "./last_upgrade.ts";
+import { recordProgress } from "./last_upgrade.ts";
 import { lookAhead } from "./look_ahead.ts";
 import {
   changedNodes,
@@ -30,7 +30,7 @@ import {
   upgradedNodes,
   type UpgradePlan,
 } from "./plan_upgrade.ts";
-import { upgradeStage } from "./upgrade_stage.ts";
+import { openCheck, upgradeStage } from "./upgrade_stage.ts";
 
 /** Gives the chosen nodes the versions of the definition, while the cluster stays in use. */
 export function upgrade(request: Pace & NodeChoice): Operation {
@@ -64,7 +64,13 @@ async function planChange(cluster: LiveCluster, request: Pace & NodeChoice): Pro
   );
   const plan = planUpgrade(versions, target, workersAtOnce(request.maxUnavailable, nodes), nodes);
   const remaining = changedNodes(planUpgrade(versions, target, 1, leftOut));
-  if (isEmpty(plan)) return { ...await idleChange(cluster, plan, remaining), observed };
+  if (isEmpty(plan)) {
+    return {
+      ...await idleChange(cluster, plan, remaining),
+      stages: openCheck(cluster, request),
+      observed,
+    };
+  }
   assertManifestsCanChange(cluster.plan, observed.nodes, differences);
   const service = await planPackService(cluster, { startsMirrors: true });
   const stage = upgradeStage(cluster, plan, { pace: request, nodes, leftOut, observed });
@@ -129,7 +135,7 @@ function finalRenewal(
     ...renewalStage(cluster, nodes, upgraded),
     document: undefined,
     ...masters.every((node) => nodes.includes(node))
-      ? { after: () => recordRenewedMasters(cluster) }
+      ? { after: () => recordProgress(cluster, { hasRenewedMasters: true }) }
       : { title: "finish the renewal of their certificates", details: [] },
   };
 }

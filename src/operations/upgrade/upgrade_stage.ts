@@ -14,6 +14,7 @@ import { renewAssets } from "../renew/renew.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import type { Pace } from "../rollout/pace.ts";
 import { type Group, nodeByNode } from "../rollout/rollout.ts";
+import { anyMaster } from "../sequence.ts";
 import type { Run } from "../stage_runs.ts";
 import { describeUpgrade, upgradeFields } from "./describe_upgrade.ts";
 import {
@@ -22,7 +23,7 @@ import {
   newerVersions,
   targetVersions,
 } from "./installed_versions.ts";
-import { beginUpgrade } from "./last_upgrade.ts";
+import { beginUpgrade, recordProgress } from "./last_upgrade.ts";
 import {
   interruptedMasters,
   isEmpty,
@@ -49,7 +50,7 @@ export function upgradeStage(
   plan: UpgradePlan,
   scope: UpgradeScope,
 ): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
-  const { plan: { definition }, assets, ports } = cluster;
+  const { definition } = cluster.plan;
   const { pace, nodes, leftOut = [] } = scope;
   let { observed } = scope;
   const versions = installedVersions(cluster, observed);
@@ -80,14 +81,41 @@ export function upgradeStage(
     },
     async before() {
       await beginUpgrade(cluster, observed, snapshot);
+      await recordProgress(cluster, { unchecked: upgradedNodes(plan).at(-1) });
       const masters = nodes.filter(({ nodeName }) =>
         plan.masters.some(({ node }) => node === nodeName)
       );
       if (masters.length > 0) await renewAssets(cluster, masters, true);
     },
-    ...isEmpty({ ...rest, workers: [] }) &&
-      { after: () => recordVersions(ports, assets.directory, definition) },
+    after: () => finishUpgrade(cluster, rest),
   };
+}
+
+/** @param rest what the nodes need that are not chosen */
+async function finishUpgrade(cluster: LiveCluster, rest: UpgradePlan): Promise<void> {
+  const { plan, assets, ports } = cluster;
+  await recordProgress(cluster, { unchecked: undefined });
+  if (isEmpty({ ...rest, workers: [] })) {
+    await recordVersions(ports, assets.directory, plan.definition);
+  }
+}
+
+/** If the check has failed after the last node, no node is left, but the same command must not simply succeed. */
+export function openCheck(cluster: LiveCluster, pace: Pace): Stage[] {
+  const checkedNode = cluster.assets.clusterRecord?.lastUpgrade?.unchecked;
+  const { checkSeconds } = controlsOf(cluster, pace);
+  if (checkedNode === undefined || checkSeconds === undefined) return [];
+  return [{
+    title: "check the applications",
+    work: { kind: "compare", nodes: [] },
+    details: [`the check after ${checkedNode} has not passed yet, so it runs again`],
+    runs: [{
+      operation: "check_applications",
+      nodes: [anyMaster],
+      parameters: { checkSeconds, moment: "after", checkedNode },
+    }],
+    after: () => recordProgress(cluster, { unchecked: undefined }),
+  }];
 }
 
 /** Says what an upgrade of these nodes needs from the cluster, and why the versions do not allow it. */

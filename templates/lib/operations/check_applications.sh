@@ -27,8 +27,13 @@ repeat_check() {
 
 # The script gets none of the functions and values of this one.
 run_check() { # SECONDS
+  local code=0
   KUBECONFIG=$admin_conf HAKUBE_NODE=$(decision checkedNode) HAKUBE_MOMENT=$(decision moment) HAKUBE_SECONDS_LEFT=$1 \
-    "${through_proxy[@]}" timeout --kill-after=5 "$1" /bin/bash -eo pipefail "$application_check" "$(decision checkedNode)"
+    "${through_proxy[@]}" timeout --kill-after=5 "$1" /bin/bash -eo pipefail "$application_check" "$(decision checkedNode)" &
+  wait $! || code=$?
+  # timeout leads a process group. This ends what the script has left in the background, such as a port-forward.
+  kill -s KILL -- -$! 2>/dev/null || true
+  return $code
 }
 
 # hakube shows lines with this prefix while it waits.

@@ -40,6 +40,7 @@ install_old_packages() {
   old=$(decision kubernetes)
   if [[ $(installed_version kubelet) != "${old%.*}".* ]]; then
     # The kubelet notes the resources of its pods in these files, and exits if a newer release has changed their format.
+    # The node is drained, or the restore is about to replace the pods that have come since the drain of the upgrade.
     kubelet_service stop
     rm -f /var/lib/kubelet/{{cpu,memory,dra}_manager,{allocated,actuated}_pods}_state
   fi

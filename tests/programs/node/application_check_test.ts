@@ -12,7 +12,7 @@ async function check(script: string, checkSeconds: string, kubectl = "") {
 
 Deno.test("a check is repeated until it passes, and each new line is shown once", async () => {
   const { code, stdout } = await check(
-    'echo "$HAKUBE_MOMENT $1 $KUBECONFIG"; ! mkdir /run/tried 2>/dev/null',
+    'sleep 3600 & echo "$HAKUBE_MOMENT $1 $KUBECONFIG"; ! mkdir /run/tried 2>/dev/null',
     "60",
   );
   assert.deepEqual([code, stdout], [0, "check: after w0 /etc/kubernetes/admin.conf\n"]);

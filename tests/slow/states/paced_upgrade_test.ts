@@ -217,3 +217,34 @@ Deno.test("a half upgraded cluster has documented JSON", async () => {
     assert.equal(documentsIn(await run(cluster, `${line} --json`)).at(-1)?.kind, kind);
   }
 });
+
+Deno.test("a rollback loses no more than it must", async () => {
+  const cluster = await before("1.36.3");
+  await run(cluster, "upgrade m0");
+  await run(cluster, "rollback --confirm other", exitCodes.usage);
+  await cluster.edit({ kubernetesVersion: "1.37.3" });
+  assert.match(await run(cluster, "rollback", refused), /no upgrade to kubernetesVersion 1.37.3/);
+  const [newest = "none"] =
+    /\/site\/snapshots\S+\.db/.exec(await run(cluster, "upgrade --role master")) ?? [];
+  assert.ok((await run(cluster, "rollback --dry-run")).includes(newest));
+
+  await cluster.edit({ kubernetesVersion: "1.35.0" });
+  assert.match(await run(cluster, "rollback", refused), /only for Kubernetes 1.36/);
+  await cluster.edit({ kubernetesVersion: "1.37.2" });
+  assert.match(await run(cluster, "status", refused), /hakube rollback/);
+  assert.match(await run(cluster, "rollback"), /keeps all its objects[^]*1.37.3 → 1.37.2/);
+  await run(cluster, "upgrade w0");
+  assert.match(await run(cluster, "rollback w0"), /1.37.2 → 1.36.0/);
+});
+
+Deno.test("a check that fails after the last node runs again", async () => {
+  const cluster = await before("1.36.3", { applicationCheck: { script: "./check.sh" } });
+  cluster.onRun = (bundle) => !bundle.get("run.json")?.includes('"after"');
+  await run(cluster, "upgrade m0", exitCodes.script);
+  await run(cluster, "upgrade m0", exitCodes.script);
+  cluster.onRun = () => true;
+  for (const runs of [["m0 check_applications"], []]) {
+    await run(cluster, "upgrade m0");
+    assert.deepEqual(cluster.runs, runs);
+  }
+});

@@ -1,6 +1,5 @@
-import { readClusterRecord } from "../../../assets/cluster_record.ts";
+import { type LastUpgrade, readClusterRecord } from "../../../assets/cluster_record.ts";
 import { versionKeys } from "../../../assets/versions.ts";
-import type { Versions } from "../../../definition/cluster_definition.ts";
 import { UsageError } from "../../../errors.ts";
 import type { NewValue } from "../../../importers/addons/set_values.ts";
 import { rollbackVersions } from "../../../operations/rollback/plan_rollback.ts";
@@ -28,9 +27,7 @@ export async function runRollback(
   const request = rolloutOf(names, options);
   const definition = await EditedDefinition.read(path, options, context);
   const last = (await readClusterRecord(context.ports.files, options.assetsDir))?.lastUpgrade;
-  const values = last === undefined || isPartial(request)
-    ? []
-    : await valuesFor(definition, rollbackVersions(last));
+  const values = last === undefined || isPartial(request) ? [] : await valuesFor(definition, last);
   const edits = values.map(({ path, value }) => `${path.join(".")}: ${value}`);
   if (edits.length > 0 && path === "-") {
     throw new UsageError(
@@ -41,6 +38,7 @@ export async function runRollback(
   const operation = rollback({
     ...request,
     edits,
+    confirmedName: options.confirm,
     snapshot: options.snapshot,
     takeOver: options.takeOver ?? false,
     allowsOtherCluster: false,
@@ -54,8 +52,9 @@ export async function runRollback(
 }
 
 /** Sets as few keys as it can. The defaults for etcd and containerd follow from the version of Kubernetes. */
-async function valuesFor(definition: EditedDefinition, wanted: Versions): Promise<NewValue[]> {
+async function valuesFor(definition: EditedDefinition, last: LastUpgrade): Promise<NewValue[]> {
   const assets = { directory: definition.options.assetsDir, rendersAgain: true };
+  const wanted = rollbackVersions(last, await definition.check(undefined, { assets }));
   const values: NewValue[] = [];
   for (const key of versionKeys) {
     const checked = await definition.check(
