@@ -60,23 +60,7 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
   const restores = !isPartial(request) && (steps.needsSnapshot || isRestoring(cluster));
   if (!restores && returningNodes(steps).length === 0) {
     if (last === undefined) throw noUpgradeError(cluster);
-    if (isPartial(request) || isDeepStrictEqual(last.from, last.to)) {
-      const heading = `${
-        isPartial(request) ? "these" : "all"
-      } nodes already have the versions from before the upgrade`;
-      const idle = {
-        stages: [],
-        ifIdle: { kind: "compare", nodes: [] },
-        notes: definitionNotes(rollback),
-      } as const;
-      return {
-        ...idle,
-        document: rollbackFields(rollback),
-        heading,
-        observed,
-        confirmation: ask("Change the definition?"),
-      };
-    }
+    if (isPartial(request) || isDeepStrictEqual(last.from, last.to)) return idleChange(rollback);
   }
   const change = await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
   const silent = [...observed.failures].filter(([name]) =>
@@ -102,6 +86,19 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
         "To bring back what the definition has changed since the snapshot: hakube apply DEFINITION",
       ]),
     ],
+  };
+}
+
+function idleChange(rollback: Rollback): Change {
+  const nodes = isPartial(rollback.request) ? "these nodes" : "all nodes";
+  return {
+    document: rollbackFields(rollback),
+    heading: `${nodes} already have the versions from before the upgrade`,
+    stages: [],
+    observed: rollback.observed,
+    ifIdle: { kind: "compare", nodes: [] },
+    notes: definitionNotes(rollback),
+    confirmation: ask("Change the definition?"),
   };
 }
 

@@ -81,7 +81,12 @@ async function planOtherRecovery(): Promise<unknown> {
   } as const;
   const [node] = resolvedDefinition().masters;
   assert.ok(node);
-  const connection = { user: "root", run: unexpected, interactive: unexpected };
+  const connection = {
+    user: "root",
+    run: unexpected,
+    interactive: unexpected,
+    forward: unexpected,
+  };
   const master = { node, connection: { ...connection, [Symbol.asyncDispose]: unexpected } };
   return await MasterClaims.plan([{ ...master, facts: { claim } }], {
     clusterName: "lab",

@@ -24,9 +24,7 @@ async function loseMasters(admin: Administrator, addMetric: AddMetric): Promise<
   await admin.redefine({ sshJumpHost: `ubuntu@${addressOf("w0")}` });
   for (const transport of ["ssh2", "openssh"]) {
     const command = ["tunnel", "--accept-new-host-keys", "--ssh-transport", transport];
-    const tunnel = new HakubeProcess(admin.directory, command, undefined, {
-      PATH: await pathWithSsh(admin),
-    });
+    const tunnel = new HakubeProcess(admin.directory, command, undefined, await ownSsh(admin));
     const seconds = await loseMaster(admin, tunnel).finally(() => tunnel.kill("SIGTERM"));
     await tunnel.expectExitCode(0);
     addMetric(`kubectl works again, with ${transport}`, seconds);
@@ -37,7 +35,7 @@ async function loseMasters(admin: Administrator, addMetric: AddMetric): Promise<
 }
 
 /** OpenSSH takes the login to a jump host only from its own configuration, and ignores HOME. */
-async function pathWithSsh({ directory, key }: Administrator): Promise<string> {
+async function ownSsh({ directory, key }: Administrator): Promise<Record<string, string>> {
   await Deno.mkdir(`${directory}/bin`, { recursive: true });
   await Deno.writeTextFile(
     `${directory}/ssh_config`,
@@ -48,7 +46,9 @@ async function pathWithSsh({ directory, key }: Administrator): Promise<string> {
     `#!/bin/sh\nexec /usr/bin/ssh -F ${directory}/ssh_config "$@"\n`,
     { mode: 0o755 },
   );
-  return `${directory}/bin:${Deno.env.get("PATH")}`;
+  // Deno makes no temporary files in a directory above a program that it may run.
+  await Deno.mkdir(`${directory}/t`, { recursive: true });
+  return { PATH: `${directory}/bin:${Deno.env.get("PATH")}`, TMPDIR: `${directory}/t` };
 }
 
 /** @returns the seconds from the order to cut the power until kubectl has an answer */
