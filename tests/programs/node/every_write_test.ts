@@ -39,6 +39,7 @@ const lines: Readonly<Record<string, string>> = {
   "reboot": "w0 --yes",
   "render": "/site/changed.json",
   "reset": "w0 --yes",
+  "rollback": "--yes",
   "rotate ca": "--yes",
   "rotate encryption-key": "--yes",
   "rotate service-account-key": "--yes",
@@ -56,6 +57,7 @@ const withoutLine = {
     "preflight",
     "ssh",
     "status",
+    "tunnel",
   ],
   "write the definition with the code of addons add": ["addons images", "addons pin"],
   "write nothing": [
@@ -110,7 +112,10 @@ async function prepare(name: string, packing: Packing): Promise<SimulatedCluster
   ];
   if (name === "assets import") assert.equal((await cluster.run(exported, {})).code, 0);
   if (name === "assets recover") await KeysOnNodes.of(cluster, { keepsChanges: false });
-  if (name === "upgrade") await cluster.edit({ kubernetesVersion: "1.36.3" });
+  if (name === "upgrade" || name === "rollback") {
+    await cluster.edit({ kubernetesVersion: "1.36.3" });
+  }
+  if (name === "rollback") assert.equal((await cluster.hakube("upgrade")).code, 0);
   if (name === "rotate ca") {
     const command = [
       "kube-controller-manager",

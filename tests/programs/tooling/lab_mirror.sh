@@ -5,7 +5,7 @@
 set -euo pipefail
 lab=$1 cache=$2
 mirror=$cache/mirror base=$cache/base bin=$cache/bin kubernetes_bin=$cache/bin
-kubernetes=1.0.0 coredns_tag=1.0.0 pause=1.0 etcd=3.0.0 distribution=debian
+earlier_patch=0 kubernetes=1.0.0 coredns_tag=1.0.0 pause=1.0 etcd=3.0.0 distribution=debian
 echo debian >"$base.recipe"
 # shellcheck source=/dev/null
 . "$lab/lib/needs.sh"
