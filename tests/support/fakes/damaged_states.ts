@@ -356,6 +356,7 @@ const workerStates: readonly DamagedState[] = [
       "reboot": "continues",
       "upgrade": "continues",
       "install": "refuses",
+      "apply without the upgrade": "refuses",
       "apply of an add-on": "reports",
       "apply of a setting": "reports",
     },
