@@ -58,11 +58,11 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
   const { cluster, steps, observed } = rollback;
   const last = cluster.assets.clusterRecord?.lastUpgrade;
   const restores = !isPartial(request) && (steps.needsSnapshot || isRestoring(cluster));
-  if (!restores && returningNodes(steps).length === 0) {
-    if (last === undefined) throw noUpgradeError(cluster);
-    if (isPartial(request) || isDeepStrictEqual(last.from, last.to)) return idleChange(rollback);
-  }
-  const change = await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
+  const hasNoNodes = !restores && returningNodes(steps).length === 0;
+  if (hasNoNodes && last === undefined) throw noUpgradeError(cluster);
+  const change = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
+    ? idleChange(rollback)
+    : await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
   const silent = [...observed.failures].filter(([name]) =>
     rollback.versions.nodes.some(({ node }) => node.nodeName === name)
   );
@@ -90,14 +90,14 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
 }
 
 function idleChange(rollback: Rollback): Change {
-  const nodes = isPartial(rollback.request) ? "these nodes" : "all nodes";
+  const chosen = isPartial(rollback.request) ? "these nodes" : "all nodes";
+  const nodes = rollback.observed.failures.size > 0 ? "the nodes that answered" : chosen;
   return {
     document: rollbackFields(rollback),
     heading: `${nodes} already have the versions from before the upgrade`,
     stages: [],
     observed: rollback.observed,
     ifIdle: { kind: "compare", nodes: [] },
-    notes: definitionNotes(rollback),
     confirmation: ask("Change the definition?"),
   };
 }

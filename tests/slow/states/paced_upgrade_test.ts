@@ -157,6 +157,8 @@ Deno.test("a patch release goes back node by node, also after a failure", async 
   await run(cluster, "rollback");
   assert.deepEqual([await defined(cluster), cluster.runs], ["1.36.0", ["m0 roll_back_cluster"]]);
   assert.match(await run(cluster, "rollback"), /already have/);
+  cluster.unreachable.add("w1");
+  assert.match(await run(cluster, "rollback", exitCodes.connection), /w1 is left out/);
 });
 
 Deno.test("workers go back alone, to the old repository, and the definition stays", async () => {
