@@ -7,12 +7,25 @@
 included=systemd,systemd-sysv,dbus,openssh-server,sudo,iptables,nftables,conntrack,ipset,ebtables,ethtool,socat,iproute2,iputils-ping
 included+=,netcat-openbsd,kmod,procps,ca-certificates,curl,gnupg,openssl,systemd-timesyncd,libseccomp2,xz-utils
 
-# read_release: sets the distribution, release and keyring of the base system, which are those of the host
+declare -A release_names=([debian-12]=bookworm [debian-13]=trixie [ubuntu-22.04]=jammy [ubuntu-24.04]=noble [ubuntu-26.04]=resolute)
+
+# read_release: sets the distribution, release and keyring of the base system. By default, they are those of the host.
 read_release() {
-  local ID='' VERSION_CODENAME=''
+  local system=${HAKUBE_MACHINES_SYSTEM:-}
+  if [ -z "$system" ]; then
+    read_host_release
+    return
+  fi
+  distribution=${system%-*} release_number=${system#*-} release=${release_names[$system]:-}
+  [ -n "$release" ] || die "HAKUBE_MACHINES_SYSTEM is \"$system\": use one of $(printf '%s\n' "${!release_names[@]}" | sort | xargs)"
+  keyring_file=/usr/share/keyrings/$distribution-archive-keyring.gpg
+}
+
+read_host_release() {
+  local ID='' VERSION_CODENAME='' VERSION_ID=''
   # shellcheck source=/dev/null # says which distribution this is
   . /etc/os-release
-  distribution=$ID release=$VERSION_CODENAME
+  distribution=$ID release=$VERSION_CODENAME release_number=$VERSION_ID
   case $ID-$VERSION_CODENAME in
     debian-bookworm | debian-trixie) keyring=debian-archive-keyring ;;
     ubuntu-jammy | ubuntu-noble | ubuntu-resolute) keyring=ubuntu-keyring ;;
@@ -41,7 +54,7 @@ make_base() {
   fi
   say "building the base system ($distribution $release) in $base; this takes a minute or two"
   # On a file system without device files, debootstrap fails late and with few details.
-  if ! bootstrap "$base.new"; then
+  if ! "bootstrap${HAKUBE_MACHINES_SYSTEM:+_other_system}" "$base.new"; then
     rm -rf "$base.new"
     die "debootstrap failed, see $base.log: $(grep --text '^[EW]:' "$base.log" | tail -n 3)"
   fi
@@ -62,6 +75,31 @@ bootstrap() {
   debootstrap --variant=minbase --keyring="$keyring_file" --force-check-gpg --components="$components" --include="$included" \
     "$release" "$1" ${mirror:+"$mirror"} 2>&1 | tee "$base.log" | show_progress || return
   [ -z "$sources" ] || write_sources "$1" <<<"$sources"
+}
+
+# The host's package sources say nothing about another system, and its debootstrap may not know a newer release.
+bootstrap_other_system() { # ROOT
+  local keys=$keyring_file archive=http://deb.debian.org/debian components=main script=sid
+  if [ "$distribution" = ubuntu ]; then
+    archive=http://archive.ubuntu.com/ubuntu components=main,universe script=gutsy
+    if [ "$(uname --machine)" != x86_64 ]; then archive=http://ports.ubuntu.com/ubuntu-ports; fi
+    if [ ! -f "$keys" ]; then keys=$dir/ubuntu-keys.gpg && print_ubuntu_keys "$archive" >"$keys"; fi
+  fi
+  [ -s "$keys" ] || die "the keys of $distribution are missing: apt-get install $distribution-archive-keyring"
+  rm -rf "$1"
+  debootstrap --variant=minbase --keyring="$keys" --force-check-gpg --components="$components" --include="$included" \
+    "$release" "$1" "$archive" "/usr/share/debootstrap/scripts/$script" 2>&1 | tee "$base.log" | show_progress || return
+  rm -f "$dir/ubuntu-keys.gpg"
+  write_sources "$1" <<<"$archive $release ${components//,/ }"
+}
+
+# Debian 12 has no package with the keys of Ubuntu's archive, so they come from Ubuntu's own, whose checksum is pinned.
+print_ubuntu_keys() { # ARCHIVE
+  local package=$dir/ubuntu-keyring.deb
+  curl --fail --silent --show-error --output "$package" "$1/pool/main/u/ubuntu-keyring/ubuntu-keyring_2023.11.28.1build1_all.deb" &&
+    sha256sum --check --quiet >&2 <<<"c377ccf26964f4c206c05c0bc7adb708e031beb919bb9a0ff63af983d064cd66  $package" &&
+    dpkg-deb --fsys-tarfile "$package" | tar --extract --to-stdout ".$keyring_file"
+  rm -f "$package"
 }
 
 # host_sources: prints the distribution's archives that this host uses, as lines of URL, suite and

@@ -9,7 +9,7 @@ cni_packages=(main/{bridge,loopback,ptp,host-device} ipam/{host-local,static} me
 # each_program FUNCTION [K8S-VERSION...]: calls FUNCTION NAME MODULE@VERSION PACKAGE LDFLAGS
 # [GO-BUILD-ARG...] for every program. The NAME of a program from another release than the default is VERSION/NAME.
 each_program() {
-  local do=$1 version program module
+  local do=$1 version module
   is_prebuilt || downloadable_programs "$do"
   etcd_programs "$do" '' "$etcd"
   "$do" coredns "github.com/coredns/coredns@v$coredns" . ''
@@ -18,10 +18,8 @@ each_program() {
   done
   if [ "$aim" = programs ] || [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$older_etcd/" "$older_etcd"; fi
   if [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$newer_etcd/" "$newer_etcd"; fi
-  module=github.com/containerd/containerd/v2
-  for program in containerd containerd-shim-runc-v2 ctr; do
-    "$do" $program $module@v$containerd ./cmd/$program "-X $module/version.Version=v$containerd -X $module/version.Revision=unknown"
-  done
+  containerd_programs "$do" '' "$containerd"
+  if [ $# -gt 1 ]; then containerd_programs "$do" "containerd-$newer_containerd/" "$newer_containerd"; fi
   cni_plugin "$do" meta/flannel
   module=github.com/flannel-io/flannel
   CGO_ENABLED=1 "$do" flanneld $module@v$flannel . "-X $module/pkg/version.Version=v$flannel -extldflags -static"
@@ -74,6 +72,14 @@ etcd_programs() {
   "$1" "$2etcd" "go.etcd.io/etcd/server/v3@v$3" . ''
   "$1" "$2etcdctl" "go.etcd.io/etcd/etcdctl/v3@v$3" . ''
   "$1" "$2etcdutl" "go.etcd.io/etcd/etcdutl/v3@v$3" . ''
+}
+
+# containerd_programs FUNCTION DIRECTORY/ VERSION
+containerd_programs() {
+  local program module=github.com/containerd/containerd/v2
+  for program in containerd containerd-shim-runc-v2 ctr; do
+    "$1" "$2$program" "$module@v$3" ./cmd/$program "-X $module/version.Version=v$3 -X $module/version.Revision=unknown"
+  done
 }
 
 # version_flags KUBERNETES: Kubernetes' own build sets these too. kubeadm compares them, so they are required.

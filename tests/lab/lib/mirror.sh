@@ -32,6 +32,19 @@ make_mirror() {
   say "mirror built: $(du -sh "$mirror" | cut -f1) in $((SECONDS - start)) s"
 }
 
+# make_system_mirror: the mirror for machines with another system. It has links to the files of the main one, and its
+# own packages of containerd and of the distribution.
+make_system_mirror() {
+  work=$(mktemp --directory "$cache/mirror.work.XXXXXX")
+  trap clean_up EXIT
+  site=$mirror
+  rm -rf "$site"
+  cp --archive --link "$main_cache/mirror" "$site"
+  rm -rf "$site/docker/linux/$distribution" "${site:?}/$distribution"
+  step 'containerd packages' containerd_packages
+  step "$distribution packages" distribution_packages
+}
+
 clean_up() {
   rm -rf "$work"
   gpgconf --kill gpg-agent # gpg started the agent and does not stop it

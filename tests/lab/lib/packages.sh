@@ -57,21 +57,36 @@ extended_packages() {
 
 # containerd_packages: builds docker/linux/DISTRIBUTION/
 containerd_packages() {
-  local tree=$work/containerd.io program to=$site/docker/linux/$distribution
-  for program in containerd containerd-shim-runc-v2 ctr; do install -D --mode=755 "$bin/$program" "$tree/usr/bin/$program"; done
-  install --mode=755 "$tools_bin/runc" "$tree/usr/bin/runc"
+  local to=$site/docker/linux/$distribution version
+  local pool=$to/dists/$release/pool/stable/$arch system=$distribution.$release_number~$release
+  each_containerd containerd_package
+  for version in $other_containerd; do pack_empty "$pool" containerd.io "$version~$system"; done
+  index_suite "$to" stable Docker "$docker_signer"
+  public_key "$docker_signer" >"$to/gpg"
+}
+
+# each_containerd FUNCTION: puts the files of each version into $work/containerd.io, and calls FUNCTION VERSION-REVISION
+each_containerd() {
+  containerd_tree "$bin"
+  "$1" "$containerd-1"
+  has_newer_containerd || return 0
+  containerd_tree "$bin/containerd-$newer_containerd"
+  "$1" "$newer_containerd-$newer_containerd_revision"
+}
+
+containerd_tree() { # PROGRAMS
+  local tree=$work/containerd.io
+  install -D --mode=755 --target-directory="$tree/usr/bin" "$1"/{containerd,containerd-shim-runc-v2,ctr} "$tools_bin/runc"
   install -D --mode=644 "$lab/files/containerd.toml" "$tree/etc/containerd/config.toml"
   install -D --mode=644 "$lab/files/containerd.service" "$tree/usr/lib/systemd/system/containerd.service"
-  local pool=$to/dists/$release/pool/stable/$arch system version
-  system=$distribution.$(sed -n 's/^VERSION_ID="\(.*\)"/\1/p' /etc/os-release)~$release
-  pack "$pool" containerd.io "$containerd-1~$system" 'Depends: libc6, libseccomp2 (>= 2.5.0)
+}
+
+containerd_package() { # VERSION-REVISION
+  pack "$pool" containerd.io "$1~$system" 'Depends: libc6, libseccomp2 (>= 2.5.0)
 Provides: containerd, runc
 Replaces: containerd, runc
 Conflicts: containerd, runc' 'Container runtime' \
     'systemctl daemon-reload || true; systemctl -q enable containerd || true; systemctl restart containerd || true' 'systemctl stop containerd || true'
-  for version in $other_containerd; do pack_empty "$pool" containerd.io "$version~$system"; done
-  index_suite "$to" stable Docker "$docker_signer"
-  public_key "$docker_signer" >"$to/gpg"
 }
 
 # distribution_packages: builds DISTRIBUTION/ from a few of the distribution's own packages, signed with

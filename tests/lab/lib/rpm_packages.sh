@@ -27,18 +27,22 @@ kubernetes_rpms() {
   if is_abandoned "$1"; then cp "$expired_key" "$to/repodata/repomd.xml.key"; fi
 }
 
-# containerd_rpms: builds docker/linux/rhel/ from what containerd_packages has packed
+# containerd_rpms: builds docker/linux/rhel/
 containerd_rpms() {
   local to=$site/docker/linux/rhel version
   local packages=$to/9/$rpm_arch/stable/Packages
-  pack_rpm "$packages" containerd.io "$containerd-1.el9" "Requires: container-selinux >= 2:2.74, libseccomp
-Provides: containerd
-Obsoletes: containerd
-Conflicts: containerd, runc" 'Container runtime'
+  each_containerd containerd_rpm
   rm -rf "$work/containerd.io"
   for version in $other_containerd; do pack_rpm "$packages" containerd.io "$version.el9" '' 'An empty package'; done
   index_rpms "$to/9/$rpm_arch/stable" "$docker_signer"
   public_key "$docker_signer" >"$to/gpg"
+}
+
+containerd_rpm() { # VERSION-REVISION
+  pack_rpm "$packages" containerd.io "$1.el9" "Requires: container-selinux >= 2:2.74, libseccomp
+Provides: containerd
+Obsoletes: containerd
+Conflicts: containerd, runc" 'Container runtime'
 }
 
 # rocky_packages: builds rocky/9/, the distribution's own repository

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034 # what is set here is used by those who source it
 # What is built, in which versions, and where it is stored
 
-# These are hakube's defaults, and a test compares them. runc is the one in Docker's package.
+# These are hakube's defaults for a site with mirrors, and a test compares them. runc is the one in Docker's package.
 kubernetes=1.37.3 coredns=1.14.6 etcd=3.6.14 pause=3.10.2
 containerd=2.3.6 runc=1.5.1 cni_plugins=1.9.1
 flannel=0.28.11 flannel_cni_tag=v1.10.0-flannel1 flannel_cni_source=0.9.1
@@ -29,8 +29,10 @@ rattler=0.30.0 conda_cni_plugins=1.3.0 conda_crane=0.21.6
 kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'
 # The default for Kubernetes 1.31 to 1.33, and what kubeadm 1.37 installs by itself.
 older_etcd=3.5.33 newer_etcd=3.7.0
+# The default without mirrors. Like the other versions of etcd, it gets its programs with the first added release.
+newer_containerd=2.4.2 newer_containerd_revision=4
 # Other versions in Docker's repository, with their revisions. In the lab, these packages are empty.
-other_containerd='2.3.5-1 2.4.1-1 2.4.2-1 2.4.2-2 2.4.2-3 2.4.2-4'
+other_containerd='2.3.5-1 2.4.1-1 2.4.2-1 2.4.2-2 2.4.2-3'
 
 # Packages of the distribution that the site serves. Machines have libc6 already, but tests replace it as an update would.
 site_packages='keepalived haproxy chrony jq age needrestart unattended-upgrades libc6'
@@ -41,6 +43,9 @@ revision=1.1
 
 # The machines are those of infra-providers/nspawn, in a network without internet access.
 cache=${HAKUBE_LAB_CACHE:-$HOME/.cache/hakube-lab}
+# Machines with another system than the host's have their own disks and mirror, but the same programs and keys.
+main_cache=$(realpath --canonicalize-missing -- "$cache")
+cache+=${HAKUBE_MACHINES_SYSTEM:+/systems/${HAKUBE_MACHINES_SYSTEM//\//-}}
 name=${HAKUBE_LAB_NAME:-${HAKUBE_LAB_NS:-lab}}
 export HAKUBE_MACHINES_DIR=$cache
 export HAKUBE_MACHINES_NAME=${name#hakube-}
@@ -60,13 +65,15 @@ die() {
 read_settings
 cache=$dir # as an absolute path without links
 
-bin=$cache/bin
-sources=$cache/src
+bin=$main_cache/bin
+sources=$main_cache/src
 mirror=$cache/mirror
-export GNUPGHOME=$cache/gnupg
+export GNUPGHOME=$main_cache/gnupg
 mirror_url=http://$gateway:8000
 registry_url=http://$gateway:5000
 arch=$(dpkg --print-architecture)
+
+has_newer_containerd() { ! is_prebuilt && [ -x "$bin/containerd-$newer_containerd/ctr" ]; }
 
 # A prebuilt site compiles only what neither conda-forge nor the distribution has in a version that hakube supports.
 # It serves other versions than the tests need, so it has a mirror of its own.

@@ -51,6 +51,7 @@ END_OF_JSON
 
 # print_versions: prints the newest versions in the mirror, as keys of a definition
 print_versions() {
+  if has_newer_containerd; then local containerd=$newer_containerd; fi
   cat <<END_OF_JSON
 {
   "kubernetesVersion": "$kubernetes",
