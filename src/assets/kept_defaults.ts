@@ -3,7 +3,7 @@ import type { ClusterDefinition, Versions } from "../definition/cluster_definiti
 import type { KnownRelease, KnownReleases } from "../definition/known_releases.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { AssetsError } from "../errors.ts";
-import { releaseCatalog } from "../plan/release_catalog.ts";
+import { catalogForCopies, releaseCatalog } from "../plan/release_catalog.ts";
 import type { Files } from "../ports.ts";
 import type { AssetsState } from "./assets_state.ts";
 import { readClusterRecord, replaceRecord } from "./cluster_record.ts";
@@ -21,20 +21,21 @@ export interface ExistingAssets {
 /**
  * The release catalog for a cluster that has assets. These stay valid with the versions that they were rendered with. A
  * running cluster keeps its versions in new scripts too, until its definition names others.
+ * @returns undefined if the defaults for a new cluster apply
  */
 export async function catalogFor(
   { directory, rendersAgain }: ExistingAssets,
   clusterName: unknown,
   files: Pick<Files, "read">,
-): Promise<KnownReleases> {
+): Promise<KnownReleases | undefined> {
   // The command itself reports assets that it cannot read, or replaces them.
   const manifest = await readManifest(files, directory).catch(() => undefined);
   const record = await readClusterRecord(files, directory).catch(() => undefined);
-  if ((record ?? manifest)?.clusterName !== clusterName) return releaseCatalog;
-  if (rendersAgain && record === undefined) return releaseCatalog;
+  if ((record ?? manifest)?.clusterName !== clusterName) return undefined;
+  if (rendersAgain && record === undefined) return undefined;
   const rendered = manifest && await renderedVersions(manifest, directory, files);
   const running = record?.versions ?? rendered;
-  if (running === undefined) return releaseCatalog;
+  if (running === undefined) return undefined;
   const known = rendersAgain || rendered === undefined ? [running] : [running, rendered];
   const last = (rendered ?? running).kubernetesVersion;
   const components = manifest?.components ??
@@ -45,7 +46,8 @@ export async function catalogFor(
     ...releaseCatalog,
     defaultVersion: running.kubernetesVersion,
     release: (minor) => {
-      const release = releaseCatalog.release(minor);
+      // Only the user moves a running cluster to another line of containerd.
+      const release = catalogForCopies.release(minor);
       const same = known.find((one) => minorVersion(one.kubernetesVersion) === minorVersion(minor));
       const keptVersions = minorVersion(minor) === minorVersion(last) ? components : installed;
       return release && { ...release, ...defaultsFor(release, same, running), keptVersions };

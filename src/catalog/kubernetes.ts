@@ -18,7 +18,7 @@ export interface Release {
   readonly kubeadmApi: "v1beta4";
   /** Default etcd version. Its checksum is in `etcd.ts`. */
   readonly etcd: string;
-  /** Default containerd version. */
+  /** Default containerd version of a new cluster that uses Docker's own repository. */
   readonly containerd: string;
   /**
    * The oldest containerd that supports this release and can read hakube's configuration (`version = 3`, which needs
@@ -34,10 +34,12 @@ export interface Release {
 }
 
 /**
- * Docker's last package of the line with long-term support until 2028-04-30 (containerd, RELEASES.md). It must be in
- * `published_packages.ts`.
+ * Docker's last package of the line with long-term support (containerd, RELEASES.md). It lacks the later fixes of that
+ * line. Both versions of containerd must be in `published_packages.ts`.
  */
-const containerd = "2.3.6";
+export const longTermContainerd = "2.3.6";
+/** The line for which Docker publishes fixes. containerd recommends it from Kubernetes 1.37. */
+const currentContainerd = "2.4.2";
 const etcd35 = "3.5.33";
 const etcd36 = "3.6.14";
 const kubeadmApi = "v1beta4";
@@ -50,7 +52,7 @@ const kubeadmApi = "v1beta4";
  *   comes from v1.38.0-rc.0.
  * - end of life: kubernetes.io/releases and kubernetes/website `data/releases/eol.yaml`. That of 1.38 follows from
  *   its planned day, 2026-12-16, and the usual 14 months of support.
- * - oldest containerd: containerd's `RELEASES.md`. It ends with 1.36, so later rows use the LTS line.
+ * - oldest containerd: containerd's `RELEASES.md`. It ends with 1.37, so later rows use the LTS line.
  * - etcd: the same minor release as kubeadm's default. From 1.37, kubeadm has 3.7, but accepts 3.6, and a new
  *   default would upgrade running clusters.
  */
@@ -60,7 +62,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.31.14",
     kubeadmApi,
     etcd: etcd35,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.0.0",
     pause: "3.10",
     coreDNS: "1.11.3",
@@ -71,7 +73,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.32.13",
     kubeadmApi,
     etcd: etcd35,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.0.1",
     pause: "3.10",
     coreDNS: "1.11.3",
@@ -82,7 +84,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.33.13",
     kubeadmApi,
     etcd: etcd35,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.0.4",
     pause: "3.10",
     coreDNS: "1.12.0",
@@ -93,7 +95,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.34.11",
     kubeadmApi,
     etcd: etcd36,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.0.6",
     pause: "3.10.1",
     coreDNS: "1.12.1",
@@ -104,7 +106,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.35.12",
     kubeadmApi,
     etcd: etcd36,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.1.5",
     pause: "3.10.1",
     coreDNS: "1.13.1",
@@ -115,7 +117,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.36.8",
     kubeadmApi,
     etcd: etcd36,
-    containerd,
+    containerd: longTermContainerd,
     minimumContainerd: "2.2.0",
     pause: "3.10.2",
     coreDNS: "1.14.2",
@@ -126,7 +128,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.37.3",
     kubeadmApi,
     etcd: etcd36,
-    containerd,
+    containerd: currentContainerd,
     minimumContainerd: "2.3.0",
     pause: "3.10.2",
     coreDNS: "1.14.6",
@@ -137,7 +139,7 @@ export const releases: readonly Release[] = [
     newestPatch: "1.38.0",
     kubeadmApi,
     etcd: etcd36,
-    containerd,
+    containerd: currentContainerd,
     minimumContainerd: "2.3.0",
     pause: "3.10.2",
     coreDNS: "1.15.0",

@@ -71,7 +71,7 @@ const versionKeys = {
   containerdVersion: optional(text("version"), {
     meaning: "Version of containerd, 2.0.0 or newer.",
     otherwise: "depends on `kubernetesVersion`",
-    example: "2.3.6",
+    example: "2.4.2",
   }),
   helmVersion: optional(z.literal([3, 4]), {
     meaning: "Major version of the Helm that masters download for charts.",

@@ -1,11 +1,13 @@
 import { etcdSha256 } from "../catalog/etcd.ts";
 import {
   defaultKubernetes,
+  longTermContainerd,
   newestKubernetes,
   type Release,
   releases,
 } from "../catalog/kubernetes.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { valueAt } from "../definition/json_path.ts";
 import type { KnownReleases } from "../definition/known_releases.ts";
 import { minorVersion } from "../definition/version.ts";
 
@@ -26,6 +28,20 @@ export const releaseCatalog: KnownReleases = {
   release: findRelease,
   hasEtcdSha256: (version) => Object.hasOwn(etcdSha256, version),
 };
+
+/** A mirror or a pack may have no other containerd than the one that every release of hakube has chosen for it. */
+export const catalogForCopies: KnownReleases = {
+  ...releaseCatalog,
+  release: (minor) => {
+    const release = findRelease(minor);
+    return release && { ...release, containerd: longTermContainerd };
+  },
+};
+
+/** Whether the nodes get containerd from a mirror or a pack. @param input a definition as it is written */
+export function usesCopiedPackages(input: unknown): boolean {
+  return Boolean(valueAt(input, ["pack"]) ?? valueAt(input, ["mirrors", "containerdPackages"]));
+}
 
 /** Finds the row for the Kubernetes of a definition. @throws Error if there is none */
 export function getRelease({ kubernetesVersion }: ClusterDefinition): Release {

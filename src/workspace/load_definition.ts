@@ -15,7 +15,7 @@ import { tooLarge } from "../definition/syntax_tree.ts";
 import { AssetsError, DefinitionError, UsageError } from "../errors.ts";
 import { checkMergedSettings } from "../plan/check_merged_settings.ts";
 import { knownNetworks } from "../plan/network/network_providers.ts";
-import { releaseCatalog } from "../plan/release_catalog.ts";
+import { catalogForCopies, releaseCatalog, usesCopiedPackages } from "../plan/release_catalog.ts";
 import type { Ports } from "../ports.ts";
 import { checkIds } from "../preflight/preflight_checks.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
@@ -52,6 +52,8 @@ export interface DefinitionOptions {
   readonly allowTwoMasters: boolean;
   /** The command creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
   readonly changesSettings?: boolean;
+  /** The definition is about to get the key `pack`, so it has the defaults that go with that key. */
+  readonly writesPack?: boolean | undefined;
   /** The command only edits the definition, so its add-ons may lack their checksums. */
   readonly allowsUnpinned?: boolean;
   /** They have the default versions. Without them, these are the defaults for a new cluster. */
@@ -122,8 +124,10 @@ export async function checkDefinitionText(
     files,
   );
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
+  const kept = options.assets && await catalogFor(options.assets, name, files);
+  const isCopied = options.writesPack || usesCopiedPackages(parsed.value);
   const checked = checkDefinition(copies ? withoutMissingSettings(parsed, named.texts) : parsed, {
-    releases: options.assets ? await catalogFor(options.assets, name, files) : releaseCatalog,
+    releases: kept ?? (isCopied ? catalogForCopies : releaseCatalog),
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     changesSettings: options.changesSettings ?? false,

@@ -23,6 +23,8 @@ export interface Needs {
   readonly keys: "unused" | "look" | "use" | "change" | "fetch";
   /** It creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
   readonly changesSettings?: boolean;
+  /** It uses the default versions of a definition with a pack, even before that key is there. */
+  readonly writesPack?: boolean;
   /** Boot scripts that were edited by hand need the user's consent. */
   readonly runsBootScripts?: boolean;
   /** It can start with a render, if the definition has changed. */
@@ -40,6 +42,7 @@ export const needs = {
   validate: { inputs: "current", versions: "next", keys: "unused", changesSettings: true },
   show: { inputs: "current", versions: "next", keys: "look" },
   look: { inputs: "guarded", versions: "next", keys: "look" },
+  pack: { inputs: "guarded", versions: "next", keys: "look", writesPack: true },
   render: { inputs: "guarded", versions: "next", keys: "change", changesSettings: true },
   logIn,
   monitor: { ...logIn, versions: "rendered" },

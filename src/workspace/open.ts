@@ -102,6 +102,7 @@ async function openWith(
   const loaded = await checkDefinitionText(options.text, context.ports, {
     allowTwoMasters,
     changesSettings,
+    writesPack: needs.writesPack,
     assets,
     fallback,
   });

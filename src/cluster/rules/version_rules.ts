@@ -1,3 +1,4 @@
+import { longTermContainerd } from "../../catalog/kubernetes.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions } from "../../definition/version.ts";
 import { hasJoinedItself } from "../../plan/autoscaling.ts";
@@ -8,6 +9,7 @@ import {
 } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import { usesCopiedPackages } from "../../plan/release_catalog.ts";
 import { listNames } from "../../text.ts";
 import { knownOr } from "../observation.ts";
 import {
@@ -119,7 +121,10 @@ function findNewDefaults({ definition, release }: ClusterPlan): Finding[] {
   const defaults: readonly [keyof ClusterDefinition & `${string}Version`, string][] = [
     ["kubernetesVersion", release.newestPatch],
     ["etcdVersion", release.etcd],
-    ["containerdVersion", release.containerd],
+    [
+      "containerdVersion",
+      usesCopiedPackages(definition.input) ? longTermContainerd : release.containerd,
+    ],
   ];
   const newer = defaults.filter(([key, version]) =>
     definition.input[key] === undefined && compareVersions(version, definition[key]) > 0

@@ -152,6 +152,7 @@ export async function labDefinition(
   versions: { readonly kubernetesVersion?: string; readonly etcdVersion?: string } = {},
 ): Promise<object> {
   const release = findRelease(versions.kubernetesVersion ?? defaultKubernetes);
+  const { containerdVersion } = JSON.parse(await lab("versions"));
   const node = (nodeName: string) => ({ nodeName, privateIP: addressOf(nodeName) });
   const labels: Readonly<Record<string, object>> = { w0: { labels: { disk: "ssd" } } };
   return {
@@ -160,6 +161,8 @@ export async function labDefinition(
     podNetworkCIDR: "10.244.0.0/16",
     sshLoginUser: "ubuntu",
     sshLoginKey: keyFile,
+    // With a mirror, the default is the older containerd. Most users have no mirror.
+    ...release?.containerd === containerdVersion && { containerdVersion },
     ...versions,
     masters: names.filter((name) => name.startsWith("m")).map(node),
     workers: names.filter((name) => name.startsWith("w"))

@@ -11,7 +11,7 @@ import { example } from "../../output/help_configuration.ts";
 export function addPackCommand(program: Program, context: CommandContext): void {
   const names = systems.map(({ name }) => name).join(", ");
   const list = (text: string, earlier: string[] = []): string[] => [...earlier, ...text.split(",")];
-  clusterCommand(program, "pack", needs.look)
+  clusterCommand(program, "pack", needs.pack)
     .summary("download everything for an air-gapped site into one file")
     .description(
       "Download all packages and images that the nodes need into one tar file, for a site " +
