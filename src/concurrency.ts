@@ -49,3 +49,9 @@ export function semaphore(limit: number): Semaphore {
     }
   };
 }
+
+/** Like `Promise.all`, but nothing still runs when it fails. @throws the first error in the order of the list */
+export async function allFinished(work: readonly Promise<unknown>[]): Promise<void> {
+  await Promise.allSettled(work);
+  for (const one of work) await one;
+}

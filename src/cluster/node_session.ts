@@ -35,8 +35,8 @@ function isBlank(answer: unknown): boolean {
 export class NodeSession implements NodeQuestions, AsyncDisposable {
   readonly plan: ClusterPlan;
   readonly #schemas: Record<string, z.ZodType> = {};
-  readonly #answers = new Map<string, unknown>();
-  #session: RequestSession<AnswerTypes> | undefined;
+  readonly #answers = new Map<string, Promise<unknown>>();
+  #session: Promise<RequestSession<AnswerTypes>> | undefined;
 
   constructor(
     readonly node: NodeDefinition,
@@ -66,29 +66,29 @@ export class NodeSession implements NodeQuestions, AsyncDisposable {
     const line = [request, ...args].join(" ");
     if (!this.#answers.has(line)) {
       this.#schemas[request] = schema;
-      const { connection, access: { program }, node: { nodeName } } = this;
-      this.#session ??= await openStateSession<AnswerTypes>(
-        connection,
-        program,
-        nodeName,
-        this.#schemas,
-      );
-      const answer = await this.#session.ask(request, ...args).catch((cause: unknown) => {
-        throw cause instanceof ConnectionError
-          ? new UnansweredError(cause.failure, cause.message, cause.hints, { cause })
-          : cause;
-      });
-      if (aboutItself.includes(request) && isBlank(answer) && this.access.hasJoined?.(this.node)) {
-        throw new UnansweredError("lost", `"${nodeName}" sent an empty answer to "${request}"`, [
-          readAgainHint,
-        ]);
-      }
-      this.#answers.set(line, answer);
+      this.#answers.set(line, this.#send(request, args));
     }
-    return this.#answers.get(line) as Answer;
+    return await this.#answers.get(line) as Answer;
   };
 
+  async #send(request: string, args: readonly string[]): Promise<unknown> {
+    const { connection, access: { program }, node: { nodeName } } = this;
+    this.#session ??= openStateSession<AnswerTypes>(connection, program, nodeName, this.#schemas);
+    const answer = await (await this.#session).ask(request, ...args).catch((cause: unknown) => {
+      throw cause instanceof ConnectionError
+        ? new UnansweredError(cause.failure, cause.message, cause.hints, { cause })
+        : cause;
+    });
+    if (aboutItself.includes(request) && isBlank(answer) && this.access.hasJoined?.(this.node)) {
+      throw new UnansweredError("lost", `"${nodeName}" sent an empty answer to "${request}"`, [
+        readAgainHint,
+      ]);
+    }
+    return answer;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#session?.[Symbol.asyncDispose]();
+    // The request that has opened the session has reported if that failed.
+    await this.#session?.then((session) => session[Symbol.asyncDispose](), () => {});
   }
 }

@@ -1,4 +1,4 @@
-import { mapLimit } from "../concurrency.ts";
+import { allFinished, mapLimit } from "../concurrency.ts";
 import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Clock, SshConnection } from "../ports.ts";
@@ -171,7 +171,7 @@ class Observer {
       }
       const reading = this.#read(session, group).then(() => this.#areEnough(group, session.node));
       this.#attempts.set(group, reading.catch(() => false));
-      await reading;
+      await allFinished([reading, this.#read(session, inStatus)]);
     }
     await this.#read(session, inStatus);
     for (const { group, attempt } of others) {
@@ -188,14 +188,15 @@ class Observer {
     return this.#missingMasters.size > 0 && group.some(({ isEnough }) => isEnough !== undefined);
   }
 
+  /** Sends all requests at once. Each result is kept, even if another one fails. */
   async #read(session: NodeSession, readers: readonly FactReader[]): Promise<void> {
-    for (const reader of readers) {
+    await allFinished(readers.map(async (reader) => {
       const isInStatus = reader.from === "cluster" ? this.#usesStatus : session.hasAsked("status");
       const result = isInStatus && reader.inStatus
         ? reader.inStatus(await askStatus(session))
         : await reader.read(session);
       this.#results.get(reader)?.set(session.node.nodeName, result);
-    }
+    }));
   }
 
   #areEnough(group: readonly ClusterFactReader<unknown>[], { nodeName }: NodeDefinition): boolean {

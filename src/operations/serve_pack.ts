@@ -1,6 +1,5 @@
 import type { LiveCluster } from "../cluster/live_cluster.ts";
 import { mapLimit } from "../concurrency.ts";
-import { ConnectionError } from "../errors.ts";
 import { checkContents } from "../pack/upload/check_contents.ts";
 import { checkPackFile } from "../pack/upload/pack_file.ts";
 import {
@@ -12,10 +11,11 @@ import {
 } from "../pack/upload/pack_session.ts";
 import { localPack, uploadedPack } from "../pack/upload/readable_pack.ts";
 import { planTransfers, sizeOf, type StoredPack, storedPack } from "../pack/upload/stored_pack.ts";
-import { assertRoom, mebibytes, resumeHint, uploadPack } from "../pack/upload/upload_pack.ts";
+import { assertRoom, mebibytes } from "../pack/upload/upload_pack.ts";
 import type { PackFacts } from "../preflight/check_pack.ts";
 import type { ConnectedNode } from "../runs/connect_nodes.ts";
 import type { Stage } from "./change.ts";
+import { distributePack } from "./distribute_pack.ts";
 
 /** What has to happen before nodes can download from the masters. Without `pack` in the definition, it is empty. */
 export interface PackService {
@@ -37,9 +37,6 @@ interface Mirror extends MirrorSurvey {
   readonly stored: StoredParts;
 }
 
-/** Seconds before each new attempt, after a connection was lost. */
-const pauses = [1, 5, 15];
-
 /**
  * Checks the definition's pack, and plans its upload to the masters that lack it.
  * @throws PreconditionError if the file is wrong, or a master has no room for it
@@ -56,8 +53,10 @@ export async function planPackService(
   const mirrors = await mapLimit(cluster.masters, cluster.concurrency, async (master) => {
     const { connection, node } = master;
     const session = sessions.use(await openPackSession(connection, program, node.nodeName));
-    const survey = await surveyMirror(session, node, sha256);
-    const stored = await session.ask("parts", verifies ? "contents" : "sizes");
+    const [survey, stored] = await Promise.all([
+      surveyMirror(session, node, sha256),
+      session.ask("parts", verifies ? "contents" : "sizes"),
+    ]);
     return { ...survey, master, session, stored };
   });
   const starts = startsMirrors ? startStages(mirrors) : [];
@@ -84,42 +83,13 @@ function uploadStage(
     assertRoom(nodeName, transfers, stored);
     return `${nodeName}: ${mebibytes(sizeOf(transfers))}`;
   });
-  const upload = async ({ master, stored }: Mirror): Promise<void> => {
-    const program = await cluster.runs.scripts.program("pack");
-    await resuming(master, cluster, async () => {
-      await using session = await openPackSession(master.connection, program, master.node.nodeName);
-      await uploadPack(session, pack, stored.damaged, cluster);
-    });
-  };
   return {
     title: `upload ${cluster.plan.definition.pack?.file} to the masters`,
     work: { exemptBecause: "it only adds files, which a repair may need" },
     details,
     runs: [],
-    before: async () => void await mapLimit(mirrors, cluster.concurrency, upload),
+    before: () => distributePack(cluster, pack, mirrors),
   };
-}
-
-/** Does the work again on a new connection, if it has lost the old one. */
-async function resuming(
-  master: ConnectedNode,
-  { ports: { clock }, say }: LiveCluster,
-  work: () => Promise<void>,
-): Promise<void> {
-  for (let attempt = 0;; attempt++) {
-    try {
-      if (attempt > 0) await master.reconnect();
-      return await work();
-    } catch (error) {
-      const isLost = error instanceof ConnectionError &&
-        ["lost", "unreachable", "hung-up"].includes(error.failure);
-      if (!isLost) throw error;
-      const pause = pauses[attempt];
-      if (pause === undefined) throw Object.assign(error, { hints: [resumeHint] });
-      say(`${master.node.nodeName}: ${error.message}; the upload continues in ${pause} s`);
-      await clock.sleep(pause);
-    }
-  }
 }
 
 function startStages(mirrors: readonly Mirror[]): Stage[] {

@@ -22,6 +22,9 @@ export interface RequestScript<Known extends AnswerTypes> {
 export class RequestSession<Known extends AnswerTypes> implements AsyncDisposable {
   readonly #session: RemoteSession;
   readonly #script: RequestScript<Known>;
+  /** The script reads one request after another, and answers in that order. These are the ends of both queues. */
+  #lastSent: Promise<unknown> = Promise.resolve();
+  #lastAnswered: Promise<string | undefined> = Promise.resolve(undefined);
 
   private constructor(
     readonly nodeName: string,
@@ -43,7 +46,8 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
   }
 
   /**
-   * Sends a request and waits for its answer. Only one request may be open at a time.
+   * Sends a request and waits for its answer. A request does not wait for the answers to earlier ones, so several
+   * of them cost one round trip. After a failure, the session is out of step, and all later requests fail too.
    * @param args words without spaces
    * @throws ConnectionError `lost` when the answer is late or invalid
    */
@@ -63,13 +67,13 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
   ): Promise<z.infer<Known[Request]>> {
     const { channel, reader } = this.#session;
     const { answers, maxAnswerLength } = this.#script;
-    await channel.write(new TextEncoder().encode(`${[request, ...args].join(" ")}\n`));
-    for await (const chunk of body) await channel.write(chunk);
-    const line = await withDeadline(
-      reader.line(maxAnswerLength),
-      answerSeconds,
-      () => this.#lost(`did not answer "${request}" within ${answerSeconds} s`),
-    );
+    const sent = this.#lastSent = this.#lastSent.then(async () => {
+      await channel.write(new TextEncoder().encode(`${[request, ...args].join(" ")}\n`));
+      for await (const chunk of body) await channel.write(chunk);
+    });
+    const late = (): Error => this.#lost(`did not answer "${request}" within ${answerSeconds} s`);
+    const line = await (this.#lastAnswered = Promise.all([sent, this.#lastAnswered])
+      .then(() => withDeadline(reader.line(maxAnswerLength), answerSeconds, late)));
     if (line === undefined) throw this.#lost(`disconnected before it answered "${request}"`);
     const answer = answers[request]?.safeParse(parseJson(line));
     if (!answer?.success) throw this.#lost(`sent an invalid answer to "${request}"`);

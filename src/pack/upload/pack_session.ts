@@ -42,6 +42,13 @@ const answers = {
     result: z.enum(["stored", "damaged", "failed"]),
     reason: z.string().max(200).optional(),
   }),
+  offer: z.object({}),
+  renew: z.object({}),
+  take: z.object({
+    result: z.enum(["stored", "damaged", "failed"]),
+    /** Its exit code. */
+    curl: z.int().optional(),
+  }),
   publish: z.object({ isComplete: z.boolean() }),
 };
 

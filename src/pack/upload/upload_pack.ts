@@ -6,9 +6,13 @@ import { InterruptedError, PreconditionError } from "../../errors.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { PackSession, StoredParts } from "./pack_session.ts";
 import { planTransfers, sizeOf, type StoredPack, type Transfer } from "./stored_pack.ts";
+import { mapLimit } from "../../concurrency.ts";
 
 /** What must stay free on a master, whose etcd may use the same disk. */
 const reserveBytes = 2 ** 30;
+
+/** A pack has many small parts. If each waited for the answer to the last one, a distant connection would be idle. */
+const partsInFlight = 16;
 
 /** The hint for each upload that ends early. */
 export const resumeHint = "run the same command again: it continues where the upload has stopped";
@@ -35,6 +39,7 @@ export function assertRoom(
 /**
  * Sends a master what it lacks, and then lets its web server see the pack.
  * @param damaged the checksums of contents to send again
+ * @param onStored gets the checksum of each content that has arrived
  * @throws PreconditionError, ConnectionError, InterruptedError
  */
 export async function uploadPack(
@@ -42,6 +47,7 @@ export async function uploadPack(
   { sha256, ...pack }: StoredPack & { readonly sha256: string },
   damaged: readonly string[],
   context: WorkContext,
+  onStored: (sha256: string) => void = () => {},
 ): Promise<void> {
   const { nodeName } = session;
   const stored = await session.ask("parts", "sizes");
@@ -56,14 +62,15 @@ export async function uploadPack(
       report("uploading the pack", Math.min(sent += chunk.length, total), total);
     }
   }
-  for (const transfer of transfers) {
-    if (await put(session, transfer, chunksOf)) continue;
-    // A power cut may have damaged what had arrived before.
-    if (await put(session, { ...transfer, offset: 0 }, chunksOf)) continue;
+  await mapLimit(transfers, partsInFlight, async (transfer) => {
+    // A power cut may have damaged what had arrived before, so the second attempt sends all of it.
+    const isStored = await put(session, transfer, chunksOf) ||
+      await put(session, { ...transfer, offset: 0 }, chunksOf);
+    if (isStored) return onStored(transfer.content.sha256);
     throw new PreconditionError(`a part of the pack arrives damaged on "${nodeName}"`, [
       "check that nothing changes the file on this machine, and check the disk of that master",
     ]);
-  }
+  });
   if (!(await session.ask("publish", sha256, pack.description)).isComplete) {
     const message = `parts of the pack have disappeared from "${nodeName}" during the upload`;
     throw new PreconditionError(message, [resumeHint]);

@@ -6,20 +6,26 @@
 #   parts sizes|contents      the parts here, and the free space; `contents` leaves out those with a wrong checksum
 #   show PACK PATH            a small file of a pack, in base64
 #   put SHA256 OFFSET LENGTH  the rest of a part. Its bytes follow the request
+#   offer NAME ADDRESS:PORT PEM
+#                             serves the parts to the other masters until this session ends. NAME is a random path
+#   renew                     says that hakube is still there, so that the offer goes on
+#   take SHA256 SIZE CA CONFIGURATION
+#                             downloads a part from such an offer. Both files are for curl, and in base64 like PEM
 #   publish PACK DESCRIPTION  lets the web server see a pack whose parts are all here
 #
-# Only the last two change anything. If the connection breaks, all that has arrived stays.
+# The first three change nothing. If the connection breaks, all that has arrived stays.
 set -euo pipefail
 umask 022
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 
 main() {
-  local words
-  printf '{"hakube":"pack","protocol":1}\n'
   # hakube checks its file between two requests, which can take minutes.
-  while read -r -t 3600 -a words; do
+  local words patience=3600
+  printf '{"hakube":"pack","protocol":1}\n'
+  while read -r -t $patience -a words; do
     case ${words[0]:-} in
-      survey | parts | show | put | publish) "${words[@]}" ;;
+      survey | parts | show | put | offer | take | publish) "${words[@]}" ;;
+      renew) echo '{}' ;;
       *) exit 2 ;;
     esac
   done
@@ -64,7 +70,7 @@ show() { printf '{"content":"%s"}\n' "$(base64 --wrap=0 "$pack_store/site/$1/$2"
 
 # Each byte goes to its own position. So a session that has not noticed its end yet cannot damage the part.
 put() { # SHA256 OFFSET LENGTH
-  local part=$pack_store/parts/$1 problem found
+  local part=$pack_store/parts/$1 problem
   [ -d "$pack_store/parts" ] || mkdir -p "$pack_store"/{parts,site}
   if ! problem=$(dd of="$part.partial" seek="$2" count="$3" bs=1M iflag=count_bytes,fullblock oflag=seek_bytes \
     conv=notrunc,fdatasync status=none 2>&1); then
@@ -73,13 +79,73 @@ put() { # SHA256 OFFSET LENGTH
   fi
   # The connection has ended early.
   [ "$(stat --format=%s "$part.partial")" -ge $(($2 + $3)) ] || exit 1
-  found=$(sha256sum <"$part.partial")
+  keep_if_right "$1"
+}
+
+keep_if_right() { # SHA256
+  local part=$pack_store/parts/$1 found
+  found=$(checksum <"$part.partial")
   if [ "${found%% *}" = "$1" ]; then
     mv "$part.partial" "$part"
     printf '{"result":"stored"}\n'
   else
     rm "$part.partial"
     printf '{"result":"damaged"}\n'
+  fi
+}
+
+# openssl is several times as fast as the sha256sum of Debian 12, but a new machine may lack it.
+checksum() { if type openssl &>/dev/null; then openssl sha256 -r; else sha256sum; fi; }
+
+# Firewalls let the nodes reach only the port of the mirror. On a new master it is still free, so openssl serves there.
+offer() { # NAME ADDRESS:PORT PEM
+  mkdir -p "$pack_store"/{parts,site}
+  end_offer
+  trap end_offer EXIT
+  patience=45 # if the connection dies, the port must soon be free for the mirror
+  if is_listening "$2"; then
+    ln --symbolic ../parts "$pack_store/site/offer-$1"
+  else
+    serve_with_openssl "$@"
+  fi
+  for _ in {1..50}; do
+    if is_listening "$2"; then break; fi
+    sleep 0.1
+  done
+  echo '{}'
+}
+
+# The server gets a directory that has nothing but the secret path. It has none of root's capabilities.
+serve_with_openssl() { # NAME ADDRESS:PORT PEM
+  install --directory --mode=0700 "$pack_store/offer"
+  ln --symbolic ../parts "$pack_store/offer/offer-$1"
+  env --chdir="$pack_store/offer" setpriv --no-new-privs --bounding-set=-all --inh-caps=-all \
+    openssl s_server -WWW -quiet -accept "$2" -cert <(decode "$3") -key <(decode "$3") </dev/null &>/dev/null &
+  server=$!
+}
+
+end_offer() {
+  if [ -n "${server-}" ]; then kill "$server" 2>/dev/null && wait "$server" || true; fi
+  rm -rf "$pack_store/offer" "$pack_store"/site/offer-*
+}
+
+is_listening() { [ -n "$(ss --no-header --listening --tcp --numeric src "$1")" ]; } # ADDRESS:PORT
+
+# Secrets pass only through pipes, so they are neither in a file nor in the list of processes.
+decode() { printf %s "$1" | base64 --decode; }
+
+# The other master is not trusted: the size and the checksum come from hakube.
+take() { # SHA256 SIZE CA CONFIGURATION
+  local part=$pack_store/parts/$1 codes=(0 0)
+  [ -d "$pack_store/parts" ] || mkdir -p "$pack_store"/{parts,site}
+  curl --disable --fail --silent --globoff --noproxy '*' --connect-timeout 10 --speed-limit 10000 --speed-time 20 \
+    --cacert <(decode "$3") --config <(decode "$4") </dev/null 2>/dev/null |
+    dd of="$part.partial" count="$2" bs=1M iflag=count_bytes,fullblock conv=notrunc,fdatasync status=none ||
+    codes=("${PIPESTATUS[@]}")
+  if [ "$(stat --format=%s "$part.partial")" -ge "$2" ]; then
+    keep_if_right "$1"
+  else
+    printf '{"result":"failed","curl":%d}\n' "${codes[0]}"
   fi
 }
 

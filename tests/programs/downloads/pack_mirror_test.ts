@@ -138,9 +138,22 @@ async function resumeUpload(site: Site): Promise<void> {
   const { length } = await site.packed.bytes();
   // The layer is by far the largest part.
   site.breaksAfter = layerSize * 0.8;
-  assert.match(await site.hakube(0, "apply", "--yes"), /m0: the cable broke; the upload continues/);
-  assert.ok(Number(site.sent.get("m1")) > layerSize && Number(site.sent.get("m1")) < length);
-  assert.ok(Number(site.sent.get("m0")) < Number(site.sent.get("m1")) + 20_000);
+  // m2 gets endless wrong data instead of each part.
+  const wrongCurl = `#!/bin/bash\nif [[ $* == *--config* ]]; then yes; fi`;
+  await site.shell("m2", `install <(echo '${wrongCurl}') /usr/local/bin/curl`);
+  const output = await site.hakube(0, "apply", "--yes");
+  await site.shell("m2", "rm /usr/local/bin/curl");
+  assert.match(output, /m0: the cable broke; the upload continues/);
+  assert.ok(
+    Number(site.sent.get("m0")) > layerSize && Number(site.sent.get("m0")) < length + 40_000,
+  );
+  assert.ok(Number(site.sent.get("m1")) < layerSize / 4, "m1 copies from m0");
+  assert.ok(Number(site.sent.get("m2")) > layerSize);
+  assert.match(
+    output,
+    /m2: cannot copy the pack from "m0" at \S+: a part is damaged; hakube uploads/,
+  );
+  assert.equal(await site.shell("m0", `ss -Hlt; find ${store} -name 'offer*'`), "");
   assert.ok(site.packed.cluster.runs.includes("m0 start_mirror"));
   for (const name of ["m0", "m1"]) await site.call(name, "use_mirrors", "mirror_is_usable");
   await site.shell("m0", "grep /nginx_ /run/installed");
@@ -186,6 +199,7 @@ async function repairMirror(site: Site): Promise<void> {
   await site.shell("m0", `echo x | dd of=${layer} conv=notrunc status=none`);
   const output = await site.hakube(0, "install", "--yes");
   assert.deepEqual(output.match(/m\d(?=: has the pack)/g)?.sort(), ["m0", "m1"]);
+  assert.ok(site.sent.values().every((bytes) => bytes < layerSize / 4), "both copy from m2");
   await site.shell("w0", `pull ${proxy}`);
 }
 
@@ -197,7 +211,9 @@ async function replacePack(site: Site, old: string): Promise<void> {
   assert.match(await site.hakube(7, "apply", "--yes"), /the pack lacks Kubernetes 1.36.8/);
   cluster.clock.advance({ days: 1 });
   const current = await site.packed.pack(packOptions);
-  assert.match(await site.hakube(0, "upgrade", "--yes"), /1. upload.*upgrade, one node/s);
+  const output = await site.hakube(0, "upgrade", "--yes");
+  assert.match(output, /1. upload.*upgrade, one node/s);
+  assert.doesNotMatch(output, /cannot copy/, "the running mirror of m0 serves the new parts");
   assert.ok(Number(site.sent.get("m0")) < layerSize / 4);
   await cluster.edit({}); // reads the renewed certificates
   await site.shell("m1", `rm -r ${store}`);
