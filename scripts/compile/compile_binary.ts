@@ -16,7 +16,7 @@ const permissions = [
   "--allow-sys=hostname,homedir,uid",
 ];
 
-/** How Deno runs hakube. scripts/package/hakube has the same options. */
+/** How Deno runs hakube. scripts/package/hakube has the same options, except for the first. */
 export const runtimeOptions: readonly string[] = [
   // The cache file has a predictable name in the temporary directory: a risk for a tool that root may run.
   "--no-code-cache",

@@ -25,5 +25,9 @@ Deno.test("the command of the npm package has the permissions and options of the
   const script = await Deno.readTextFile(`${repositoryRoot}scripts/package/hakube`);
   const options = /exec "\$deno" run ([^"]+)"/.exec(script)?.[1]?.match(/-\S+/g) ?? [];
   const loading = /^--(quiet|no-config|no-lock|no-remote|node-modules-dir=manual)$/;
-  assert.deepEqual(options.filter((option) => !loading.test(option)), runtimeOptions);
+  // Unlike the binary, it can keep its compiled code in a private directory.
+  assert.deepEqual(
+    ["--no-code-cache", ...options.filter((option) => !loading.test(option))],
+    runtimeOptions,
+  );
 });

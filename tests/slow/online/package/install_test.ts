@@ -57,12 +57,28 @@ async function namesIn(directory: string): Promise<string[]> {
   return (await Array.fromAsync(Deno.readDir(directory), ({ name }) => name)).sort();
 }
 
+async function assertPrivateCache(site: Site): Promise<void> {
+  const cache = join(site.env.HOME, ".cache/hakube");
+  assert.deepEqual(await namesIn(site.env.HOME), [".cache"]);
+  assert.ok((await namesIn(cache)).some((name) => name.startsWith("v8_code_cache")));
+  assert.equal(Number((await Deno.stat(cache)).mode) & 0o777, 0o700);
+  await Deno.remove(cache, { recursive: true });
+  // As with sudo, root has the home directory of another user.
+  const asRoot = await runProgram([site.hakube, "version"], { env: site.env, clearEnv: true });
+  assert.deepEqual([asRoot.code, asRoot.stderr, await namesIn(dirname(cache))], [0, "", []]);
+  await Deno.mkdir(cache);
+  await Deno.chown(cache, unprivilegedId, unprivilegedId);
+  await Deno.chmod(cache, 0o777);
+  assert.deepEqual([(await run(site, ["version"])).code, await namesIn(cache)], [0, []]);
+  await Deno.remove(cache);
+}
+
 async function assertRenders(site: Site): Promise<void> {
   const before = await namesIn(site.cwd);
   assert.deepEqual(await run(site, ["render", "--quiet"]), { code: 0, stdout: "", stderr: "" });
   assert.match(await Deno.readTextFile(join(site.cwd, "assets/scripts/master0.sh")), /kubeadm/);
   assert.deepEqual(await namesIn(site.cwd), [...before, "assets"].sort());
-  assert.deepEqual(await namesIn(site.env.HOME), []);
+  await assertPrivateCache(site);
   const { hakube, deno } = JSON.parse((await run(site, ["version", "--json"])).stdout);
   assert.deepEqual([hakube, deno], [hakubeVersion, packagedDeno]);
   assert.match((await run(site, ["version", "--licenses"])).stdout, /^ssh2 /m);
