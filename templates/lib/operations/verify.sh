@@ -200,16 +200,23 @@ pods_that_only_answer_pings() {
   done
 }
 
-# test_from_pod NODE POD: a compromised worker can answer anything, so the answers have a limited length
+# test_from_pod NODE POD: a compromised worker can answer anything, so the answers have a limited length.
+# On Ubuntu 26.04, AppArmor can forbid the signal with which `timeout` stops a program. So `read` sets the time limits,
+# and what still waits ends with the pod.
 test_from_pod() {
   local others answers
   mapfile -t others < <(awk -v me="$1" '{ line[NR] = $1 "=" $3; if ($1 == me) at = NR } END { for (i = 1; i < NR && i <= 20; i++) print line[(at + i - 1) % NR + 1] }' "$bundle/pods")
   # shellcheck disable=SC2016 # expanded by the shell in the pod
   if ! answers=$(kubectl_admin --namespace="$namespace" exec "$2" -- /usr/bin/bash -c '
     PATH=/usr/bin
+    count_bytes() { # ADDRESS
+      exec 2>/dev/null 3<>"/dev/tcp/$1/$port" || exit
+      read -r -t 8 -N "$expected" text < <(tr "\000-\377" x <&3)
+      echo ${#text}
+    }
     ask() { # NAME ADDRESS
       local bytes
-      bytes=$(timeout 10 bash -c "exec 3<>/dev/tcp/\$1/\$2 && timeout 8 head --bytes=\$3 <&3 | wc --bytes" - "$2" "$port" "$expected" 2>/dev/null)
+      read -r -t 10 bytes < <(count_bytes "$2")
       if [ "$bytes" = "$expected" ]; then echo ok; else echo "$1 ($2): ${bytes:-no answer}"; fi
     }
     port=$1 expected=$2 service=$3
