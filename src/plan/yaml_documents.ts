@@ -7,7 +7,22 @@ import type { JsonObject } from "../definition/cluster_definition.ts";
  * @returns text that ends with a line feed
  */
 export function toYaml(documents: readonly JsonObject[]): string {
-  return documents.map(toYamlValue).join("---\n");
+  return documents.map((document) => {
+    const entries = Object.entries(document).filter(([, value]) => value !== undefined);
+    return entries.length === 0 ? toYamlValue(document) : entries.map(formatEntry).join("");
+  }).join("---\n");
+}
+
+/** The documents of hundreds of nodes differ in few keys, and the library is slow. */
+const recentEntries = new Map<string, string>();
+const maxRecentEntries = 256;
+
+function formatEntry([key, value]: readonly [string, unknown]): string {
+  const json = JSON.stringify([key, value]);
+  const text = recentEntries.get(json) ?? toYamlValue({ [key]: value });
+  if (recentEntries.size === maxRecentEntries) recentEntries.clear();
+  recentEntries.set(json, text);
+  return text;
 }
 
 /** Formats any value as YAML, in the same style as {@link toYaml}. */

@@ -50,9 +50,10 @@ read_health_checks() {
   return 1
 }
 
-# Asks haproxy twice a second, over one connection. Each answer has one line of CSV per master.
+# Asks haproxy twice a second, over one connection. Each answer has one line of CSV per master. The pause is a read
+# from a pipe that stays empty, because `sleep` would start 170,000 programs a day.
 health_checks() {
-  { echo prompt && while echo 'show stat'; do sleep 0.5; done; } |
+  { echo prompt && while echo 'show stat'; do read -rt 0.5 || true; done; } <> <(:) |
     socat - UNIX-CONNECT:/run/hakube-api-proxy/stats.sock |
     grep --line-buffered '^kubernetes-api,'
 }

@@ -6,6 +6,7 @@ readonly api_certificate=/etc/kubernetes/pki/apiserver
 
 api_certificate_has_all_names() {
   local name missing=() names
+  local -x SSL_CERT_FILE=/dev/null # loading the system's CAs takes most of the time of openssl
   for name in apiserver{,-kubelet-client}; do
     has_matching_key "$name" || die "$name.key does not belong to its certificate"
   done

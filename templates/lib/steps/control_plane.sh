@@ -4,12 +4,14 @@
 # Each API server uses only the etcd on its own machine, so it is ready only while that etcd is healthy.
 
 control_plane_is_running() {
+  local joined
   control_plane_files file_matches
   cluster_is_initialized || die 'the cluster is not initialized'
-  if [ "$(has_joined)" = no ]; then die "$node_name has not joined the control plane"; fi
+  joined=$(has_joined) || joined=unknown
+  if [ "$joined" = no ]; then die "$node_name has not joined the control plane"; fi
   # After a boot the API server needs a moment to start.
   wait_for_api_server
-  [ "$(has_joined)" = yes ]
+  [ "$joined" = yes ] || [ "$(has_joined)" = yes ]
 }
 
 # From now on the installer refuses settings that cannot change in a running cluster.

@@ -27,7 +27,7 @@ join_cluster() {
   # hakube sends no certificate to a node that was Ready when the run was planned.
   [ -s "$bundle/secrets/discovery.conf" ] ||
     die "$node_name has to join again; run the same command again, and hakube sends a certificate for that"
-  may_stop=yes last_pause=2 wait_for 1800 "the masters to accept new nodes at $control_plane_endpoint" in_new_shell cluster_accepts_nodes
+  may_stop=yes last_pause=2 wait_for 1800 "the masters to accept new nodes at $control_plane_endpoint" cluster_accepts_nodes
   # kubeadm gives up after ten seconds if the API server that answers it fails.
   retry_for 60 in_new_shell run_kubeadm_join
   # Until it had its certificate, the kubelet was refused as an anonymous user and backed off. A restart

@@ -8,9 +8,8 @@ set_labels() { node_labels label_node; }
 # Nodes that have not joined yet get their labels later.
 node_has_labels() { # NODE LABEL...
   local selector
-  if ! node_exists "$1"; then return 0; fi
   selector=$(printf '%s,' "${@:2}")
-  kubectl_admin get nodes --selector="${selector%,}" --output=name | grep --line-regexp "node/$1"
+  kubectl_admin get nodes --selector="${selector%,}" --output=name | grep --line-regexp "node/$1" || ! node_exists "$1"
 }
 
 label_node() { # NODE LABEL...

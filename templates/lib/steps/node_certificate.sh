@@ -5,6 +5,7 @@
 readonly kubelet_pair=/var/lib/kubelet/pki/kubelet
 
 node_certificate_is_valid() {
+  local -x SSL_CERT_FILE=/dev/null # loading the system's CAs takes most of the time of openssl
   # The first certificate in ca.crt belongs to the CA that signs.
   openssl verify -partial_chain -CAfile <(sed '/-END CERTIFICATE-/q' /etc/kubernetes/pki/ca.crt) -purpose sslserver \
     -verify_ip "${node_addresses[0]}" $kubelet_pair.crt

@@ -8,7 +8,7 @@ node_is_ready() {
 }
 
 wait_for_node() {
-  if wait_for 570 "the node $node_name to be Ready" in_new_shell node_is_ready; then return 0; fi
+  if wait_for 570 "the node $node_name to be Ready" node_is_ready; then return 0; fi
   kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=30s get node "$node_name" \
     --output='jsonpath={.status.conditions[?(@.type=="Ready")].message}{"\n"}' >&2 || true
   die 'to see problems of the whole cluster: hakube status'
