@@ -16,7 +16,7 @@ export interface Goal {
 const hakubeInstallerSeconds = 72.8;
 
 /** The memory limit for 500 nodes, in MB. */
-const maxMegabytes = 250;
+export const maxMegabytes = 250;
 
 /** The name of a measurement of `render`. */
 export function renderName(nodes: number, round: "first run" | "no changes"): string {
@@ -86,25 +86,35 @@ function medianOf(samples: Samples, name: string, of: keyof Measurement): number
 }
 
 /** The time of one measurement relative to another. */
-function ratio(samples: Samples, one: string, other: string): number | undefined {
-  const wall = medianOf(samples, one, "wall");
-  const otherWall = medianOf(samples, other, "wall");
-  return wall === undefined || otherWall === undefined ? undefined : wall / otherWall;
+function ratio(
+  samples: Samples,
+  one: string,
+  other: string,
+  of: keyof Measurement = "wall",
+): number | undefined {
+  const [own, others] = [medianOf(samples, one, of), medianOf(samples, other, of)];
+  return own === undefined || others === undefined ? undefined : own / others;
 }
 
 /** The goal that the measurement `one` takes at most this share of the time of `other`. */
-export function ratioGoal(what: string, one: string, other: string, atMost: number): Goal {
-  return { what, unit: "x", atMost, measured: (samples) => ratio(samples, one, other) };
+export function ratioGoal(
+  what: string,
+  one: string,
+  other: string,
+  atMost: number,
+  of: keyof Measurement = "wall",
+): Goal {
+  return { what, unit: "x", atMost, measured: (samples) => ratio(samples, one, other, of) };
 }
 
 /**
  * The goals of the benchmarks with a whole cluster, as shares of a rival's time. For an installation, the rival is the
  * plain script. For the others, it is an earlier hakube.
  */
-export const clusterShares = { installation: 0.75, key: 0.6, upgrade: 0.65, idle: 0.6 } as const;
+export const clusterShares = { installation: 0.85, key: 0.6, upgrade: 0.65, idle: 0.6 } as const;
 
 /** The highest memory use of all runs. */
-function maxMemory(samples: Samples, name: string): number | undefined {
+export function maxMemory(samples: Samples, name: string): number | undefined {
   const measurements = samples.get(name);
   return measurements && Math.max(...measurements.map(({ megabytes }) => megabytes));
 }

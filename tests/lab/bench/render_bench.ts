@@ -8,7 +8,7 @@ import { measure, Sampler, type Samples } from "./measure.ts";
 const sizes = [[50, 7], [500, 7], [5000, 3]] as const;
 
 /** Returns a definition with three masters. All other nodes are workers. */
-function definitionOf(nodes: number, others: object = {}): string {
+export function definitionOf(nodes: number, others: object = {}): string {
   const node = (name: string, number: number) => ({
     nodeName: `${name}${number}`,
     privateIP: `172.16.${number >> 8}.${number & 255}`,

@@ -50,6 +50,13 @@ const name = Deno.env.get("HAKUBE_LAB_NAME") ?? Deno.env.get("HAKUBE_LAB_NS") ??
 /** The lab's network namespace. */
 export const networkNamespace = `hakube-${name.replace(/^hakube-/, "")}`;
 
+/** Starts a command there. Unlike `lab net`, it adds no process and no time. */
+export const enterLab: readonly string[] = [
+  "nsenter",
+  `--net=/run/netns/${networkNamespace}`,
+  "--",
+];
+
 interface RunSettings extends ProgramSettings {
   /** Timeout. Default: two minutes. */
   readonly seconds?: number;

@@ -31,6 +31,12 @@ export class ReleasedHakube implements AsyncDisposable {
     return [Deno.execPath(), "run", ...options, `${this.directory}/main.ts`];
   }
 
+  /** Builds its binary. @returns the command line that runs that */
+  async compile(): Promise<string[]> {
+    await outputOf([Deno.execPath(), "task", "compile"], { cwd: this.directory });
+    return [`${this.directory}/dist/hakube`];
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Deno.remove(this.directory, { recursive: true });
   }
