@@ -26,7 +26,13 @@ interface Entry {
 const maxIndexBytes = 32 * 2 ** 20;
 
 /**
- * Reads a whole pack once, and checks it against the definition and its own index.
+ * The checksum of the file covers all parts, and each master checks every part again. So larger parts than this get their
+ * own check here only to explain why the file's checksum is wrong. That halves the work.
+ */
+const smallPartBytes = 4 * 2 ** 20;
+
+/**
+ * Reads a whole pack, and checks it against the definition and its own index.
  * @throws PreconditionError, InterruptedError
  */
 export async function checkPackFile(
@@ -41,8 +47,12 @@ export async function checkPackFile(
       "copy the file that hakube pack wrote to this path, or correct pack.file in the definition",
     ]);
   }
-  const reader = new PackReader(path);
+  let reader = new PackReader(path, smallPartBytes);
   const sha256 = await reader.read(info.size, context);
+  if (sha256 !== expectedSha256 && reader.index?.parts.some(({ size }) => size > smallPartBytes)) {
+    reader = new PackReader(path, Infinity);
+    await reader.read(info.size, context);
+  }
   const { index, entries } = reader;
   if (index === undefined) throw refusal(path, "was not written by hakube pack");
   if (!await hasEnd(path, info.size, files)) throw refusal(path, "is incomplete");
@@ -75,7 +85,8 @@ class PackReader {
   index: PackIndex | undefined;
   readonly entries = new Map<string, Entry>();
 
-  constructor(readonly path: string) {}
+  /** @param maxHashedBytes a larger part gets the checksum that the index has for it */
+  constructor(readonly path: string, readonly maxHashedBytes: number) {}
 
   /** @returns the SHA-256 of the file */
   async read(size: number, context: WorkContext): Promise<string> {
@@ -118,9 +129,12 @@ class PackReader {
       this.#assertInside(type === "directory" ? name.replace(/\/$/, "") : name);
       const isIndex = name === indexPath && size <= maxIndexBytes;
       const chunks: Uint8Array[] = [];
+      const listed = size > this.maxHashedBytes
+        ? this.index?.parts.find(({ path }) => path === name)
+        : undefined;
       const hash = createHash("sha256");
       for await (const chunk of content) {
-        hash.update(chunk);
+        if (listed === undefined) hash.update(chunk);
         if (isIndex) chunks.push(chunk);
       }
       if (type === "directory") continue;
@@ -128,9 +142,8 @@ class PackReader {
       // Another program's archive can be large, too.
       if (this.index === undefined) return;
       for (const { path } of isIndex ? this.index.parts : []) this.#assertInside(path);
-      const found = type === "link"
-        ? this.entries.get(linkname ?? "")
-        : type === "file" && { offset: byteOffset, size, sha256: hash.digest("hex") };
+      const found = type === "link" ? this.entries.get(linkname ?? "") : type === "file" &&
+        { offset: byteOffset, size, sha256: listed?.sha256 ?? hash.digest("hex") };
       if (!found) throw refusal(this.path, `has ${quote(name)}, which is not a file in it`);
       this.entries.set(name, found);
     }

@@ -68,6 +68,7 @@ export async function uploadPack(
       await put(session, { ...transfer, offset: 0 }, chunksOf);
     if (isStored) return onStored(transfer.content.sha256);
     throw new PreconditionError(`a part of the pack arrives damaged on "${nodeName}"`, [
+      "compare pack.sha256 with the checksum that hakube pack has printed",
       "check that nothing changes the file on this machine, and check the disk of that master",
     ]);
   });

@@ -69,27 +69,33 @@ parts() { # sizes|contents
 show() { printf '{"content":"%s"}\n' "$(base64 --wrap=0 "$pack_store/site/$1/$2" 2>/dev/null)"; } # PACK PATH
 
 # Each byte goes to its own position. So a session that has not noticed its end yet cannot damage the part.
+# The next part already arrives while this one is checked. hakube sends no other request before it has all answers.
 put() { # SHA256 OFFSET LENGTH
-  local part=$pack_store/parts/$1 problem
+  local part=$pack_store/parts/$1 problem code=0
   [ -d "$pack_store/parts" ] || mkdir -p "$pack_store"/{parts,site}
-  if ! problem=$(dd of="$part.partial" seek="$2" count="$3" bs=1M iflag=count_bytes,fullblock oflag=seek_bytes \
-    conv=notrunc,fdatasync status=none 2>&1); then
-    printf '{"result":"failed","reason":"%s"}\n' "${problem##*: }"
-    exit 1
-  fi
+  problem=$(dd of="$part.partial" seek="$2" count="$3" bs=1M iflag=count_bytes,fullblock oflag=seek_bytes \
+    conv=notrunc status=none 2>&1) || code=$?
+  wait # for the check of the last part, whose answer comes first
+  [ $code = 0 ] || fail_write "$problem"
   # The connection has ended early.
   [ "$(stat --format=%s "$part.partial")" -ge $(($2 + $3)) ] || exit 1
-  keep_if_right "$1"
+  keep_if_right "$1" &
+}
+
+fail_write() { # MESSAGE
+  printf '{"result":"failed","reason":"%s"}\n' "${1##*: }"
+  exit 1
 }
 
 keep_if_right() { # SHA256
-  local part=$pack_store/parts/$1 found
-  found=$(checksum <"$part.partial")
+  local part=$pack_store/parts/$1 found problem
+  problem=$(sync --data "$part.partial" 2>&1) || fail_write "$problem"
+  found=$(checksum <"$part.partial") || fail_write 'the part cannot be read'
   if [ "${found%% *}" = "$1" ]; then
-    mv "$part.partial" "$part"
+    problem=$(mv "$part.partial" "$part" 2>&1) || fail_write "$problem"
     printf '{"result":"stored"}\n'
   else
-    rm "$part.partial"
+    rm -f "$part.partial"
     printf '{"result":"damaged"}\n'
   fi
 }
@@ -140,7 +146,7 @@ take() { # SHA256 SIZE CA CONFIGURATION
   [ -d "$pack_store/parts" ] || mkdir -p "$pack_store"/{parts,site}
   curl --disable --fail --silent --globoff --noproxy '*' --connect-timeout 10 --speed-limit 10000 --speed-time 20 \
     --cacert <(decode "$3") --config <(decode "$4") </dev/null 2>/dev/null |
-    dd of="$part.partial" count="$2" bs=1M iflag=count_bytes,fullblock conv=notrunc,fdatasync status=none ||
+    dd of="$part.partial" count="$2" bs=1M iflag=count_bytes,fullblock conv=notrunc status=none ||
     codes=("${PIPESTATUS[@]}")
   if [ "$(stat --format=%s "$part.partial")" -ge "$2" ]; then
     keep_if_right "$1"

@@ -14,6 +14,8 @@ const emptyMaster: PackAnswers = {
   survey: { packs: "", isComplete: false, status: "" },
   parts: { parts: "", damaged: "", free: 2 ** 40 },
   put: { result: "stored" },
+  offer: {},
+  take: { result: "stored" },
   publish: { isComplete: true },
 };
 
