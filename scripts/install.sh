@@ -4,7 +4,7 @@
 # downloaded script does nothing.
 set -eu
 
-# The only place that knows where hakube is published.
+# The workflow for releases puts its own repository here.
 default_releases=https://github.com/hakube/hakube/releases
 
 usage() {

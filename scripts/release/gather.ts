@@ -28,8 +28,23 @@ export async function gather({ partial }: { partial: boolean }): Promise<void> {
   const sbom = `hakube-${hakubeVersion}.cdx.json`;
   const time = Deno.env.get("SOURCE_DATE_EPOCH");
   await Deno.writeTextFile(join(dist, sbom), await sourceSbom(time));
-  await Deno.copyFile(join(repositoryRoot, "scripts/install.sh"), join(dist, "install.sh"));
+  const script = await Deno.readTextFile(join(repositoryRoot, "scripts/install.sh"));
+  await Deno.writeTextFile(
+    join(dist, "install.sh"),
+    forRepository(script, Deno.env.get("GITHUB_REPOSITORY")),
+    { mode: 0o755 },
+  );
   const names = [...all.filter((name) => existing.has(name)), sbom, "install.sh"];
   await Deno.writeTextFile(join(dist, "SHA256SUMS"), await checksums(dist, names));
   printLine(`dist/SHA256SUMS: ${names.join(", ")}`);
+}
+
+/** Lets the install script download from where it is published. @param repository `OWNER/NAME` on GitHub */
+export function forRepository(script: string, repository: string | undefined): string {
+  if (repository === undefined) return script;
+  if (!/^[\w.-]+\/[\w.-]+$/.test(repository)) throw new Error(`not a repository: ${repository}`);
+  return script.replace(
+    /(?<=^default_releases=https:\/\/github\.com\/).*(?=\/releases$)/m,
+    repository,
+  );
 }

@@ -42,6 +42,11 @@ export async function distributePack(
   const source = complete ?? first?.master;
   const others = receivers.filter((one) => one !== first);
   await using offer = source && others.length > 0 ? await startOffer(cluster, source) : undefined;
+  if (source && others.length > 0 && offer === undefined) {
+    cluster.say(
+      `${source.node.nodeName}: cannot pass the pack on, so hakube uploads it to each master`,
+    );
+  }
   // Each promise says whether the source has got that part.
   const arrivals = new Map(
     (first ? planTransfers(pack, first.stored) : [])

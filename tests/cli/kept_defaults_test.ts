@@ -31,7 +31,7 @@ Deno.test("assets with the unpublished containerd open without a render", async 
 });
 
 Deno.test("a cluster that was never installed gets the containerd that exists", async () => {
-  assert.equal(await renderedVersion(await olderSite()), "2.3.6");
+  assert.equal(await renderedVersion(await olderSite()), "2.4.2");
 });
 
 Deno.test("a running cluster keeps its containerd, until the definition names another", async () => {
@@ -42,4 +42,35 @@ Deno.test("a running cluster keeps its containerd, until the definition names an
   await run(files, "kubeconfig");
   files.edit(definition, `${addresses}containerdVersion: 2.4.1\n`);
   assert.equal(await renderedVersion(files), "2.4.1");
+});
+
+Deno.test("mirrors, packs and older releases of Kubernetes keep containerd 2.3", async () => {
+  const cases = {
+    "mirrors: { containerdPackages: https://mirror.example/docker }": "2.3.6",
+    [`pack: { file: ./site.tar, sha256: ${"a".repeat(64)} }`]: "2.3.6",
+    "kubernetesVersion: 1.36.8": "2.3.6",
+    "mirrors: { images: { ghcr.io: https://mirror.example } }": "2.4.2",
+  };
+  for (const [line, version] of Object.entries(cases)) {
+    const files = new ProgramFiles();
+    files.edit(definition, `${addresses}${line}\n`);
+    assert.equal(await renderedVersion(files), version, line);
+  }
+});
+
+Deno.test("neither an upgrade nor a new mirror changes the line of containerd", async () => {
+  const mirror = "mirrors: { containerdPackages: https://mirror.example/docker }";
+  const cases = [["kubernetesVersion: 1.36.8", "kubernetesVersion: 1.37.3", "2.3.6"], [
+    "",
+    mirror,
+    "2.4.2",
+  ]];
+  for (const [before, after, version] of cases) {
+    const files = new ProgramFiles();
+    files.edit(definition, `${addresses}${before}\n`);
+    await run(files, "render");
+    await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
+    files.edit(definition, `${addresses}${after}\n`);
+    assert.equal(await renderedVersion(files), version);
+  }
 });

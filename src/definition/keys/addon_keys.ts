@@ -88,8 +88,8 @@ export const addonSchema = object({
     example: true,
   }),
   parallel: optional(z.boolean(), {
-    meaning: "Install new neighbors with this key in order, and only then wait for them. " +
-      "Changes always wait.",
+    meaning: "If several add-ons in a row have this key, their first installation does not wait " +
+      "for one to be ready before the next starts. Later changes always wait.",
     default: false,
     example: true,
   }),

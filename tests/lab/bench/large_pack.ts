@@ -27,7 +27,7 @@ export function serveLargeSources(): LargeSources {
   const amd64 = [...contents.keys()].map((digest) => ({ digest, size: layerMegabytes * 1e6 }));
   sources.addImage("registry.k8s.io/kube-proxy:v1.36.8", ["amd64"], { amd64 });
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
-    const chunks = contents.get(request.url.split("/").at(-1) ?? "");
+    const chunks = contents.get(new URL(request.url).pathname.split("/").at(-1) ?? "");
     return chunks ? new Response(ReadableStream.from(chunks)) : sources.respond(request);
   });
   return {

@@ -4,10 +4,12 @@ import { type LabResult, readResults, writeResults } from "./lab_results.ts";
 import { writeSection } from "./page_sections.ts";
 import { LabUsageError } from "./suite.ts";
 import { commandsOf, notPassed, suites } from "./suites.ts";
+import { timingsSection } from "../scenarios/operations/scenario_page.ts";
 
-/** Results belong to a release. Only the commit that prepares one changes these two files. */
+/** Results belong to a release. Only the commit that prepares one changes these files. */
 
 const page = `${repositoryRoot}docs/test-results.md`;
+const timingsPage = `${repositoryRoot}docs/development/timings.md`;
 export const publishedResults = `${repositoryRoot}docs/test-results.jsonl`;
 
 /** The results in a file that are for this version of hakube. */
@@ -30,5 +32,10 @@ export async function publishResults(results: readonly LabResult[]): Promise<voi
   for (const { name, section } of suites) {
     await writeSection(page, name, section(results.filter(({ suite }) => suite === name)));
   }
+  await writeSection(
+    timingsPage,
+    "timings",
+    timingsSection(results.filter(({ suite }) => suite === "operations")),
+  );
   writeResults(publishedResults, results);
 }

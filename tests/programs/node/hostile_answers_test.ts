@@ -47,3 +47,23 @@ Deno.test("verify reads only a part of a very long answer from a pod", async () 
   const { stdout } = await master.call("test_from_pod", "w0", "pod-1");
   assert.ok(stdout.length < 50_000, `${stdout.length} characters`);
 });
+
+Deno.test("verify stops waiting for a silent pod, also where a program may send no signal", async () => {
+  await using master = await ScriptedNode.make("verify");
+  await master.writeDecisions({});
+  await master.write("/run/hakube/bundle/pods", "m0 a 127.0.0.2\nm1 b 127.0.0.3\nw0 c 127.0.0.4\n");
+  // The pod is a network of its own, in which m0 sends everything and m1 nothing. `timeout` could not stop a program.
+  await master.write(
+    "/run/pod",
+    `ip link set lo up && mount --bind /bin/false /usr/bin/timeout
+    perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalPort => 8080, Listen => 5); fork and exit;
+      while (my $c = $s->accept) { push @all, $c; print $c "\\0\\n" x 32768 if $c->sockhost eq "127.0.0.2" }' >/dev/null
+    "$@"`,
+  );
+  await master.addProgram(
+    "kubectl",
+    'until [ "$1" = -- ]; do shift; done; unshare --net --mount --pid --fork --mount-proc bash /run/pod "${@:2}"',
+  );
+  const { stdout } = await master.call("test_from_pod", "w0", "c");
+  assert.match(stdout, /gets 0 of 65536 bytes from m1.*\nok 1\n$/s);
+});

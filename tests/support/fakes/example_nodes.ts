@@ -13,37 +13,44 @@ export interface ExampleNodes {
   readonly now: number;
 }
 
-const workerSteps = ["host", "packages", "containerd", "images", "join", "access", "ready"];
+const firstSteps = ["host", "packages", "containerd", "images"];
+const workerSteps = [
+  ...firstSteps,
+  ...["join", "node-certificate", "file-modes", "access", "ready"],
+];
 const masterSteps = [
-  ...["host", "packages", "containerd", "images", "pki", "etcd", "quorum"],
-  ...["control-plane", "api-certificate", "network", "access", "ready"],
+  ...firstSteps,
+  ...["pki", "etcd", "quorum", "node-certificate", "control-plane", "api-certificate"],
+  ...["network", "file-modes", "administrator", "access", "ready"],
 ];
 
 /** An example of each step's output. */
 const outputLines: Readonly<Record<string, string>> = {
   host: "waiting for cloud-init",
-  packages: "Unpacking kubelet (1.37.0-1.1) over (1.36.2-1.1) ...",
-  containerd: "Created symlink /etc/systemd/system/multi-user.target.wants/containerd.service",
-  images: "registry.k8s.io/kube-proxy:v1.37.0: resolved |++++++++++++++++++++++++++++++++++++++|",
+  packages: "Unpacking kubelet (1.37.3-1.1) ...",
+  images: "registry.k8s.io/pause:3.10.2 fetching image content",
   join:
     "[kubelet-check] Waiting for a healthy kubelet at http://127.0.0.1:10248/healthz. This can take",
   access: "authorized the cluster's SSH key",
-  ready:
-    'node "worker" is not Ready yet: container runtime network not ready: cni plugin not initialized',
+  ready: "waiting for flannel",
   "control-plane": "[control-plane-check] Checking kube-apiserver at https://10.20.0.10:6443/livez",
   quorum: "waiting for etcd to have quorum",
 };
 
 /** Three masters and two workers. One worker has failed, and one master is disconnected. */
 export function fewNodes(): ExampleNodes {
-  const now = 154;
+  const [now, line] = [154, "waiting for the masters to accept new nodes at 10.20.0.9:6443"];
   return {
     now,
     nodes: [
-      runningNode("master0", masterSteps, 8, 141),
-      runningNode("master1", masterSteps, 7, 96),
-      disconnected(runningNode("master2", masterSteps, 7, 90), 148),
-      okNode("worker0", workerSteps, 118),
+      runningNode("master0", masterSteps, 9, 112),
+      runningNode("master1", masterSteps, 7, 153),
+      disconnected(runningNode("master2", masterSteps, 9, 113), 148),
+      applyEvent(runningNode("worker0", workerSteps, 5, 84), {
+        kind: "output",
+        node: "worker0",
+        line,
+      }, 85),
       failedNode("worker1", workerSteps, 2, 101),
     ],
   };
@@ -59,9 +66,9 @@ export function manyNodes(): ExampleNodes {
     if (random < 8) return failedNode(name, workerSteps, 2, 60 + random * 9);
     if (random < 12) return disconnected(runningNode(name, workerSteps, 4, 150), 210 - random);
     if (random < 60) return connectedNode(name);
-    if (random < 260) return okNode(name, workerSteps, 100 + (random % 90));
-    const step = random < 640 ? 2 : random < 700 ? 3 : random < 850 ? 4 : random < 940 ? 5 : 7;
-    return runningNode(name, workerSteps, step, 215 - (random * 31) % 150);
+    if (random < 260) return okNode(name, workerSteps, 160 + (random % 60));
+    const step = random < 640 ? 2 : random < 700 ? 3 : random < 850 ? 4 : random < 940 ? 5 : 9;
+    return runningNode(name, workerSteps, step, 215 - (random * 31) % (step === 2 ? 150 : 40));
   });
   return { nodes, now: 222 };
 }

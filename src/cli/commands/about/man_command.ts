@@ -10,8 +10,7 @@ export function addManCommand(program: Program, { terminal }: CommandContext): v
     .command("man")
     .summary("print the manual page, in the format of man")
     .description(
-      "Print the manual page, in the format that the program man reads. If you installed hakube " +
-        "with install.sh, man hakube works already.",
+      "Print the manual page, in the format that the program man reads.",
     )
     .addHelpText(
       "after",

@@ -13,7 +13,7 @@ export function addLogsCommand(program: Program, context: CommandContext): void 
     .summary("show the log of a node's last run, or a timeline of all nodes")
     .description(
       "Show the log of a node's last run. With --timeline, show how long each step of the last " +
-        "installation took on each node.\n\n" +
+        "command took on each node.\n\n" +
         "With --follow, the exit code is the result of the run.",
     )
     .argument(

@@ -62,7 +62,7 @@ api_names=(127.0.0.1 10.20.0.10)
 cluster_names_patch='{"apiServer":{"certSANs":["127.0.0.1","10.20.0.10","10.20.0.11","10.20.0.12"]}}'
 
 # Versions, and the address of the API
-readonly kubernetes_version=1.37.3 containerd_version=2.3.6
+readonly kubernetes_version=1.37.3 containerd_version=2.4.2
 readonly etcd_version=3.6.14
 readonly control_plane_endpoint=127.0.0.1:7443
 

@@ -40,7 +40,7 @@ login_key='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIMut3WlJAnhwA/o5t1xpPvV/bI8RA6ELA
 transient_secrets=(discovery.conf node-certificate.pem)
 
 # Versions, and the address of the API
-readonly kubernetes_version=1.37.3 containerd_version=2.3.6
+readonly kubernetes_version=1.37.3 containerd_version=2.4.2
 readonly control_plane_endpoint=127.0.0.1:7443
 
 # The cluster. A certificate is renewed if it ends within renewal_days.

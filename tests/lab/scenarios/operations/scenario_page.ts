@@ -26,23 +26,42 @@ interface Result {
   readonly runs: readonly LabResult[];
 }
 
+/** Users care about these metrics. The others are mostly times, which only say something about the lab. */
+const outageMetric = /outage|unstable|\bhang|\bfail|longest time|heartbeat/;
+
 /**
- * Returns the outcome of each scenario, and the measurements.
+ * Returns the outcome of each scenario, and the outages.
  * @param record the runs of each scenario, oldest first
  */
 export function scenarioSection(record: readonly LabResult[]): string {
-  const results = labScenarios.map(({ id, title }): Result => ({
-    id,
-    title: title.replace(releaseCommit, (commit) => releaseNames[commit] ?? commit),
-    runs: record.filter((result) => result.id === id),
-  }));
+  const results = resultsOf(record);
   return [
     table(["scenario", "name", "last run", "runs that passed"], results.map(outcomeRow)),
     "### The API during an operation",
     table(["scenario", ...clientMetrics], results.flatMap(clientRows)),
-    "### Measurements",
-    table(["scenario", "what is measured", "result"], results.flatMap(measurementRows)),
+    "### Outages",
+    measurements(results, true),
   ].join("\n\n");
+}
+
+/** Returns the other measurements, for contributors. */
+export function timingsSection(record: readonly LabResult[]): string {
+  return measurements(resultsOf(record), false);
+}
+
+function resultsOf(record: readonly LabResult[]): Result[] {
+  return labScenarios.map(({ id, title }): Result => ({
+    id,
+    title: title.replace(releaseCommit, (commit) => releaseNames[commit] ?? commit),
+    runs: record.filter((result) => result.id === id),
+  }));
+}
+
+function measurements(results: readonly Result[], areOutages: boolean): string {
+  return table(
+    ["scenario", "what is measured", "result"],
+    results.flatMap((one) => measurementRows(one, areOutages)),
+  );
 }
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -64,9 +83,10 @@ function clientRows({ title, runs }: Result): string[][] {
 }
 
 /** Leaves out what a scenario measures of an earlier release, for comparison. */
-function measurementRows({ title, runs }: Result): string[][] {
+function measurementRows({ title, runs }: Result, areOutages: boolean): string[][] {
   return [...metricsOf(runs)]
     .filter(([name]) => !clientMetrics.includes(name) && !releaseCommit.test(name))
+    .filter(([name]) => outageMetric.test(name) === areOutages)
     .map(([name, text], index) => [index === 0 ? title : "", name, text]);
 }
 

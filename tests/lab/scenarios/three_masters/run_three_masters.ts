@@ -15,22 +15,33 @@ import { startVirtualMachines } from "./vm_site.ts";
 /**
  * `deno task test:three-masters [--vm | --public]` installs three masters, cuts the power of one, replaces it, and
  * upgrades the cluster. The machines are the lab's containers, virtual machines with Debian 13 in the lab, or
- * containers that use the public sources.
+ * containers that use the public sources. `--system` gives containers another system than that of the host.
  */
 
-const [where = "", ...others] = Deno.args;
-if (!["", "--vm", "--public"].includes(where) || others.length > 0) {
-  await print("usage: deno task test:three-masters [--vm | --public]");
+const system = Deno.args.map((word) => /^--system=(.+)/.exec(word)?.[1]).find(Boolean);
+const [where = "", ...others] = Deno.args.filter((word) =>
+  word !== `--system=${system}` && word !== "--install-only"
+);
+if (
+  !["", "--vm", "--public"].includes(where) || others.length > 0 || (system && where === "--vm")
+) {
+  await print(
+    "usage: deno task test:three-masters [--vm | [--public] [--system=ubuntu-24.04]] [--install-only]",
+  );
   Deno.exit(2);
 }
+if (system !== undefined) Deno.env.set("HAKUBE_MACHINES_SYSTEM", system);
 endProgramsOnInterruption();
 const admin = await Administrator.make();
 await using site = await startSite(admin.key);
-const system = (await expectSuccess(site.run("m0", describeSystem))).trim();
-await print(`machines: ${system}`);
+const found = (await expectSuccess(site.run("m0", describeSystem))).trim();
+await print(`machines: ${found}`);
 // The lab's containers have the control groups of their host, whatever they are.
-if (where !== "" && !system.endsWith("cgroup2fs")) throw new Error("this test needs cgroup v2");
-const all = stages(site, admin.directory);
+if (where !== "" && !found.endsWith("cgroup2fs")) throw new Error("this test needs cgroup v2");
+const all = stages(site, admin.directory).slice(
+  0,
+  Deno.args.includes("--install-only") ? 1 : undefined,
+);
 let passed = 0;
 try {
   for (const [name, work] of all) {

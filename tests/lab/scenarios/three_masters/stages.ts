@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
+import { findRelease } from "../../../../src/plan/release_catalog.ts";
 import { expectSuccess } from "../../cluster/administrator.ts";
 import { until } from "../../../support/until.ts";
 import { oldRelease } from "../operations/old_release.ts";
@@ -27,7 +28,9 @@ export function stages(site: Site, directory: string): readonly Stage[] {
       return code === 0 ? undefined : `${stderr}${stdout}`;
     });
   const render = async (kubernetesVersion: string) => {
-    const text = stringify({ ...site.definition, kubernetesVersion });
+    // These are the versions of a new cluster without mirrors, so the upgrade also changes containerd.
+    const containerdVersion = findRelease(kubernetesVersion)?.containerd;
+    const text = stringify({ ...site.definition, kubernetesVersion, containerdVersion });
     await Deno.writeTextFile(`${directory}/cluster.yaml`, text);
     await expectSuccess(hakube("render"));
   };

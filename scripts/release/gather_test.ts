@@ -1,0 +1,11 @@
+import assert from "node:assert/strict";
+import { forRepository } from "./gather.ts";
+
+Deno.test("the install script of a release downloads from its own repository", async () => {
+  const script = await Deno.readTextFile(new URL("../install.sh", import.meta.url));
+  assert.match(
+    forRepository(script, "team/tool"),
+    /^default_releases=https:\/\/github\.com\/team\/tool\/releases$/m,
+  );
+  assert.throws(() => forRepository(script, "team/$(id)"), /not a repository/);
+});
