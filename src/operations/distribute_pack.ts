@@ -47,7 +47,6 @@ export async function distributePack(
       `${source.node.nodeName}: cannot pass the pack on, so hakube uploads it to each master`,
     );
   }
-  // Each promise says whether the source has got that part.
   const arrivals = new Map(
     (first ? planTransfers(pack, first.stored) : [])
       .map(({ content }) => [content.sha256, Promise.withResolvers<boolean>()]),
@@ -64,26 +63,42 @@ export async function distributePack(
         resolve(false)
       )
     );
-  const copy = ({ master, stored }: Receiver): Promise<void> => {
-    const missing = new Set(planTransfers(pack, stored).map(({ content }) => content));
-    return withSession(cluster, master, async (session) => {
-      for (const content of missing) {
-        const hasArrived = offer && await (arrivals.get(content.sha256)?.promise ?? true);
-        if (!offer || !hasArrived || cluster.stop.aborted) break;
-        const problem = await offer.copy(content, session);
-        if (problem !== undefined) {
-          cluster.say(`${session.nodeName}: ${problem}; hakube uploads it instead`);
-          break;
-        }
-        missing.delete(content);
+  await allFinished(
+    receivers.map((one) =>
+      one === first ? upload(one) : copyPack(cluster, pack, one, { offer, arrivals })
+    ),
+  );
+}
+
+/** The master that the others copy from. */
+interface Source {
+  readonly offer: PackOffer | undefined;
+  /** For each part that it lacks at the start: whether it has got it. */
+  readonly arrivals: ReadonlyMap<string, PromiseWithResolvers<boolean>>;
+}
+
+function copyPack(
+  cluster: LiveCluster,
+  pack: Pack,
+  { master, stored }: Receiver,
+  { offer, arrivals }: Source,
+): Promise<void> {
+  const missing = new Map(
+    planTransfers(pack, stored).map(({ content }) => [content.sha256, content]),
+  );
+  return withSession(cluster, master, async (session) => {
+    for (const [sha256, content] of missing) {
+      if (offer === undefined || await arrivals.get(sha256)?.promise === false) break;
+      if (cluster.stop.aborted) break;
+      const problem = await offer.copy(content, session);
+      if (problem !== undefined) {
+        cluster.say(`${session.nodeName}: ${problem}; hakube uploads it instead`);
+        break;
       }
-      const damaged = stored.damaged.filter((one) =>
-        missing.values().some(({ sha256 }) => sha256 === one)
-      );
-      await uploadPack(session, pack, damaged, cluster);
-    });
-  };
-  await allFinished(receivers.map((one) => one === first ? upload(one) : copy(one)));
+      missing.delete(sha256);
+    }
+    await uploadPack(session, pack, stored.damaged.filter((one) => missing.has(one)), cluster);
+  });
 }
 
 async function startOffer(

@@ -27,9 +27,9 @@ Deno.test("liveLines() shows one line per node if there are enough rows", () => 
   assert.equal(lines.length, 6);
   assert.match(
     lines[1] ?? "",
-    /^• master1 {2}\[ 7\/12\] quorum +0:58 {2}waiting for etcd to have quorum/,
+    /^• master1 {2}\[ 7\/15\] quorum +0:01 {2}waiting for etcd to have quorum/,
   );
-  assert.match(lines[5] ?? "", /^2:34 {3}✗ 1 failed {3}! 1 reconnecting {3}• 2 running {3}✓ 1 ok$/);
+  assert.match(lines[5] ?? "", /^2:34 {3}✗ 1 failed {3}! 1 reconnecting {3}• 3 running$/);
 });
 
 Deno.test("liveLines() shows failed nodes first if there are too many nodes", () => {
@@ -44,7 +44,7 @@ Deno.test("liveLines() shows failed nodes first if there are too many nodes", ()
   const packagesLine = lines.find((line) => line.includes("━"));
   assert.match(
     packagesLine ?? "",
-    new RegExp(`^ {2}${inPackages.length} nodes +\\[2/7\\] +packages +━+$`),
+    new RegExp(`^ {2}${inPackages.length} nodes +\\[2/9\\] +packages +━+$`),
   );
 });
 

@@ -11,5 +11,8 @@ Deno.test("checkCluster() notes newer versions, if the definition names none", (
   const plan = planCluster(resolvedDefinition({ kubernetesVersion: "1.37.0", input }));
   const { healthy, findings } = checkCluster(observedMasters(plan), { plan, now });
   assert.equal(healthy, true);
-  assert.match(findings[0]?.message ?? "", /into the definition: kubernetesVersion: 1\.37\.\d+$/);
+  assert.match(
+    findings[0]?.message ?? "",
+    /into the definition: kubernetesVersion: 1\.37\.\d+, containerdVersion: 2\.4\.\d+$/,
+  );
 });

@@ -1,14 +1,18 @@
 import assert from "node:assert/strict";
 import { etcdSha256 } from "../../../src/catalog/etcd.ts";
-import { defaultKubernetes, releases } from "../../../src/catalog/kubernetes.ts";
+import {
+  defaultKubernetes,
+  longTermContainerd,
+  releases,
+} from "../../../src/catalog/kubernetes.ts";
 import { findRelease } from "../../../src/plan/release_catalog.ts";
 import { labVersion, newerEtcd, olderEtcd, otherImages } from "../../support/lab_versions.ts";
 
 Deno.test("the lab builds the versions that users get by default", () => {
   const { newestPatch, etcd, containerd, coreDNS, pause } = findRelease(defaultKubernetes) ?? {};
   assert.deepEqual(
-    ["kubernetes", "etcd", "containerd", "coredns", "pause"].map(labVersion),
-    [newestPatch, etcd, containerd, coreDNS, pause],
+    ["kubernetes", "etcd", "newer_containerd", "containerd", "coredns", "pause"].map(labVersion),
+    [newestPatch, etcd, containerd, longTermContainerd, coreDNS, pause],
   );
   assert.deepEqual([...new Set(releases.map(({ etcd }) => etcd))], [olderEtcd, etcd]);
 });

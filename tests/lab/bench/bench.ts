@@ -8,7 +8,7 @@ import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
 import { goalsTable, samplesTable } from "./bench_tables.ts";
 import { benchIdle } from "./idle_bench.ts";
-import { benchInstall, hasAnsible } from "./install_bench.ts";
+import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
 import { benchOffline } from "./offline_bench.ts";
 import { benchPack } from "./pack_bench.ts";
@@ -35,6 +35,8 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   addons: benchAddons,
 };
 
+const partsForUsers: readonly BenchPart[] = ["idle", "addons"];
+
 function isPart(word: string): word is BenchPart {
   return Object.hasOwn(parts, word);
 }
@@ -56,15 +58,11 @@ async function print(text: string): Promise<void> {
 const write = Deno.args.includes("--write");
 const words = Deno.args.filter((word) => word !== "--write");
 const chosen = chosenParts(words);
-if (write && chosen.includes("install") && !await hasAnsible()) {
-  throw new Error("--write needs Ansible for the part install: apt-get install ansible-core");
-}
 const programs = await findPrograms();
 // The test helpers use this variable to start hakube.
 if (programs.binary?.[0] !== undefined) Deno.env.set("HAKUBE_BIN", programs.binary[0]);
 const machine = `Measured on ${await describeMachine()}; ${programs.description}.`;
 await print(machine);
-if (write) await writeSection(page, "machine", machine);
 if (words.length === 0 && !chosen.includes("addons")) {
   await print(`the part addons needs ${presetsVariable}`);
 }
@@ -74,5 +72,5 @@ for (const part of chosen) {
   const samples = await parts[part](programs);
   const result = samplesTable(samples);
   await print(`\n${result}\n${goalsTable(benchGoals[part], samples)}`);
-  if (write) await writeSection(page, part, result);
+  if (write && partsForUsers.includes(part)) await writeSection(page, part, result);
 }

@@ -9,15 +9,15 @@ import { addressOf, enterLab, masters, onMachine } from "../cluster/lab.ts";
 import { type Measurement, measurementOf, timed } from "./measure.ts";
 
 /** Large images have layers of about this size. */
-const [layers, layerMegabytes] = [20, 100];
+const layerMegabytes = 100;
 
-/** A server on loopback whose sources give a pack of 2 GB. */
+/** A server on loopback whose sources give a large pack, by default of 2 GB. */
 export interface LargeSources extends AsyncDisposable {
   readonly definition: object;
 }
 
 /** Starts that server. */
-export function serveLargeSources(): LargeSources {
+export function serveLargeSources(layers = 20): LargeSources {
   const contents = new Map(Array.from({ length: layers }, (_, index) => {
     const chunks: Uint8Array[] = Array(layerMegabytes).fill(new Uint8Array(1e6).fill(index));
     const hash = chunks.reduce((hash, chunk) => hash.update(chunk), createHash("sha256"));
@@ -37,8 +37,8 @@ export function serveLargeSources(): LargeSources {
 }
 
 /** Writes such a pack, and renders a definition with it for the lab's masters. @returns its size in bytes */
-export async function defineLargePack(admin: Administrator): Promise<number> {
-  await using sources = serveLargeSources();
+export async function defineLargePack(admin: Administrator, layers?: number): Promise<number> {
+  await using sources = serveLargeSources(layers);
   // Its packages are not real, so neither the checks nor an installation could pass.
   await admin.redefine({
     ...sources.definition,

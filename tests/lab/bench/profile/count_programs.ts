@@ -24,7 +24,7 @@ export async function countPrograms(work: () => Promise<unknown>): Promise<strin
     lines.push(await output.line() ?? assert.fail(`bpftrace has not started: ${lines.join("\n")}`));
   }
   await work();
-  tracer.kill();
+  await new Deno.Command("true", { args: ["end-of-profile"] }).output();
   for (let line; (line = await output.line()) !== undefined;) lines.push(line);
   await tracer.status;
   return costTable(lines.flatMap(parseCost));

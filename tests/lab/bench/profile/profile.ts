@@ -49,9 +49,9 @@ async function profileTransfers(): Promise<void> {
   const results = new Comparison(1);
   {
     await using admin = await Administrator.withFreshMachines(masters);
-    await defineLargePack(admin);
+    await defineLargePack(admin, 4);
     for (const { name, program, option } of ways) {
-      await results.add(`pack, ${name}`, await measureUpload(admin, program, option));
+      await results.add(`pack of 400 MB, ${name}`, await measureUpload(admin, program, option));
     }
   }
   await using admin = await Administrator.withFreshMachines(["m0"]);
