@@ -52,7 +52,7 @@ make_base() {
       return
     fi
   fi
-  say "building the base system ($distribution $release) in $base; this takes a minute or two"
+  say "building the base system ($distribution $release_number) in $base; this takes a minute or two"
   # On a file system without device files, debootstrap fails late and with few details.
   if ! "bootstrap${HAKUBE_MACHINES_SYSTEM:+_other_system}" "$base.new"; then
     rm -rf "$base.new"
