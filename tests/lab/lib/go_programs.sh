@@ -19,7 +19,11 @@ each_program() {
   if [ "$aim" = programs ] || [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$older_etcd/" "$older_etcd"; fi
   if [ $# -gt 1 ]; then etcd_programs "$do" "etcd-$newer_etcd/" "$newer_etcd"; fi
   containerd_programs "$do" '' "$containerd"
-  if [ $# -gt 1 ]; then containerd_programs "$do" "containerd-$newer_containerd/" "$newer_containerd"; fi
+  for version in "${@:2}"; do
+    if is_from_conda "$version"; then continue; fi
+    containerd_programs "$do" "containerd-$newer_containerd/" "$newer_containerd"
+    break
+  done
   cni_plugin "$do" meta/flannel
   module=github.com/flannel-io/flannel
   CGO_ENABLED=1 "$do" flanneld $module@v$flannel . "-X $module/pkg/version.Version=v$flannel -extldflags -static"

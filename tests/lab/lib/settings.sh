@@ -29,7 +29,7 @@ rattler=0.30.0 conda_cni_plugins=1.3.0 conda_crane=0.21.6
 kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'
 # The default for Kubernetes 1.31 to 1.33, and what kubeadm 1.37 installs by itself.
 older_etcd=3.5.33 newer_etcd=3.7.0
-# The default without mirrors. Like the other versions of etcd, it gets its programs with the first added release.
+# The default without mirrors. CI has no time to compile it, so it comes with the first added release that is compiled too.
 newer_containerd=2.4.2 newer_containerd_revision=4
 # Other versions in Docker's repository, with their revisions. In the lab, these packages are empty.
 other_containerd='2.3.5-1 2.4.1-1 2.4.2-1 2.4.2-2 2.4.2-3'
