@@ -131,7 +131,7 @@ serve_with_openssl() { # NAME ADDRESS:PORT PEM
 }
 
 end_offer() {
-  if [ -n "${server-}" ]; then kill "$server" 2>/dev/null && wait "$server" || true; fi
+  if [ -n "${server-}" ] && kill "$server" 2>/dev/null; then wait "$server" || true; fi
   rm -rf "$pack_store/offer" "$pack_store"/site/offer-*
 }
 
