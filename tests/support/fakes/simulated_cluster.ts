@@ -767,6 +767,8 @@ export function channelTo({ greeting, answer }: Program, received: string[]): Ss
   };
   let hasScript = false;
   const write = async (bytes: Uint8Array) => {
+    // Like a real channel, it drops what arrives after the program has exited.
+    if (isOver) return;
     const { pieces, isLast }: Output = hasScript ? await answer(bytes) : { pieces: [greeting] };
     // The first line has the arguments.
     if (!hasScript) received.push(new TextDecoder().decode(bytes).replace(/^set -- .*\n/, ""));
