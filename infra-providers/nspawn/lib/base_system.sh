@@ -7,7 +7,7 @@
 included=systemd,systemd-sysv,dbus,openssh-server,sudo,iptables,nftables,conntrack,ipset,ebtables,ethtool,socat,iproute2,iputils-ping
 included+=,netcat-openbsd,kmod,procps,ca-certificates,curl,gnupg,openssl,systemd-timesyncd,libseccomp2,xz-utils
 
-declare -A release_names=([debian-12]=bookworm [debian-13]=trixie [ubuntu-22.04]=jammy [ubuntu-24.04]=noble [ubuntu-26.04]=resolute)
+declare -A release_names=([ubuntu-22.04]=jammy [ubuntu-24.04]=noble [ubuntu-26.04]=resolute)
 
 # read_release: sets the distribution, release and keyring of the base system. By default, they are those of the host.
 read_release() {
@@ -79,16 +79,13 @@ bootstrap() {
 
 # The host's package sources say nothing about another system, and its debootstrap may not know a newer release.
 bootstrap_other_system() { # ROOT
-  local keys=$keyring_file archive=http://deb.debian.org/debian components=main script=sid
-  if [ "$distribution" = ubuntu ]; then
-    archive=http://archive.ubuntu.com/ubuntu components=main,universe script=gutsy
-    if [ "$(uname --machine)" != x86_64 ]; then archive=http://ports.ubuntu.com/ubuntu-ports; fi
-    if [ ! -f "$keys" ]; then keys=$dir/ubuntu-keys.gpg && print_ubuntu_keys "$archive" >"$keys"; fi
-  fi
+  local keys=$keyring_file archive=http://archive.ubuntu.com/ubuntu components=main,universe
+  if [ "$(uname --machine)" != x86_64 ]; then archive=http://ports.ubuntu.com/ubuntu-ports; fi
+  if [ ! -f "$keys" ]; then keys=$dir/ubuntu-keys.gpg && print_ubuntu_keys "$archive" >"$keys"; fi
   [ -s "$keys" ] || die "the keys of $distribution are missing: apt-get install $distribution-archive-keyring"
   rm -rf "$1"
   debootstrap --variant=minbase --keyring="$keys" --force-check-gpg --components="$components" --include="$included" \
-    "$release" "$1" "$archive" "/usr/share/debootstrap/scripts/$script" 2>&1 | tee "$base.log" | show_progress || return
+    "$release" "$1" "$archive" "/usr/share/debootstrap/scripts/gutsy" 2>&1 | tee "$base.log" | show_progress || return
   rm -f "$dir/ubuntu-keys.gpg"
   write_sources "$1" <<<"$archive $release ${components//,/ }"
 }
