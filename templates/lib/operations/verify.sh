@@ -202,21 +202,25 @@ pods_that_only_answer_pings() {
 
 # test_from_pod NODE POD: a compromised worker can answer anything, so the answers have a limited length.
 # On Ubuntu 26.04, AppArmor can forbid the signal with which `timeout` stops a program. So `read` sets the time limits,
-# and what still waits ends with the pod.
+# and what still waits ends with the pod. It gets only the sums, because it takes seconds for the bytes themselves.
 test_from_pod() {
   local others answers
   mapfile -t others < <(awk -v me="$1" '{ line[NR] = $1 "=" $3; if ($1 == me) at = NR } END { for (i = 1; i < NR && i <= 20; i++) print line[(at + i - 1) % NR + 1] }' "$bundle/pods")
   # shellcheck disable=SC2016 # expanded by the shell in the pod
   if ! answers=$(kubectl_admin --namespace="$namespace" exec "$2" -- /usr/bin/bash -c '
     PATH=/usr/bin
-    count_bytes() { # ADDRESS
+    count_bytes() { # ADDRESS: prints the sum so far, whenever more has arrived
+      local sum=0 part
       exec 2>/dev/null 3<>"/dev/tcp/$1/$port" || exit
-      read -r -t 8 -N "$expected" text < <(tr "\000-\377" x <&3)
-      echo ${#text}
+      while echo "$sum" && [ "$sum" -lt "$expected" ]; do
+        part=$(dd bs=$((expected - sum)) count=1 <&3 | wc --bytes)
+        [ "$part" -gt 0 ] || break
+        sum=$((sum + part))
+      done
     }
     ask() { # NAME ADDRESS
-      local bytes
-      read -r -t 10 bytes < <(count_bytes "$2")
+      local bytes sum end=$((SECONDS + 20))
+      while [ "$SECONDS" -lt "$end" ] && read -r -t 10 sum; do bytes=$sum; done < <(count_bytes "$2")
       if [ "$bytes" = "$expected" ]; then echo ok; else echo "$1 ($2): ${bytes:-no answer}"; fi
     }
     port=$1 expected=$2 service=$3

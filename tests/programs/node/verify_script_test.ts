@@ -1,4 +1,4 @@
-// needs: node namespaces, ip, ping
+// needs: node namespaces, ip, ping, python3
 import assert from "node:assert/strict";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
@@ -122,6 +122,40 @@ Deno.test("verify does not try again if a pod does not reach another one", async
     "a pod on m0 does not reach w0 (x)",
     "a pod on m0 does not find the name web",
   ]);
+});
+
+/** Answers like four pods: completely, in small packets, with a part and then silence, and with silence alone. */
+const pods = `
+import socket, sys, time
+server, kept = socket.create_server(("", int(sys.argv[1]))), []
+print("listening", flush=True)
+for _ in range(4):
+    kept.append(server.accept()[0])
+    for size in {"2": [65536], "3": [1024] * 64, "4": [700], "5": []}[kept[-1].getsockname()[0][-1]]:
+        kept[-1].sendall(bytes(size))
+        time.sleep(0.002)
+sys.stdin.read()
+`;
+
+Deno.test("verify counts the bytes from other pods, and stops waiting without a signal", async () => {
+  await using node = await ScriptedNode.make("verify");
+  await node.write("/run/pods.py", pods);
+  const others = [2, 3, 4, 5].map((number) => `w${number} pod 127.0.0.${number}\n`).join("");
+  await node.writeDecisions({});
+  await node.write("/run/hakube/bundle/pods", `m0 pod 127.0.0.1\n${others}w6 pod ::1\n`);
+  await node.addProgram(
+    "kubectl",
+    `until [ "$1" = -- ]; do shift; done
+    exec unshare --net bash -c 'ip link set lo up; coproc python3 /run/pods.py "$5"; read <&\${COPROC[0]}; "$@"; exit' "$@"`,
+  );
+  const { stdout, stderr } = await node.call("test_from_pod", "m0", "pod");
+  const lines = stdout.trim().split("\n").filter((line) => !line.includes("find the name"));
+  assert.deepEqual(lines.map((line) => line.replace(/: the MTU.*/, "")).sort(), [
+    "a pod on m0 does not reach w6 (::1)",
+    "a pod on m0 gets 0 of 65536 bytes from w5 (127.0.0.5)",
+    "a pod on m0 gets 700 of 65536 bytes from w4 (127.0.0.4)",
+    "ok 2",
+  ], stderr);
 });
 
 Deno.test("verify keeps the cause at the end of a long problem", async () => {
