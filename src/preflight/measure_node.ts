@@ -39,7 +39,13 @@ export async function measureNode(
   const { definition, ignored } = options;
   const clock = await readClock(session, options.clock);
   const ports = listOf("ports", definition, node).map(({ port }) => port);
-  const facts = await session.ask("facts", ...ports);
+  const [facts, firewall, resolved] = await Promise.all([
+    session.ask("facts", ...ports),
+    ignored.has("firewall")
+      ? { name: "", commands: [] }
+      : completeFirewall("show", session, node, definition),
+    session.ask("resolve", definition.masterLoadBalancerAddress.host),
+  ]);
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
     : await timeEtcdDisk(session, facts);
@@ -47,7 +53,6 @@ export async function measureNode(
     ? { sources: [], repositories: [], imageProblems: [], chartProblems: [] }
     : await measureDownloads(node, session, facts, options);
   const packed = options.pack && packedSystem(options.pack, facts)?.packages;
-  const { host } = definition.masterLoadBalancerAddress;
   return {
     node,
     facts,
@@ -56,10 +61,8 @@ export async function measureNode(
     ...downloads,
     absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, facts, options),
     hostNeeds: node.host && await measureHost(node.host, session, definition, packed),
-    firewall: ignored.has("firewall")
-      ? { name: "", commands: [] }
-      : await completeFirewall("show", session, node, definition),
-    loadBalancerAddress: (await session.ask("resolve", host)).address,
+    firewall,
+    loadBalancerAddress: resolved.address,
   };
 }
 
