@@ -17,13 +17,19 @@ export async function withDeadline<Result>(
 }
 
 /** Waits for the work, or throws the error as soon as the signal is aborted. */
-export function unlessAborted<Result>(
+export async function unlessAborted<Result>(
   work: Promise<Result>,
   signal: AbortSignal,
   error: Error,
 ): Promise<Result> {
   const { promise, reject } = Promise.withResolvers<never>();
-  signal.addEventListener("abort", () => reject(error), { once: true });
-  promise.catch(() => {});
-  return Promise.race([work, promise]);
+  const abort = (): void => reject(error);
+  signal.addEventListener("abort", abort);
+  if (signal.aborted) abort();
+  try {
+    return await Promise.race([promise, work]);
+  } finally {
+    // The loser of a race keeps the result in memory for as long as it can still settle.
+    signal.removeEventListener("abort", abort);
+  }
 }

@@ -1,5 +1,5 @@
 import { equal, rejects } from "node:assert/strict";
-import { withDeadline } from "./deadline.ts";
+import { unlessAborted, withDeadline } from "./deadline.ts";
 
 Deno.test("withDeadline() returns a result that arrives in time", async () => {
   equal(await withDeadline(Promise.resolve(1), 10, () => new Error("late")), 1);
@@ -14,4 +14,9 @@ Deno.test("withDeadline() throws the error of the work", async () => {
     withDeadline(Promise.reject(new Error("broken")), 10, () => new Error("late")),
     /broken/,
   );
+});
+
+Deno.test("unlessAborted() throws for a signal that was aborted before", async () => {
+  const stopped = new Error("stopped");
+  await rejects(unlessAborted(new Promise(() => {}), AbortSignal.abort(), stopped), /stopped/);
 });

@@ -6,6 +6,7 @@ import type { Files } from "../ports.ts";
 import { hakubeVersion } from "../version.ts";
 import { recordPath, recordText, type SnapshotRecord } from "./snapshot_record.ts";
 import type { OnBytes, SnapshotStream } from "./snapshot_session.ts";
+import { unlessAborted } from "../deadline.ts";
 
 export interface SnapshotTarget {
   readonly path: string;
@@ -124,18 +125,10 @@ async function* untilAborted(
   pieces: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const { promise: aborted, reject } = Promise.withResolvers<never>();
-  aborted.catch(() => {});
-  const stop = () => reject(new InterruptedError("the incomplete snapshot was deleted"));
-  signal.addEventListener("abort", stop, { once: true });
+  const stopped = new InterruptedError("the incomplete snapshot was deleted");
   const iterator = pieces[Symbol.asyncIterator]();
-  try {
-    if (signal.aborted) stop();
-    for (let next; !(next = await Promise.race([iterator.next(), aborted])).done;) {
-      yield next.value;
-    }
-  } finally {
-    signal.removeEventListener("abort", stop);
+  for (let next; !(next = await unlessAborted(iterator.next(), signal, stopped)).done;) {
+    yield next.value;
   }
 }
 
@@ -158,7 +151,6 @@ const checksumSize = 32;
 
 /** Calculates checksums while the snapshot is read, without keeping it in memory. */
 export class SnapshotChecksum {
-  readonly #file = createHash("sha256");
   readonly #data = createHash("sha256");
   /** The last bytes so far, which may be the checksum. */
   #end = Buffer.alloc(0);
@@ -174,7 +166,6 @@ export class SnapshotChecksum {
 
   add(piece: Uint8Array): void {
     this.#size += piece.length;
-    this.#file.update(piece);
     const bytes = Buffer.concat([this.#end, piece]);
     const dataEnd = Math.max(0, bytes.length - checksumSize);
     this.#data.update(bytes.subarray(0, dataEnd));
@@ -183,7 +174,7 @@ export class SnapshotChecksum {
 
   /** Call this once, after the last piece. */
   result(): SnapshotChecksums {
-    const sha256 = this.#file.digest("hex");
+    const sha256 = this.#data.copy().update(this.#end).digest("hex");
     // The data consists of whole pages, so a snapshot with a checksum has exactly 32 bytes more.
     const isIntact = this.#size % 512 === checksumSize && this.#data.digest().equals(this.#end);
     return { sha256, size: this.#size, isIntact };
