@@ -49,6 +49,8 @@ class Site {
   readonly sent = new Map<string, number>();
   /** The next connection to m0 breaks after this many bytes. */
   breaksAfter = Infinity;
+  /** Whether the masters run a script like that of 0.3.0, which ends at the request `offer`. */
+  lacksOffer = false;
 
   constructor(readonly packed: PackedCluster, readonly networkPid: number) {
     packed.cluster.runPackProgram = (name, command) => this.#run(name, command);
@@ -89,7 +91,8 @@ class Site {
     const channel = await processConnection(this.#enter(name)).run(command);
     const write = async (bytes: Uint8Array): Promise<void> => {
       this.sent.set(name, (this.sent.get(name) ?? 0) + bytes.length);
-      await channel.write(bytes);
+      const isUnknown = this.lacksOffer && String(Buffer.from(bytes)).startsWith("offer ");
+      await channel.write(isUnknown ? Buffer.from("unknown\n") : bytes);
       if (name !== "m0" || (this.breaksAfter -= bytes.length) > 0) return;
       this.breaksAfter = Infinity;
       throw new ConnectionError("lost", "the cable broke");
@@ -235,6 +238,13 @@ async function replacePack(site: Site, old: string): Promise<void> {
   await site.shell("w0", `pull ${newProxy}; if pull ${proxy}; then exit 1; fi`);
 }
 
+async function uploadToEach(site: Site): Promise<void> {
+  await site.shell("m1", `rm -rf ${store}`);
+  site.lacksOffer = true;
+  assert.match(await site.hakube(0, "apply", "--yes"), /m0: cannot pass the pack on/);
+  assert.ok(Number(site.sent.get("m1")) > layerSize);
+}
+
 Deno.test("masters serve a pack to apt, curl and containerd", async (t) => {
   await using resources = new AsyncDisposableStack();
   const site = await makeSite(resources);
@@ -249,6 +259,7 @@ Deno.test("masters serve a pack to apt, curl and containerd", async (t) => {
     "a mirror needs TLS and the login, and changes nothing": () => refuseOthers(site),
     "status finds lost files, and install repairs them": () => repairMirror(site),
     "an old pack stays while a pod needs it": () => replacePack(site, first),
+    "hakube uploads what older scripts cannot pass on": () => uploadToEach(site),
   };
   for (const [name, step] of Object.entries(steps)) if (!await t.step(name, step)) return;
 });
