@@ -16,10 +16,10 @@ export async function publish(
   await removeAbandoned(dirname(path));
   const temporary = join(dirname(path), `${temporaryNamePrefix}${crypto.randomUUID()}`);
   try {
-    using file = await createLocked(temporary, mode);
+    const created = await createLocked(temporary, mode);
+    using file = created.file;
     // The umask can only remove bits, so the file is never open to more users than `mode` allows.
-    const { mode: given } = file.statSync();
-    if (((given ?? mode) & 0o7777) !== mode) await Deno.chmod(temporary, mode);
+    if (((created.info.mode ?? mode) & 0o7777) !== mode) await Deno.chmod(temporary, mode);
     await write(file, temporary);
     await sync(file);
     if (replace) await Deno.rename(temporary, path);
@@ -33,14 +33,18 @@ export async function publish(
 }
 
 /** The kernel releases the lock if hakube is killed. So a temporary file without a lock is abandoned. */
-async function createLocked(path: string, mode: number): Promise<Deno.FsFile> {
+async function createLocked(
+  path: string,
+  mode: number,
+): Promise<{ readonly file: Deno.FsFile; readonly info: Deno.FileInfo }> {
   const file = await Deno.open(path, { write: true, createNew: true, mode });
   try {
     file.lockSync(true);
   } catch {
     // On a file system without locks, no other process can take the file for an abandoned one either.
   }
-  if (file.statSync().nlink !== 0) return file;
+  const info = file.statSync();
+  if (info.nlink !== 0) return { file, info };
   // Another process has removed it just before the lock.
   file.close();
   return await createLocked(path, mode);
