@@ -115,10 +115,10 @@ offer() { # NAME ADDRESS:PORT PEM
     serve_with_openssl "$@"
   fi
   for _ in {1..50}; do
-    if is_listening "$2"; then break; fi
+    if is_listening "$2"; then echo '{}' && return; fi
     sleep 0.1
   done
-  echo '{}'
+  exit 1
 }
 
 # The server gets a directory that has nothing but the secret path. It has none of root's capabilities.
