@@ -43,10 +43,6 @@ function isPart(word: string): word is BenchPart {
 
 function chosenParts(words: readonly string[]): readonly BenchPart[] {
   const all = Object.keys(parts);
-  const unknown = words.filter((word) => !isPart(word));
-  if (unknown.length > 0) {
-    throw new Error(`unknown part: ${unknown.join(", ")}; available: ${all.join(", ")}`);
-  }
   if (words.length > 0) return words.filter(isPart);
   return all.filter(isPart).filter((part) => part !== "addons" || Deno.env.has(presetsVariable));
 }
@@ -57,6 +53,10 @@ async function print(text: string): Promise<void> {
 
 const write = Deno.args.includes("--write");
 const words = Deno.args.filter((word) => word !== "--write");
+if (!words.every(isPart)) {
+  await print(`usage: deno task bench [${Object.keys(parts).join("] [")}] [--write]`);
+  Deno.exit(2);
+}
 const chosen = chosenParts(words);
 const programs = await findPrograms();
 // The test helpers use this variable to start hakube.

@@ -1,5 +1,3 @@
-import assert from "node:assert/strict";
-import { parseArgs } from "node:util";
 import { endProgramsOnInterruption } from "../../runner/interruption.ts";
 import { print } from "../../runner/print.ts";
 import type { Goal } from "../bench_goals.ts";
@@ -18,17 +16,17 @@ import { Comparison } from "./comparison.ts";
 
 const parts = { render: compareRender, pack: comparePack, cluster: compareCluster };
 
-const { values: { runs }, positionals } = parseArgs({
-  args: Deno.args,
-  options: { runs: { type: "string", default: "3" } },
-  allowPositionals: true,
-});
-const { binary, description } = await findPrograms();
-if (!/^[1-9]\d*$/.test(runs) || positionals.some((name) => !Object.hasOwn(parts, name))) {
+const runs = /--runs=([1-9]\d*)/.exec(Deno.args.join(" "))?.[1] ?? "3";
+const positionals = Deno.args.filter((word) => word !== `--runs=${runs}`);
+if (positionals.some((name) => !Object.hasOwn(parts, name))) {
   await print("usage: deno task bench:goals [render] [pack] [cluster] [--runs=NUMBER]");
   Deno.exit(2);
 }
-assert.ok(binary?.[0], "there is no binary: deno task compile");
+const { binary, description } = await findPrograms();
+if (binary?.[0] === undefined) {
+  await print("there is no binary; run: deno task compile");
+  Deno.exit(2);
+}
 Deno.env.set("HAKUBE_BIN", binary[0]);
 await print(`Measured on ${await describeMachine()}; ${description}.`);
 endProgramsOnInterruption();
