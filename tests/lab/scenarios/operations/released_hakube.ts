@@ -3,7 +3,12 @@ import { outputOf, runProgram } from "../../../support/run_program.ts";
 
 /** A released version of hakube, which runs from a copy of its source. */
 export class ReleasedHakube implements AsyncDisposable {
-  private constructor(readonly directory: string) {}
+  readonly #remove = () => Deno.removeSync(this.directory, { recursive: true });
+
+  private constructor(readonly directory: string) {
+    // After Ctrl-C, the process exits without disposing anything.
+    addEventListener("unload", this.#remove);
+  }
 
   /** Takes the source from the history of this repository. @throws Error if the clone lacks the commit */
   static async fromCommit(commit: string): Promise<ReleasedHakube> {
@@ -38,6 +43,7 @@ export class ReleasedHakube implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    removeEventListener("unload", this.#remove);
     await Deno.remove(this.directory, { recursive: true });
   }
 }
