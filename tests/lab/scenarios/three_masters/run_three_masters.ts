@@ -15,7 +15,7 @@ import { startVirtualMachines } from "./vm_site.ts";
 /**
  * `deno task test:three-masters [--vm | --public]` installs three masters, cuts the power of one, replaces it, and
  * upgrades the cluster. The machines are the lab's containers, virtual machines with Debian 13 in the lab, or
- * containers that use the public sources. `--system` gives containers another system than that of the host.
+ * containers that use the public sources. `--system` gives the machines another system.
  */
 
 const system = Deno.args.map((word) => /^--system=(.+)/.exec(word)?.[1]).find(Boolean);
@@ -23,10 +23,10 @@ const [where = "", ...others] = Deno.args.filter((word) =>
   word !== `--system=${system}` && word !== "--install-only"
 );
 if (
-  !["", "--vm", "--public"].includes(where) || others.length > 0 || (system && where === "--vm")
+  !["", "--vm", "--public"].includes(where) || others.length > 0
 ) {
   await print(
-    "usage: deno task test:three-masters [--vm | [--public] [--system=ubuntu-24.04]] [--install-only]",
+    "usage: deno task test:three-masters [--vm | --public] [--system=ubuntu-24.04] [--install-only]",
   );
   Deno.exit(2);
 }

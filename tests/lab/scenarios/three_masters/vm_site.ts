@@ -4,7 +4,7 @@ import { VirtualMachine } from "../../vm/virtual_machine.ts";
 import { nodeNames, type Site } from "./site.ts";
 
 /**
- * Starts virtual machines with Debian 13 in the lab's network.
+ * Starts virtual machines in the lab's network, with Debian 13 unless HAKUBE_MACHINES_SYSTEM names another system.
  * @param key the path of the administrator's SSH key
  */
 export async function startVirtualMachines(key: string): Promise<Site> {
