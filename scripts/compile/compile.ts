@@ -41,7 +41,7 @@ async function build(job: Job, stage: string, program: readonly string[]): Promi
   } catch (error) {
     if (!(error instanceof DenoError)) throw error;
     printLine(
-      `dist/${job.file}: not built. Deno needs the runtime for that platform, and reports:`,
+      `dist/${job.file}: not built. Deno needs the runtime for that platform:`,
     );
     printLine(error.message.replace(/^/gm, "  "));
     if (job.target === undefined) printRemedies();

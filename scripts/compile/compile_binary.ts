@@ -1,4 +1,5 @@
-import { runDeno } from "./run_deno.ts";
+import { DenoError, runDeno } from "./run_deno.ts";
+import { runsOn } from "./runs_on.ts";
 import type { Target } from "./targets.ts";
 
 /**
@@ -49,5 +50,10 @@ export async function compileBinary(
     ...["--output", newFile],
     ...program,
   ], stage);
+  // Deno takes the runtime in DENORT_BIN for every target, and does not look at its processor.
+  if (target !== undefined && !await runsOn(target, newFile)) {
+    await Deno.remove(newFile);
+    throw new DenoError(`the runtime is not for ${target.name}; is DENORT_BIN set?`);
+  }
   await Deno.rename(newFile, output);
 }
