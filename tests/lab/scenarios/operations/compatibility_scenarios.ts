@@ -87,7 +87,7 @@ export const compatibilityScenarios: readonly Scenario[] = [
     title: "Update hakube from 1ec70985",
     what:
       "This release installs a master with `recipients`, `host` and a chart by name. From what Git has, the " +
-      "current code finds the cluster healthy, and changes a file of `host`. The chart stays",
+      "current code finds the cluster healthy, changes a file of `host`, and restores the snapshot of the release. The chart stays",
     build: [],
     run: updateTeamCluster,
   },

@@ -8,6 +8,7 @@ import { ReleasedHakube } from "./released_hakube.ts";
 import { untilHealthyStatus } from "./running_cluster.ts";
 
 const template = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: shop } }\n";
+const chartObjects = ["configmaps", "--all-namespaces", "--field-selector=metadata.name=shop"];
 
 /** The current code takes over a cluster of 1ec70985 with `recipients`, `host` and a chart by name. */
 export async function updateTeamCluster(): Promise<void> {
@@ -37,6 +38,7 @@ export async function updateTeamCluster(): Promise<void> {
   );
   await old(`render --approve-recipient ${recipient}`);
   await old("install --accept-new-host-keys");
+  await old("etcd snapshot old.db");
 
   // A colleague's clone has only what Git takes, so the keys must come from secrets.age.
   await shell(
@@ -46,13 +48,7 @@ export async function updateTeamCluster(): Promise<void> {
   await untilHealthyStatus(admin, 90);
   const chartObject = () =>
     expectSuccess(
-      admin.kubectl(
-        "get",
-        "configmaps",
-        "--all-namespaces",
-        "--field-selector=metadata.name=shop",
-        "--output=jsonpath={.items[0].metadata.uid}",
-      ),
+      admin.kubectl("get", ...chartObjects, "--output=jsonpath={.items[0].metadata.uid}"),
     );
   const before = await chartObject();
 
@@ -61,4 +57,9 @@ export async function updateTeamCluster(): Promise<void> {
   assert.equal(await expectSuccess(onMachine("m0", "cat", "/etc/note")), "second\n");
   assert.equal(await chartObject(), before);
   await untilHealthyStatus(admin, 90);
+
+  await expectSuccess(admin.kubectl("delete", ...chartObjects));
+  await current("etcd restore old.db --confirm lab --yes");
+  await untilHealthyStatus(admin, 180);
+  assert.equal(await chartObject(), before);
 }
