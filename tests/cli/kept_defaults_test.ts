@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { needs } from "../../src/workspace/needs.ts";
+import { openWorkspace } from "../../src/workspace/open.ts";
+import { offlinePorts, ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../support/fakes/installed_assets.ts";
 
@@ -71,6 +73,23 @@ Deno.test("neither an upgrade nor a new mirror changes the line of containerd", 
     await run(files, "render");
     await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
     files.edit(definition, `${addresses}${after}\n`);
+    assert.equal(await renderedVersion(files), version);
+  }
+});
+
+Deno.test("a pack is written for the containerd that the definition has with that pack", async () => {
+  for (const [installed, version] of [[false, "2.3.6"], [true, "2.4.2"]]) {
+    const files = new ProgramFiles();
+    files.edit(definition, addresses);
+    assert.equal(await renderedVersion(files), "2.4.2");
+    if (installed) await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
+    const { plan } = await openWorkspace(definition, needs.pack, { assetsDir: "/site/assets" }, {
+      ports: offlinePorts(files),
+      readInput: () => assert.fail("the definition is a file"),
+      environment: () => undefined,
+    });
+    assert.equal(plan.definition.containerdVersion, version);
+    files.edit(definition, `${addresses}pack: { file: ./site.tar, sha256: ${"a".repeat(64)} }\n`);
     assert.equal(await renderedVersion(files), version);
   }
 });
