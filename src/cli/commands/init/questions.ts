@@ -184,8 +184,8 @@ export const questions: readonly Question[] = [
     option: "loginUser",
     text: "SSH user on the nodes (root, or a user with sudo):",
     initial: defaultUser,
-    isAsked: lacks("sshLoginUser"),
-    apply: (draft, answer, known) => set(draft, "sshLoginUser", answer, defaultUser(draft, known)),
+    isAsked: (draft, { isInteractive }) => isInteractive && lacks("sshLoginUser")(draft),
+    apply: withUser,
   },
   {
     option: "jumpHost",
@@ -285,7 +285,16 @@ function rangeQuestion(
   };
 }
 
-function defaultUser({ masters = [] }: Draft, { hosts }: Known): string {
-  const host = hosts.find(({ name }) => name === masters[0]?.sshHost);
-  return host?.user ?? definitionDefaults.sshLoginUser;
+function configuredUser({ masters = [] }: Draft, { hosts }: Known): string | undefined {
+  return hosts.find(({ name }) => name === masters[0]?.sshHost)?.user;
+}
+
+function defaultUser(draft: Draft, known: Known): string {
+  return configuredUser(draft, known) ?? definitionDefaults.sshLoginUser;
+}
+
+/** A chosen user is written even if it is the default, because a `User` in ~/.ssh/config would rank above that. */
+function withUser(draft: Draft, user: string, known: Known): Draft {
+  const suggested = known.isInteractive ? configuredUser(draft, known) : undefined;
+  return set(draft, "sshLoginUser", user, suggested);
 }

@@ -18,7 +18,7 @@ const nodes = ["--masters", "10.2.0.10-12", "--address", "kube.example.com"];
 Deno.test("init writes a definition from options, without default values", async () => {
   const { code, files, added } = await runInit([
     ...[...nodes, "--master-names", "m0", "--workers", "10.2.0.20"],
-    ...["--network", "flannel", "--login-user", "ubuntu", "--kubernetes-version", "1.36.4"],
+    ...["--network", "flannel", "--kubernetes-version", "1.36.4"],
   ]);
   assert.equal(code, 0);
   assert.deepEqual(added, ["cluster.json", "hakube.schema.json", ".gitignore"]);
@@ -148,6 +148,12 @@ Deno.test("init uses hosts from ~/.ssh/config whose names look like masters", as
     '{ "nodeName": "master-a", "privateIP": "10.2.0.10", "sshHost": "master-a" }',
   ));
   assert.doesNotMatch(text, /sshLoginUser/);
+});
+
+Deno.test("init writes a chosen user that is the default, so that ~/.ssh/config cannot replace it", async () => {
+  const texts = { "/home/me/.ssh/config": "Host *\n  User other\n" };
+  const { files } = await runInit(["--masters", "10.2.0.10", "--login-user", "ubuntu"], texts);
+  assert.match(await textOf(files), /"sshLoginUser": "ubuntu"/);
 });
 
 Deno.test("init reads terraform output from a file or standard input", async () => {
