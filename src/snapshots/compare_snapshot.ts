@@ -4,6 +4,7 @@ import { pemEntries } from "../assets/accepted_keys.ts";
 import { type ClusterSettings, clusterSettings } from "../assets/cluster_settings.ts";
 import { compareWritten } from "../assets/compare_setting.ts";
 import type { JsonValue } from "../definition/cluster_definition.ts";
+import { compareVersions, minorVersion } from "../definition/version.ts";
 import { linesIf } from "../text.ts";
 import { isObject } from "../json.ts";
 import { apiServerSettings } from "../plan/merged_settings.ts";
@@ -43,6 +44,10 @@ export interface SnapshotDifferences {
   readonly joinTokens: boolean;
   /** Settings in the ConfigMaps that are not as in the definition. */
   readonly settings: readonly string[];
+  /** The version of Kubernetes in the snapshot, if the definition has another one. */
+  readonly otherKubernetes?:
+    | { readonly version: string; readonly isLaterRelease: boolean }
+    | undefined;
 }
 
 /** As in the step `join-tokens`. */
@@ -65,7 +70,20 @@ export function compareSnapshot(
       contents.objects.has(`/registry/clusterrolebindings/${name}`)
     ),
     settings: differentSettings(contents, current.plan),
+    ...compareKubernetes(contents, current.plan),
   };
+}
+
+/** The record of a snapshot has the version of the definition, which is not the running one before an upgrade. */
+function compareKubernetes(
+  contents: SnapshotContents,
+  { definition: { kubernetesVersion: defined } }: ClusterPlan,
+): Pick<SnapshotDifferences, "otherKubernetes"> {
+  const { kubernetesVersion: stored } = kubeadmDocument(contents);
+  const [, version] = (typeof stored === "string" && /^v(\d+\.\d+\.\d+)/.exec(stored)) || [];
+  if (version === undefined || version === defined) return {};
+  const isLaterRelease = compareVersions(minorVersion(version), minorVersion(defined)) > 0;
+  return { otherKubernetes: { version, isLaterRelease } };
 }
 
 /** Compares the keys that the Secrets are encrypted with. A Secret without a key name is not encrypted. */
@@ -169,6 +187,18 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
   ];
   // A changed flag is there twice, as NAME=OLD and as NAME=NEW.
   return [...new Set(settings.map((setting) => setting.replace(/=.*/s, "")))];
+}
+
+/** Names the version of Kubernetes that a snapshot is from, unless it is that of the definition. */
+export function describeKubernetes({ otherKubernetes }: SnapshotDifferences): string[] {
+  if (otherKubernetes === undefined) return [];
+  const { version, isLaterRelease } = otherKubernetes;
+  return [
+    isLaterRelease
+      ? `warning: the snapshot is from Kubernetes ${version}, and older API servers may be unable to read its objects; ` +
+        "upgrade the cluster before you restore it"
+      : `The snapshot is from Kubernetes ${version}.`,
+  ];
 }
 
 /** Says what a restore does about each difference. */

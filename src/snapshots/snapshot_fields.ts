@@ -21,4 +21,12 @@ export const differencesSchema = z.object({
   otherCA: z.boolean().describe("True if the snapshot has a CA that the cluster does not have."),
   joinTokens: z.boolean().describe("True if join tokens have permissions in the snapshot."),
   settings: z.array(z.string()).describe("Names of the settings that differ from the definition."),
+  otherKubernetes: z.object({
+    version: z.string().describe("Kubernetes version in the snapshot."),
+    isLaterRelease: z.boolean().describe(
+      "True if its minor release is later than that of the definition.",
+    ),
+  }).optional().describe(
+    "Absent if the snapshot has the Kubernetes version of the definition, or names none.",
+  ),
 });

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { describeDifferences } from "../../snapshots/compare_snapshot.ts";
+import { describeDifferences, describeKubernetes } from "../../snapshots/compare_snapshot.ts";
 import { differencesSchema, fileFields, originFields } from "../../snapshots/snapshot_fields.ts";
 import { recordPath, type SnapshotRecord } from "../../snapshots/snapshot_record.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import { linesIf } from "../../text.ts";
+import { formatCount, linesIf } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { Claim } from "../../runs/launcher.ts";
@@ -86,7 +86,10 @@ export function describeRestore(
       "If a node has joined or was replaced since the snapshot, its pods may restart with new addresses.",
     ]),
     `Each master keeps a copy of its current data in ${backupDirectory}`,
-    ...linesIf([workers.length > 0, `The kubelets of ${workers.length} workers are restarted.`]),
+    ...linesIf([
+      workers.length > 0,
+      `The kubelet restarts on ${formatCount(workers.length, "worker")}.`,
+    ]),
     ...linesIf([
       findNetworkProvider(definition)?.restartInterrupts ?? false,
       "flannel restarts on each node. With WireGuard, this interrupts the traffic between nodes for a moment.",
@@ -108,6 +111,7 @@ export function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[
     ...(fit.leftToApply === undefined ? [] : [
       "The definition has changes that are not applied yet, so the settings need: hakube apply",
     ]),
+    ...describeKubernetes(fit.differences),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { describeDifferences } from "../../../snapshots/compare_snapshot.ts";
+import { describeDifferences, describeKubernetes } from "../../../snapshots/compare_snapshot.ts";
 import { differencesSchema, fileFields } from "../../../snapshots/snapshot_fields.ts";
 import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
 import { safeLines, type SafeText } from "../../../safe_text.ts";
@@ -52,6 +52,7 @@ export function describeReport(report: SnapshotReport): SafeText {
       100,
     ),
     ...describeSecret(report),
+    ...describeKubernetes(report.differences),
     ...report.alarms.map((alarm) => `etcd had the alarm ${alarm}. A restore clears it.`),
     ...(differences.length === 0 ? [] : ["A restore would also:", ...limitLines(differences)]),
     ...report.problems.map((problem) => `problem: ${problem}`),

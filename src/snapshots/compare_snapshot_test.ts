@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { planCluster } from "../plan/plan_cluster.ts";
+import { compareSnapshot, describeKubernetes } from "./compare_snapshot.ts";
+
+Deno.test("only a snapshot from a later release of Kubernetes gets a warning", () => {
+  const plan = planCluster(resolvedDefinition({ kubernetesVersion: "1.36.7" }));
+  const cases = {
+    "v1.37.3": /^warning: the snapshot is from Kubernetes 1\.37\.3, .*upgrade the cluster/,
+    "v1.36.8": /^The snapshot is from Kubernetes 1\.36\.8\.$/,
+    "v1.35.12": /^The snapshot is from Kubernetes 1\.35\.12\.$/,
+    "v1.36.7": /^$/,
+    "{ toString: 1 }": /^$/,
+  };
+  for (const [version, expected] of Object.entries(cases)) {
+    const kubeadm = new Map([["ClusterConfiguration", `kubernetesVersion: ${version}`]]);
+    const configMaps = new Map([["kubeadm-config", kubeadm]]);
+    const differences = compareSnapshot(
+      { objects: new Set(), secrets: new Map(), configMaps, dataBytes: 0, alarms: [] },
+      { plan, keyNames: [], encrypts: true, ca: "", serviceAccountKeys: "" },
+    );
+    assert.match(describeKubernetes(differences).join(), expected);
+  }
+});
