@@ -64,7 +64,7 @@ fetch() {
       fail "cannot download $releases/$1" "$another_place"
   fi
 }
-another_place='set HAKUBE_RELEASES to a mirror, or use --from DIRECTORY'
+another_place='set HAKUBE_RELEASES to a mirror that has this file, or use --from DIRECTORY'
 
 sha256() {
   if has sha256sum; then sha256sum <"$1"; else shasum -a 256 <"$1"; fi | cut -d ' ' -f 1

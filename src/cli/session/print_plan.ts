@@ -114,7 +114,7 @@ function renderText({ render, plan }: ShownPlan, listsAll: boolean, { color }: T
   const full = diffText(files, options);
   const isShort = listsAll || `${full}`.split("\n").length <= maxDiffLines;
   const list = files.map(({ path, text }) => `${path}: ${text}`);
-  return safe`The definition has changed, so hakube first renders the assets.\n${
+  return safe`hakube first renders the assets, with these changes:\n${
     isShort ? full : safeLines([...limitLines(list), "To see all changed lines, add --verbose"])
   }${safeLines(render.warnings.map((warning) => `warning: ${warning}`))}\n`;
 }

@@ -59,7 +59,10 @@ Deno.test("verify lists the masters that did not answer through the load balance
     `case "$*" in x509*) cat ;; *${balancer}) echo ${address}:6443 ;; *) echo "$3" ;; esac`,
   );
   await node.writeDecisions({});
-  const { code, stderr } = await node.call("load_balancer_reaches_masters");
+  const verifyWith = (kind: string) =>
+    node.call("eval", `load_balancer=${kind} load_balancer_reaches_masters`);
+  assert.match((await verifyWith("local")).stderr, /^detail answered: .*\n$/);
+  const { code, stderr } = await verifyWith("external");
   assert.equal(code, 0, stderr);
   assert.match(stderr, new RegExp(`^detail answered: ${first} \\(\\d+\\)$`, "m"));
   const missing = others.map(([name]) => name).join(" ");

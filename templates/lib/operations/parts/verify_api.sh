@@ -31,9 +31,9 @@ load_balancer_reaches_masters() {
   if [ -n "$failed" ]; then report_problem "$control_plane_endpoint was not ready in $failed of $tries tries"; fi
   if grep --quiet unknown "$bundle/answers"; then report_problem "something that is not a master answers at $control_plane_endpoint"; fi
   report_detail "answered: $(awk '$2 != "failed" { printf "%s%s (%d)", separator, $2, $1; separator = ", " }' "$bundle/answers")"
-  if [ "$load_balancer" != keepalived ]; then
-    # Not a problem by itself: a virtual IP is on one master at a time, and some load balancers send each
-    # client to the same server.
+  # A virtual IP is on one master at a time, and the load balancer on a master prefers that master.
+  if [ "$load_balancer" = external ]; then
+    # Not a problem by itself: some load balancers send each client to the same server.
     unseen=$(printf '%s\n' "${who[@]}" | sort | comm -23 - <(awk '{ print $2 }' "$bundle/answers" | sort) | paste --serial --delimiters=' ')
     if [ -n "$unseen" ]; then report_detail "no answer came from $unseen; make sure that the load balancer uses them, and test it with hakube drill"; fi
   fi
