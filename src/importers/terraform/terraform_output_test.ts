@@ -338,7 +338,8 @@ Deno.test("init --terraform asks if two outputs fit, or names an option that cho
   const refusal = await runInit(args, texts);
   assert.deepEqual([refusal.code, refusal.added], [2, []]);
   assert.match(refusal.stderr, /hint: .*: --masters-output prod_master_ips\n/);
-  const chosen = await runInit([...args, "--masters-output", "prod_master_ips"], texts);
+  const answers = ["--masters-output", "prod_master_ips", "--login-user", "ubuntu"];
+  const chosen = await runInit([...args, ...answers], texts);
   assert.match(
     chosen.stderr,
     /^used from out\.json: 3 masters, 0 workers, prod_master_ips, prod_master_public_ips\n/,
