@@ -6,7 +6,7 @@ import { LabUsageError } from "./suite.ts";
 import { commandsOf, notPassed, suites } from "./suites.ts";
 import { timingsSection } from "../scenarios/operations/scenario_page.ts";
 
-/** Results belong to a release. Only the commit that prepares one changes these files. */
+/** Results belong to a release. These files change only while one is prepared. */
 
 const page = `${repositoryRoot}docs/test-results.md`;
 const timingsPage = `${repositoryRoot}docs/development/timings.md`;
