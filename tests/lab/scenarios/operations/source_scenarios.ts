@@ -42,7 +42,7 @@ async function useRealSources(addMetric: AddMetric): Promise<void> {
   await render({ containerdVersion: "2.3.7" });
   addMetric("preflight with a missing version", await assertRefused(admin, "preflight", missing));
   await assertRefused(admin, "install", missing);
-  await checkSources(admin, /no containerd\.io 2\.3\.7/);
+  await checkSources(admin, /no package containerd\.io 2\.3\.7/);
   const kubernetesPackages = {
     ...mirrors.kubernetesPackages,
     url: `http://${gateway}:8000/expired`,
