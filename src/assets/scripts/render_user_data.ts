@@ -12,7 +12,7 @@ import {
   shellFunctions,
   shellPieces,
   withoutComments,
-  withoutIndentation,
+  withoutLayout,
 } from "./shell_functions.ts";
 
 /** What a machine needs to join by itself, in addition to its script. */
@@ -45,7 +45,7 @@ export function renderUserData(
   const textOf = (hooks: boolean): string =>
     pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)
       .map(({ text }) => text).join("");
-  const code = `${textOf(false)}${withoutIndentation(library)}"$@"\n`;
+  const code = `${textOf(false)}${withoutLayout(library)}"$@"\n`;
   // The compressed form is the larger one after gzip, so it has room only for the first comment.
   const frame = (templates.texts.get("user_data") ?? "").replace(
     /^set -[^]*/m,
@@ -80,9 +80,13 @@ export function usedCode(library: Library, parts: readonly string[], script: str
   const pieces = shellPieces(loaded);
   const outside = pieces.filter(({ name }) => name === undefined).map(({ text }) => text);
   const called = calledFunctions([script, "run", ...outside].join("\n"), shellFunctions(loaded));
-  const kept = pieces.filter(({ name }) => name === undefined || called.includes(name));
+  // The library's print_service reads files, which user data does not have.
+  const kept = pieces.filter(({ name }) =>
+    name === undefined || (called.includes(name) && name !== "print_service")
+  );
+  const service = (part: string): string => withoutLayout(code(part));
   const cases = services.map((part) =>
-    `${basename(part)}) cat <<'END_OF_SERVICE'\n${code(part)}END_OF_SERVICE\n;;\n`
+    `${basename(part)}) cat <<'END_OF_SERVICE'\n${service(part)}END_OF_SERVICE\n;;\n`
   );
   const printer = cases.length === 0
     ? ""

@@ -57,17 +57,20 @@ export function onlyCode(text: string): string {
   return withoutComments(text).replaceAll(/(?<=\S) # [^"\n]*$/gm, "").replaceAll(/^\n/gm, "");
 }
 
-/** Here-documents stay as they are. {@link shellPieces} cannot split the result. */
-export function withoutIndentation(text: string): string {
+/**
+ * Removes indentation, and joins the lines that a backslash continues. Here-documents stay as they are.
+ * {@link shellPieces} cannot split the result.
+ */
+export function withoutLayout(text: string): string {
   let delimiter: string | undefined;
-  return text.split("\n").map((line) => {
+  return text.replaceAll(/[^\n]*\n|[^\n]+/g, (line) => {
     if (delimiter === undefined) {
       delimiter = hereDocument.exec(line)?.[1];
-      return line.trimStart();
+      return line.replace(/^ +/, "").replace(/ \\\n$/, " ");
     }
-    if (line === delimiter) delimiter = undefined;
+    if (line === `${delimiter}\n`) delimiter = undefined;
     return line;
-  }).join("\n");
+  });
 }
 
 /**

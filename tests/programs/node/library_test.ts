@@ -1,12 +1,12 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { scriptRenderer } from "../../../src/assets/render_script.ts";
 import { usedCode } from "../../../src/assets/scripts/render_user_data.ts";
 import { type RunCode, RunnableScripts } from "../../../src/assets/scripts/runnable_scripts.ts";
 import { bootParts, partText } from "../../../src/assets/scripts/library.ts";
-import { withoutIndentation } from "../../../src/assets/scripts/shell_functions.ts";
+import { withoutLayout } from "../../../src/assets/scripts/shell_functions.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { newWorker } from "../../../src/plan/autoscaling.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";
@@ -122,19 +122,35 @@ Deno.test("the functions in user data are those of the library", async () => {
       .filter((part) => !part.startsWith("services/"));
     const whole = parts.map((part) => partText(templates.library, part)).join("");
     // As if the script called all of them.
-    const short = withoutIndentation(usedCode(templates.library, parts, whole));
+    const short = withoutLayout(usedCode(templates.library, parts, whole));
     const parsed = await Promise.all([whole, short].map(async (text) => {
-      const { stdout } = await runShellProgram("bash", ["-c", `${text}\ndeclare -f`]);
-      return stdout.replaceAll(/\s+/g, " ");
+      const list = `${text}\nunset -f print_service; declare -f`;
+      return (await runShellProgram("bash", ["-c", list])).stdout.replaceAll(/\s+/g, " ");
     }));
     assert.match(parsed[0] ?? "", /join_cluster \(\)/);
     assert.equal(parsed[1], parsed[0]);
   }
 });
 
+Deno.test("the services in user data are those of the library", async () => {
+  const parts = ["services/api_failover.sh", "services/routes.sh"];
+  const code = withoutLayout(usedCode(templates.library, parts, ""));
+  for (const part of parts) {
+    const short = await runShellProgram("bash", ["-c", `${code}print_service ${basename(part)}`]);
+    const parsed = await Promise.all(
+      [partText(templates.library, part), short.stdout].map(async (text) => {
+        const { stdout } = await runShellProgram("bash", ["-c", `all() {\n${text}}\ndeclare -f`]);
+        return stdout.replaceAll(/\s+/g, " ");
+      }),
+    );
+    assert.match(parsed[0] ?? "", /^all \(\)/);
+    assert.equal(parsed[1], parsed[0]);
+  }
+});
+
 Deno.test("user data gives each service its own code", async () => {
   const parts = ["services/api_failover.sh", "services/routes.sh"];
-  const code = withoutIndentation(usedCode(templates.library, parts, ""));
+  const code = withoutLayout(usedCode(templates.library, parts, ""));
   for (const [file, own] of [["api_failover.sh", "conntrack"], ["routes.sh", "direct_routes"]]) {
     const { stdout } = await runShellProgram("bash", ["-c", `${code}print_service ${file}`]);
     assert.deepEqual([...new Set(stdout.match(/\bconntrack\b|direct_routes/g))], [own]);
