@@ -31,11 +31,12 @@ main() {
 
 # Sorts the addresses of the masters by the results of haproxy's checks:
 #   ready        haproxy uses this master
+#   awaited      ready, but a check still runs (haproxy writes a star), or its time has just run out
 #   unreachable  the last check could not connect (L4TOUT, L4CON)
 #   silent       unreachable, but not refused. An API server that refuses may still be finishing requests.
 read_health_checks() {
   local columns name address
-  ready=() unreachable=() silent=()
+  ready=() awaited=() unreachable=() silent=()
   while IFS=, read -ra columns; do
     name=${columns[1]}
     if [ "$name" = BACKEND ]; then return 0; fi # the last line of each answer
@@ -44,6 +45,7 @@ read_health_checks() {
     case ${columns[17]},${columns[36]},${columns[56]} in # status, check_status, last_chk
       *refused*) unreachable+=("$address") ;;
       *L4*) unreachable+=("$address") silent+=("$address") ;;
+      UP*,\** | UP*TOUT*) ready+=("$address") awaited+=("$address") ;;
       UP*) ready+=("$address") ;;
     esac
   done
@@ -60,7 +62,7 @@ health_checks() {
 
 # A master is lost if it stays silent for more than 5 rounds of the main loop. By then, haproxy has checked it again.
 find_lost_masters() {
-  local address
+  local address were_lost=" ${lost[*]:-} "
   lost=()
   for address in "${masters[@]}"; do
     if [[ " ${silent[*]} " != *" $address "* ]]; then
@@ -70,11 +72,15 @@ find_lost_masters() {
       rounds_left[$address]=10
     elif [ "${rounds_left[$address]:=5}" -gt 0 ]; then
       rounds_left[$address]=$((${rounds_left[$address]} - 1))
-    else
+    elif [[ $were_lost == *" $address "* ]] || another_master_answers; then
       lost+=("$address")
     fi
   done
 }
+
+# Only a finished check shows that this node has a network. One that had connected when the network failed keeps its
+# master ready for several more seconds.
+another_master_answers() { [ $((${#silent[@]} + ${#awaited[@]})) -lt "$remote_masters" ]; }
 
 fail_over() {
   local address

@@ -43,6 +43,9 @@ const runScript = `mount -t tmpfs tmpfs /run
   ip netns attach pod $1
   exec bash -c "$2"`;
 
+const pullCable =
+  "nft 'table ip test { chain cable { type filter hook prerouting priority -300; policy drop; }; }'";
+
 /** Starts a worker with a pod that has two connections: `first` to master0, and `second` to master1. */
 async function startWorker(stack: AsyncDisposableStack) {
   const [node] = definition.workers;
@@ -117,10 +120,7 @@ Deno.test("pods keep their connections to API servers that shut down or are not 
 Deno.test("pods keep their connections if their own node loses its network for a moment", async () => {
   await using stack = new AsyncDisposableStack();
   const { run, failover, first, second } = await startWorker(stack);
-  await run(
-    worker,
-    "nft 'table ip test { chain cable { type filter hook prerouting priority -300; policy drop; }; }'",
-  );
+  await run(worker, pullCable);
   await sleep(10);
   // One master always passes its check before the others.
   await run(worker, `nft add rule ip test cable ip saddr ${masters[2]} accept`);
@@ -129,6 +129,30 @@ Deno.test("pods keep their connections if their own node loses its network for a
   await run(worker, "nft delete table ip test");
   await failover.until(/unreachable: none/);
   assert.deepEqual([await first.ask("again"), await second.ask("again")], ["master0", "master1"]);
+});
+
+Deno.test("pods keep their connections if their own node loses its network during a check", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { run, servers, failover, first, second } = await startWorker(stack);
+  // This check has connected already, so it fails seconds after those of the other masters.
+  await servers.get("master0")?.ask("busy");
+  await servers.get("master0")?.until(/^checked$/);
+  await run(worker, pullCable);
+  await servers.get("master0")?.ask("ready");
+  assert.match(await failover.until(/^ready: none|^closing/), /lost: none$/);
+  await run(worker, "nft delete table ip test");
+  await failover.until(/unreachable: none/);
+  assert.deepEqual([await first.ask("again"), await second.ask("again")], ["master0", "master1"]);
+});
+
+Deno.test("pods leave a master that is off while the others are busy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { run, servers, first, second } = await startWorker(stack);
+  for (const name of ["master1", "master2"]) await servers.get(name)?.ask("busy");
+  const closed = first.ask("wait");
+  await run(masters[0], "ip link set eth0 down");
+  assert.equal(await withDeadline(closed, 20, () => new Error("the connection hangs")), "closed");
+  assert.equal(await second.ask("again"), "master1");
 });
 
 Deno.test("a pod with thousands of connections does not prevent the failover", async () => {

@@ -1,7 +1,8 @@
 /**
  * A fake API server for load balancers: `api_server.ts NAME ADDRESS CERTIFICATE KEY`. It listens on port 6443 with TLS, and
  * answers every request with its name. A line on its standard input sets the state that `/readyz` reports: `ready`, `etcd`
- * or `shutdown`, which names the failed check, or `busy`, which is ready but answers after four seconds. It never closes a connection, and exits when its standard input closes.
+ * or `shutdown`, which names the failed check, or `busy`, which is ready but answers after four seconds, and prints
+ * `checked` when such a wait begins. It never closes a connection, and exits when its standard input closes.
  */
 import { createServer } from "node:https";
 import { createInterface } from "node:readline";
@@ -14,8 +15,10 @@ const server = createServer({
   key: Deno.readTextFileSync(key),
 }, (request, response) => {
   if (request.url === "/readyz") {
-    if (state === "busy") setTimeout(() => response.end("ok"), 4000);
-    else if (state === "ready") response.end("ok");
+    if (state === "busy") {
+      print("checked");
+      setTimeout(() => response.end("ok"), 4000);
+    } else if (state === "ready") response.end("ok");
     else response.writeHead(500).end(`[+]ping ok\n[-]${state} failed: reason withheld\n`);
     return;
   }
