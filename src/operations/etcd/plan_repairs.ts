@@ -54,6 +54,14 @@ export async function planRepairs(
   };
 }
 
+/** Whether kube-proxy gets an old address of the API back until `apply`. Then the pod network may be unable to start. */
+export function keepsOldAddress(
+  fit: Pick<RepairPlan, "differences" | "leftToApply"> | undefined,
+): boolean {
+  return fit?.leftToApply !== undefined &&
+    fit.differences.settings.includes("masterLoadBalancerAddress");
+}
+
 /** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
 export async function prepareRepairs(
   { oldKeys, repairs, leftToApply }: RepairPlan,

@@ -35,7 +35,7 @@ import type { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { type Run, scriptsIn } from "../stage_runs.ts";
 import { type MasterClaims, rollbackSource } from "./master_claims.ts";
-import { planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
+import { keepsOldAddress, planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
 import { finishRestore, finishRestoreLater, repairScripts } from "./repair_restored.ts";
 import {
   backupDirectory,
@@ -45,7 +45,12 @@ import {
   type RestoreResult,
   restoreScripts,
 } from "./restore_etcd.ts";
-import { describeRestore, describeResumed, restoreFields } from "./restore_plan.ts";
+import {
+  describeRestore,
+  describeResumed,
+  oldAddressWarning,
+  restoreFields,
+} from "./restore_plan.ts";
 import { planClaims, runClaimed } from "./run_claimed.ts";
 import { waitForRestored } from "./wait_for_restored.ts";
 
@@ -149,7 +154,9 @@ export function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Ch
       inputs.bare === "yes" ? finishRestoreLater(cluster) : finishRestore(sequence, cluster, bare);
     isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
     if (isComplete) await recordTrustedCAs(cluster.ports, cluster.assets.directory);
-    if (isComplete && inputs.bare === "no") await waitForRestored(cluster);
+    if (isComplete && inputs.bare === "no") {
+      await waitForRestored(cluster, !keepsOldAddress(snapshot.fit));
+    }
   };
   const scripts = [
     ...restoreScripts(inputs),
@@ -263,6 +270,7 @@ function nextSteps(
         fit?.leftToApply !== undefined,
         "To replace the settings of the snapshot: hakube apply DEFINITION",
       ],
+      [keepsOldAddress(fit), oldAddressWarning],
       [
         fit?.differences.otherCA === true,
         "Restart your pods. Some may have started with the CA of the snapshot.",

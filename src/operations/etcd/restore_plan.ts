@@ -8,7 +8,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { scriptsField } from "../planned_scripts.ts";
-import type { RepairPlan } from "./plan_repairs.ts";
+import { keepsOldAddress, type RepairPlan } from "./plan_repairs.ts";
 import { movesPodRanges } from "./pod_ranges.ts";
 import { repairsMeaning } from "./repair_restored.ts";
 import { backupDirectoryField } from "./run_claimed.ts";
@@ -98,6 +98,9 @@ export function describeRestore(
   ];
 }
 
+export const oldAddressWarning =
+  "Until then, kube-proxy has the old address of the API, so Services and new pods may not work.";
+
 /** Says what hakube updates in the restored data. */
 export function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
   if (fit === undefined) {
@@ -111,6 +114,7 @@ export function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[
     ...(fit.leftToApply === undefined ? [] : [
       "The definition has changes that are not applied yet, so the settings need: hakube apply",
     ]),
+    ...linesIf([keepsOldAddress(fit), oldAddressWarning]),
     ...describeKubernetes(fit.differences),
   ];
 }

@@ -4,13 +4,12 @@ import { observe } from "../../cluster/observe.ts";
 import { rules } from "../../cluster/rules/rules.ts";
 import { PreconditionError } from "../../errors.ts";
 
-const awaitedRules = [
+const controlPlaneRules = [
   "api-silent",
   "etcd-full",
   "pods-unknown",
   "pod-missing",
   "pod-not-ready",
-  "pod-network-not-ready",
 ];
 const limitSeconds = 420;
 
@@ -19,15 +18,17 @@ const steadySeconds = 15;
 
 /**
  * Waits until `status` would find the control plane and the pod network ready, on the nodes that have taken part.
+ * @param awaitsNetwork false if only a later command can make the pod network work
  * @throws PreconditionError if that takes too long
  */
-export async function waitForRestored(cluster: LiveCluster): Promise<void> {
+export async function waitForRestored(cluster: LiveCluster, awaitsNetwork: boolean): Promise<void> {
   const { ports: { clock }, stop, say } = cluster;
-  say("waiting for the control plane and the pod network");
+  say(`waiting for the control plane${awaitsNetwork ? " and the pod network" : ""}`);
+  const awaitedRules = [...controlPlaneRules, ...awaitsNetwork ? ["pod-network-not-ready"] : []];
   const start = clock.monotonicSeconds();
   let lastProblem = start;
   for (;;) {
-    const problems = await findProblems(cluster);
+    const problems = await findProblems(cluster, awaitedRules);
     const now = clock.monotonicSeconds();
     if (problems.length > 0) lastProblem = now;
     else if (now - lastProblem >= steadySeconds) return;
@@ -41,7 +42,10 @@ export async function waitForRestored(cluster: LiveCluster): Promise<void> {
   }
 }
 
-async function findProblems(cluster: LiveCluster): Promise<string[]> {
+async function findProblems(
+  cluster: LiveCluster,
+  awaitedRules: readonly string[],
+): Promise<string[]> {
   const { plan, ports, runs } = cluster;
   const awaited = rules.filter(({ id }) => awaitedRules.includes(id));
   const readers: FactReaders = Object.assign({}, ...awaited.map(({ reads }) => reads));

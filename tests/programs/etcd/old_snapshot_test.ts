@@ -11,7 +11,12 @@ import {
   ServiceAccountKeyAssets,
 } from "../../../src/assets/rotate_shared_keys.ts";
 import { readSnapshotScript, readStateScript } from "../../../src/assets/templates.ts";
-import { planRepairs, prepareRepairs } from "../../../src/operations/etcd/plan_repairs.ts";
+import {
+  keepsOldAddress,
+  planRepairs,
+  prepareRepairs,
+} from "../../../src/operations/etcd/plan_repairs.ts";
+import { describeRepairs } from "../../../src/operations/etcd/restore_plan.ts";
 import { changeableAssets } from "../../../src/assets/change_assets.ts";
 import { checkAssets } from "../../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../../src/assets/cluster_record.ts";
@@ -135,6 +140,17 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     const fit = await planRepairs(file, changed, ports);
     assert.deepEqual(fit?.differences.settings, ["kubelet.maxPods"]);
     assert.ok(fit.leftToApply !== undefined && !fit.repairs.includes("settings"));
+    assert.equal(keepsOldAddress(fit), false);
+  });
+  await t.step("the plan warns if the old address of the API stays until apply", async () => {
+    const masterLoadBalancerAddress = { host: "10.88.0.8", port: 6443 };
+    const moved = planCluster({ ...plan.definition, masterLoadBalancerAddress });
+    const fit = await planRepairs(file, { ...await load(), plan: moved }, ports);
+    assert.equal(keepsOldAddress(fit), true);
+    assert.match(
+      describeRepairs(fit).join("\n"),
+      /hakube apply\nUntil then, kube-proxy has the old/,
+    );
   });
   await t.step("a key that is gone, or another one with its name, is refused", async () => {
     for (const text of ["", `key1 ${btoa("x".repeat(32))}\n`]) {

@@ -152,7 +152,12 @@ async function restoreAddress(admin: Administrator, addMetric: AddMetric): Promi
   // With a change that is not applied yet, the restore leaves all settings to apply.
   await admin.define(withSettings(definition, { ...settings, kubelet: { maxPods: 124 } }));
   await expectSuccess(admin.hakube("render"));
-  assert.match((await admin.hakube(...restore)).stderr, /settings of the snapshot: hakube apply/);
+  const { code, stderr } = await admin.hakube(...restore);
+  assert.equal(code, 0, stderr);
+  assert.match(
+    stderr,
+    /settings of the snapshot: hakube apply.*\nUntil then, kube-proxy has the old/,
+  );
   await until(180, "all nodes Ready", () => admin.findNodeProblem(names.length));
   await change(admin, withSettings(definition, settings));
   await assertCurrentSettings(admin);
