@@ -283,3 +283,18 @@ Deno.test("if a move of the API is taken back, the boot scripts remove what it h
   assert.match(operations(cluster), /^api_address apply_settings node/);
   assert.match((await cluster.hakube("apply")).stderr, /already matches the definition/);
 });
+
+const beforeNewMasters = {
+  "moves the API": { masterLoadBalancerAddress: undefined, loadBalancer: { type: "local" } },
+  "upgrades": { kubernetesVersion: "1.37.0" },
+};
+
+for (const [what, change] of Object.entries(beforeNewMasters)) {
+  Deno.test(`apply ${what} with the only master, and then adds others`, async () => {
+    const cluster = await SimulatedCluster.install(undefined, { masters: [node("m0", 10)] });
+    await cluster.edit({ ...change, masters: [node("m0", 10), node("m1", 11), node("m2", 12)] });
+    const { code, stderr } = await cluster.hakube("apply", "--yes");
+    assert.equal(code, 0, stderr);
+    assert.deepEqual([...cluster.nodes.keys()].sort(), ["m0", "m1", "m2", "w0"]);
+  });
+}

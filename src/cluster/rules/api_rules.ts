@@ -108,6 +108,8 @@ function findSilentApiServers(
     const { nodeName: node } = master;
     const best = bestReadyz(masters, apiServerAddress(master));
     const state = best === 0 ? "does not answer" : `is not ready (/readyz: ${best})`;
+    // A machine that has yet to join has no API server, so it is no reason to spare the only one that works.
+    const isRepairable = (masters.get(node)?.ownFingerprint ?? "") !== "";
     const blocks = ({ kind, nodes, mayRepair = [] }: Work): boolean => {
       // A master that misses a new key could not read data from it, and would return errors.
       if (["new-keys", "stop", "adopt"].includes(kind)) return nodes.includes(node);
@@ -116,7 +118,7 @@ function findSilentApiServers(
       if (nodes.includes(node) && [...mayRepair, ...interrupted].includes(node)) return false;
       // Restarting only the broken masters is harmless, and may repair them.
       const restartsReady = ready.some((name) => nodes.includes(name));
-      return restartsReady && (nodes.includes(node) || ready.length === 1 && masters.has(node));
+      return restartsReady && (nodes.includes(node) || ready.length === 1 && isRepairable);
     };
     return { node, message: `its API server ${state}`, blocks };
   });
