@@ -19,7 +19,8 @@ export interface ExpiringKey {
 
 const program = `set -euo pipefail
 GNUPGHOME=$(mktemp --directory) && export GNUPGHOME
-trap 'gpgconf --kill gpg-agent; rm -r "$GNUPGHOME"' EXIT
+# The agent removes its sockets after gpgconf has returned, so they can vanish while rm runs.
+trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
 gpg() { command gpg --batch --quiet --passphrase '' "$@"; }
 gpg --faked-system-time '20240101T000000!' --quick-generate-key pinned "$1" sign 20241201T120000
 fingerprint=$(gpg --with-colons --list-keys | awk -F: '$1 == "fpr" { print $10 }')

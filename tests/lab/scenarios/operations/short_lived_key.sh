@@ -3,7 +3,8 @@
 # new key that expires after this time. Prints its fingerprint, and its end in seconds since 1970.
 set -euo pipefail
 GNUPGHOME=$(mktemp --directory) && export GNUPGHOME
-trap 'gpgconf --kill gpg-agent; rm -r "$GNUPGHOME"' EXIT
+# The agent removes its sockets after gpgconf has returned, so they can vanish while rm runs.
+trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
 gpg() { command gpg --batch --yes --quiet --passphrase '' "$@"; }
 
 mkdir "$2"
