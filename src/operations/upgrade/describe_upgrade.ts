@@ -72,7 +72,7 @@ export function upgradeNotes(
       ? paceNotes(definition, pace, plan.workers[0]?.length ?? 0)
       : [],
     ...linesIf([
-      masters.length < 3,
+      masters.length < 3 && (plan.masters.length > 0 || plan.etcd.length > 0),
       "With fewer than three masters, the API is unavailable while a master restarts.",
     ]),
   ];
