@@ -57,8 +57,15 @@ export function describeReport(report: SnapshotReport): SafeText {
     ...(differences.length === 0 ? [] : ["A restore would also:", ...limitLines(differences)]),
     ...report.problems.map((problem) => `problem: ${problem}`),
     ...report.hints.map((hint) => `  hint: ${hint}`),
-    `This snapshot ${report.restorable ? "can" : "cannot"} be restored with these assets.`,
+    verdictOf(report),
   ]);
+}
+
+function verdictOf({ restorable, differences }: SnapshotReport): string {
+  if (!restorable) return "This snapshot cannot be restored with these assets.";
+  return differences.otherKubernetes?.isLaterRelease
+    ? "This snapshot can be restored with these assets, after an upgrade of the cluster."
+    : "This snapshot can be restored with these assets.";
 }
 
 function describeSecret({ secret, objects, restorable }: SnapshotReport): string[] {
