@@ -97,9 +97,10 @@ function stepsToMove(mount: HostMount, hasOtherDisk: boolean): string {
     `systemctl start ${programs}`,
   ];
   const first = programs.includes("kubelet")
-    ? 'end the pods with "systemctl disable kubelet && reboot", and then '
+    ? 'end the pods with "systemctl disable kubelet && reboot", log in again, and '
     : "";
-  return `as root, on one node at a time, ${first}copy the data to the empty disk, and run hakube apply before the next boot: ${
-    commands.join(" && ")
-  }`;
+  return `as root, on one node at a time, ${first}copy the data to the empty disk with the line below; ` +
+    `after the last node, and before any of them boots again, run: hakube apply\n${
+      commands.join(" && ")
+    }`;
 }
