@@ -96,6 +96,6 @@ export function oldSecretsError(
     recipients.length > 0
       ? pullHint
       : "get the current files from the person who replaced them; for the assets: hakube assets import FILE",
-    "only if the cluster must get the old ones back: hakube install --allow-old-secrets DEFINITION",
+    "only if the cluster must get the old ones back, as after a mistyped token: hakube install --allow-old-secrets DEFINITION",
   ]);
 }
