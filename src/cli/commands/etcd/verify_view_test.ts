@@ -5,6 +5,7 @@ Deno.test("the last line of etcd verify says if an upgrade has to come first", (
   const lastLine = (isLaterRelease: boolean, restorable = true) =>
     `${
       describeReport({
+        kind: "SnapshotReport",
         clusterName: "lab",
         snapshot: { name: "lab.db", size: 1, sha256: "ab".repeat(32) },
         node: "m0",
