@@ -17,7 +17,7 @@ const restartsPods: Readonly<Record<WorkKind, boolean>> = {
   compare: false,
   restart: true,
   "new-keys": true,
-  "boot-script": false,
+  "boot-script": true,
   "remove-cas": true,
   renew: true,
   remove: false,

@@ -44,6 +44,23 @@ for (const [line, changes] of Object.entries(commands)) {
   });
 }
 
+for (const line of ["apply", "install m2"]) {
+  Deno.test(`${line} waits for the pods of a node that its boot script repairs`, async () => {
+    const cluster = await withLateScheduler(7);
+    cluster.damages.add({
+      node: "m2",
+      field: "files",
+      from: "/etc/containerd/config.toml",
+      to: "/etc/containerd/other",
+      repairedBy: "m2 node",
+    });
+    const { code, stderr } = await cluster.hakube(...line.split(" "));
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, waiting);
+    assert.doesNotMatch(stderr, /is not ready/);
+  });
+}
+
 Deno.test("a pod that stays broken gets a warning, but only if its node has restarted", async () => {
   const cluster = await withLateScheduler(Infinity);
   const other = await cluster.hakube("reboot", "w0");
