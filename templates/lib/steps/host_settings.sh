@@ -28,7 +28,7 @@ apply_host_settings() {
   keep_host_change
   # hakube has decided how etcd starts before it could see this disk. A restore replaces the data anyway.
   if [ $had_data = no ] && [ -d /var/lib/etcd/member ] && [ -z "$hakube_operation" ]; then
-    die 'the new disk has data of etcd; run hakube again, so that it checks them'
+    die 'the disk of etcd is mounted, and its data is untouched; run the same command again, so that hakube checks the data'
   fi
 }
 

@@ -120,6 +120,25 @@ Deno.test("containerd stops for its disk, and files for that disk come after the
   );
 });
 
+Deno.test("a disk that brings data of etcd ends the run, and the next one continues", async () => {
+  const path = "/var/lib/etcd";
+  await using worker = await workerWith({ mounts: [{ device: "tmpfs", path }] });
+  await worker.addProgram(
+    "systemctl",
+    `case $* in
+      is-enabled*) echo enabled ;;
+      is-active*.mount) echo active ;;
+      start*.mount) mountpoint -q ${path} || { mkdir -p ${path}; mount -t tmpfs tmpfs ${path}; mkdir ${path}/member; } ;;
+    esac`,
+  );
+  const { stdout, stderr } = await run(
+    worker,
+    `rm /etc/kubernetes/*; for _ in 1 2; do call apply_host_settings; echo $?; done; ls ${path}`,
+  );
+  assert.equal(stdout, "1\n0\nmember\n", stderr);
+  assert.match(stderr, /its data is untouched; run the same command again/);
+});
+
 Deno.test("a node keeps a change only if a new login confirms it, also before it has joined", async () => {
   await using worker = await workerWith(host);
   await worker.writeDecisions({ loginSeconds: "0" });
