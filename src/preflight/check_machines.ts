@@ -187,12 +187,15 @@ function checkDisk(
   const free = disk.availableKB / 1024 ** 2;
   const percent = 100 * disk.availableKB / Math.max(1, disk.sizeKB);
   const measured = `${free.toFixed(1)} GiB (${percent.toFixed(0)} %) free for ${limits.path}`;
-  if (free < limits.min) findings.add(id, measured);
+  if (free < limits.min) findings.add(id, measured, { needed: `${limits.min} GiB` });
   else if (percent < limits.minPercent && evictionHard === undefined) {
+    const needed = `${limits.minPercent} %`;
     const remedy =
       "free some space, or lower the limits with kubeadm.kubeletConfiguration.evictionHard";
-    findings.add(id, `${measured}, so no pods can start`, { remedy });
-  } else if (free < limits.recommended) findings.add(id, measured, { severity: "warning" });
+    findings.add(id, `${measured}, so no pods can start`, { needed, remedy });
+  } else if (free < limits.recommended) {
+    findings.add(id, measured, { severity: "warning", needed: `${limits.recommended} GiB` });
+  }
 }
 
 function checkEtcdDisk({ etcdDisk }: NodeMeasurement, findings: NodeFindings): void {

@@ -231,6 +231,8 @@ export interface NodeFinding {
   readonly node: string;
   /** What was measured, without the node's name. */
   readonly measured: string;
+  /** Replaces the requirement of a check that has several. */
+  readonly needed?: string;
   /** Replaces the remedy of the check. */
   readonly remedy?: string;
 }

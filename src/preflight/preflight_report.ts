@@ -78,7 +78,7 @@ export function makeReport(
       severity: ignored.has(id) && severity !== "info" ? "ignored" : severity,
       nodes,
       measured,
-      needed: preflightChecks[id].needed,
+      needed: first.needed ?? preflightChecks[id].needed,
       remedy: nodes.length === 1 ? remedy.replaceAll("NODE", nodes.join()) : remedy,
     }];
   });

@@ -11,6 +11,7 @@ import { ConnectionError } from "../errors.ts";
 import type { CheckContext, Measurements, NodeMeasurement } from "./measurements.ts";
 import { checkMeasurements } from "./preflight.ts";
 import type { MachineFacts } from "./preflight_protocol.ts";
+import { makeReport } from "./preflight_report.ts";
 
 const [m0, m1, m2, w0, w1] = allNodes(resolvedDefinition());
 assert.ok(m0 && m1 && m2 && w0 && w1);
@@ -333,4 +334,21 @@ Deno.test("checkMeasurements() lists the packages that must come from the distri
   assert.deepEqual(found([measurement]), [
     "info distribution-packages w0: not installed: conntrack, socat",
   ]);
+});
+
+Deno.test("a finding about disk space names only the limit that the disk misses", () => {
+  const cases = [
+    [disk("/var/lib/etcd", 0.9), "1 GiB"],
+    [disk("/var/lib/etcd", 3.5, 4), "4 GiB"],
+    [disk("/var/lib/containerd", 12), "15 %"],
+  ] as const;
+  for (const [small, needed] of cases) {
+    const nodes = [nodeMeasurement(m0, { disks: disksWith(small) })];
+    const findings = checkMeasurements(
+      { nodes, failures: new Map(), loadBalancer: new Map(), network: undefined },
+      checkContext(),
+    );
+    const report = makeReport(findings, new Set(), ["m0"]);
+    assert.deepEqual(report.findings.map((finding) => finding.needed), [needed]);
+  }
 });
