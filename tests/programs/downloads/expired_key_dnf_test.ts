@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { accepting, makeExpiringKey } from "./expiring_key.ts";
 import { FileServer } from "./file_server.ts";
+import { keepingTemplates } from "../../support/node/node_namespace.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 /** The step `packages` with the real dnf, and a key that nobody has extended. */
@@ -24,7 +25,9 @@ Deno.test("with acceptExpiredKeys, dnf accepts the expired key, and nothing else
     workers: definition.workers.map((worker) => ({ ...worker, packageManager: "dnf" })),
   }));
   await node.write("/etc/dnf/vars/releasever", "9\n");
-  await node.node.shell("mount -t tmpfs tmpfs /var/cache && mount -t tmpfs tmpfs /root");
+  await node.node.shell(
+    keepingTemplates("mount -t tmpfs tmpfs /var/cache && mount -t tmpfs tmpfs /root"),
+  );
   server.files.set("/key", key.expired).set("/repodata/primary.xml", primary);
   const added = await node.node.shell(
     `printf '%s\\n' baseurl=${server.url} repo_gpgcheck=1 |

@@ -1,5 +1,6 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
+import { keepingTemplates } from "../../support/node/node_namespace.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 /** A master of an earlier version of hakube, with kubeconfigs for ubuntu and ann. */
@@ -11,7 +12,7 @@ async function masterWithOldCredentials(): Promise<ScriptedNode> {
     await master.write(`/etc/kubernetes/${name}`, "");
   }
   const { code, stderr } = await master.node.shell(`
-    mount -t tmpfs tmpfs /root
+    ${keepingTemplates("mount -t tmpfs tmpfs /root")}
     echo ubuntu:x:1000:1000::/run/ubuntu:/bin/bash >>/etc/passwd
     mkdir -p /run/ubuntu/.kube
     ln -s /etc/kubernetes/users/ubuntu/config /run/ubuntu/.kube/config`);

@@ -4,7 +4,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { operationRenderer } from "../../support/fakes/local_scripts.ts";
 import { planSample } from "../../support/rendered_samples.ts";
-import { makeNodeNamespace } from "../../support/node/node_namespace.ts";
+import { keepingTemplates, makeNodeNamespace } from "../../support/node/node_namespace.ts";
 
 /** Objects that a pod network and kube-proxy leave behind, and others that belong to the machine itself. */
 const leftovers = `
@@ -108,7 +108,7 @@ iptables-nft -A FORWARD -o weaver0 -j DROP
 Deno.test("clean lets Weave's plugin delete the datapath", async () => {
   const left = await cleanAfter(`
 ip link add datapath type bridge
-mount -t tmpfs none /opt
+${keepingTemplates("mount -t tmpfs none /opt")}
 mkdir -p /opt/cni/bin
 echo 'ip link delete "$2" && echo "the plugin ran $*"' >/opt/cni/bin/weave-net
 chmod +x /opt/cni/bin/weave-net

@@ -193,7 +193,7 @@ Deno.test("install.sh leaves no files behind if it is interrupted during a downl
     return response.promise;
   });
   // Start a separate process group, to stop curl too, like Ctrl-C does.
-  const [program = "", ...args] = ["setsid", ...site.command([installScript])];
+  const [program = "", ...args] = ["setsid", ...site.command([site.script])];
   const child = new Deno.Command(program, { args, stdout: "null", stderr: "null" }).spawn();
   await Promise.race([requested.promise, child.status]);
   await outputOf(["sh", "-c", `kill -TERM -${child.pid}`]);

@@ -32,6 +32,8 @@ export type Responder = (path: string) => Response | Promise<Response> | undefin
 /** A local download server for releases, and a user with a private home and PATH. */
 export interface ReleaseSite extends AsyncDisposable {
   readonly home: string;
+  /** A copy of install.sh, because the user may have no right to enter the repository. */
+  readonly script: string;
   /** The user's PATH: a directory of programs. */
   readonly bin: string;
   /** A directory with the files of the newest release. */
@@ -60,6 +62,9 @@ export async function startReleaseSite(): Promise<ReleaseSite> {
   const [home, bin, files] = [`${root}/home`, `${root}/bin`, `${root}/files`];
   for (const directory of [home, bin, files]) await Deno.mkdir(directory);
   await Deno.chmod(root, 0o755);
+  const script = `${root}/install.sh`;
+  await Deno.copyFile(installScript, script);
+  await Deno.chmod(script, 0o644);
   if (Deno.uid() === 0) await Deno.chown(home, unprivilegedId, unprivilegedId);
   for (const name of [...requiredPrograms, "curl", "sha256sum"]) {
     await Deno.symlink(await findProgram(name), `${bin}/${name}`);
@@ -74,6 +79,7 @@ export async function startReleaseSite(): Promise<ReleaseSite> {
   const url = `http://127.0.0.1:${server.addr.port}`;
   const site: ReleaseSite = {
     home,
+    script,
     bin,
     files,
     requests,
@@ -94,7 +100,7 @@ export async function startReleaseSite(): Promise<ReleaseSite> {
       `${bin}/sh`,
       ...args,
     ],
-    install: (...args) => runProgram(site.command([installScript, ...args])),
+    install: (...args) => runProgram(site.command([script, ...args])),
     list: (path) => listDirectory(`${home}/${path}`),
     async [Symbol.asyncDispose]() {
       await server.shutdown();

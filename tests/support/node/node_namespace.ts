@@ -1,8 +1,27 @@
+import { repositoryRoot } from "../../../scripts/repository_files.ts";
+import { quoteForShell } from "../../../src/quote_for_shell.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
 import { type ProgramResult, runProgram } from "../run_program.ts";
 
 /** Directories that each node has for itself. The machine's own files in them are hidden. */
 const privateDirectories = ["run", "etc", "var/lib", "var/log", "usr/local/bin"];
+const mountPrivateDirectories = `for name in ${
+  privateDirectories.join(" ")
+}; do mount --bind "$1/$name" "/$name"; done`;
+
+/**
+ * Wraps shell commands that mount something over a directory of this computer. The scripts under test load their library
+ * from the repository, so it is mounted again if the repository lies in that directory.
+ */
+export function keepingTemplates(mounts: string): string {
+  const templates = quoteForShell(`${repositoryRoot}templates`);
+  return `{
+    ${mounts}
+    if [ ! -d ${templates}/lib ]; then
+      mkdir -p ${templates} && mount --no-canonicalize --bind --read-only /proc/self/fd/9 ${templates}
+    fi
+  } 9<${templates}`;
+}
 
 /**
  * The node's first process. It prints its process ID as seen from outside, and reaps orphans. When its standard input
@@ -12,7 +31,7 @@ const firstProcess = `
 set -eu
 read -r outside _ </proc/self/stat
 mount -t proc proc /proc
-for name in ${privateDirectories.join(" ")}; do mount --bind "$1/$name" "/$name"; done
+${keepingTemplates(mountPrivateDirectories)}
 # kubectl caches by the address of a server, and the servers of different tests have the same address.
 for home in /root "\${HOME:-/root}"; do mkdir -p "$home/.kube" && mount -t tmpfs none "$home/.kube"; done
 echo "$outside"
