@@ -67,6 +67,10 @@ export async function findProblems(
   const awaited = rules.filter(({ id }) => awaitedRules.includes(id));
   const readers: FactReaders = Object.assign({}, ...awaited.map(({ reads }) => reads));
   const seen = await observe(cluster, readers);
+  // The rules about pods find nothing without an answer, and that must not count as ready.
+  if (plan.definition.masters.every(({ nodeName }) => seen.failures.has(nodeName))) {
+    return ["no master answers, so the state of the pods is unknown"];
+  }
   return awaited.flatMap((one) => one.find(seen, { plan, now: ports.clock.now() }))
     .filter(({ node, isNote }) => !isNote && (node === undefined || counts(node)))
     .map(({ node, message }) => node === undefined ? message : `${node}: ${message}`);

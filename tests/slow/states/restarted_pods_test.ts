@@ -70,3 +70,12 @@ Deno.test("a pod that stays broken gets a warning, but only if its node has rest
   assert.equal(code, 0, stderr);
   assert.match(stderr, /warning: m2: its kube-scheduler is not ready/);
 });
+
+Deno.test("install succeeds with a warning if it cannot read the pods after its scripts", async () => {
+  const cluster = await SimulatedCluster.install();
+  cluster.afterRun = () => cluster.failRequest = () => "lost";
+  const { code, stderr } = await cluster.hakube("install", "m2");
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, waiting);
+  assert.match(stderr, /warning: no master answers/);
+});
