@@ -1,6 +1,10 @@
 import { liveLines, unicodeMarks } from "../../src/cli/progress/live_lines.ts";
 import { type ScreenLine, span } from "../../src/cli/progress/live_screen.ts";
-import { type ExampleNodes, fewNodes, manyNodes } from "../../tests/support/fakes/example_nodes.ts";
+import {
+  type ExampleNodes,
+  fewNodes,
+  manyNodes,
+} from "../../tests/support/samples/example_nodes.ts";
 import type { SourceFile } from "../source_file.ts";
 import { svgScreen } from "./svg_screen.ts";
 

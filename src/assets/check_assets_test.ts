@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { AssetsError } from "../errors.ts";
 import { lockAssets } from "./assets_lock.ts";
 import { readClusterRecord, writeClusterRecord } from "./cluster_record.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { markInstalled } from "../../tests/support/fakes/installed_assets.ts";
+import { markInstalled } from "../../tests/support/in_process/installed_assets.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
 import {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { AssetsError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { createKubeconfig, kubeconfigText } from "./kubeconfig.ts";
 import { parseCertificate } from "./pki/x509_certificates.ts";
 

@@ -1,8 +1,8 @@
 import { deepEqual, rejects } from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { refusal } from "../../tests/support/fakes/refusal.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { refusal } from "../../tests/support/in_process/refusal.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import { resolvedNode } from "../../tests/support/samples/resolved_definition.ts";
 import { writeClusterRecord } from "./cluster_record.ts";
 
 const record = {

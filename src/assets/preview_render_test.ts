@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { plainScript, Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { plainScript, Rendering } from "../../tests/support/in_process/rendering.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { NodePlan } from "../plan/plan.ts";
 import { planCluster } from "../plan/plan_cluster.ts";

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { refusal } from "../../tests/support/fakes/refusal.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { refusal } from "../../tests/support/in_process/refusal.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import type { RenderReport } from "./render_assets.ts";
 
 const [m0, m1, m2] = resolvedDefinition().masters;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { refusal } from "../../tests/support/fakes/refusal.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import { refusal } from "../../tests/support/in_process/refusal.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import { renewLeaves } from "./renew_leaves.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { ServiceAccountKeyAssets } from "./rotate_shared_keys.ts";

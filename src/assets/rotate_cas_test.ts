@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import { splitCertificates } from "./pki/certificate_facts.ts";
 import { repairRotations } from "./repair_rotations.ts";

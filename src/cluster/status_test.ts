@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
-import { observedMasters } from "../../tests/support/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
+import { observedMasters } from "../../tests/support/samples/observed_masters.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
 import type { StateAnswer } from "./facts/state_protocol.ts";
 import { checkCluster } from "./status.ts";
-import { certificateEnding } from "../../tests/support/fakes/node_certificate.ts";
+import { certificateEnding } from "../../tests/support/samples/node_certificate.ts";
 import {
   appending,
   type ListedNode,
   nodeJson,
   podJson,
-} from "../../tests/support/fakes/api_lists.ts";
+} from "../../tests/support/samples/api_lists.ts";
 
 type Answer = StateAnswer<"status">;
 

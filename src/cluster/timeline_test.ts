@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RunRecord } from "../runs/follow_run.ts";
-import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
+import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
 import {
   findLastChange,
   installationId,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 
 const masters = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";
 

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { cpuUsage } from "node:process";
-import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { validDefinition, validHostKey } from "../../tests/support/fakes/valid_definition.ts";
 import { DefinitionError } from "../errors.ts";
 import { checkDefinition, type CheckedDefinition } from "./check_definition.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
-import { siteCA } from "../../tests/support/fakes/site_ca.ts";
+import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { siteCA } from "../../tests/support/samples/site_ca.ts";
 import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 import { completeProxy, completeTrustedCAs } from "./complete_definition.ts";
 import type { DefinitionInput } from "./definition_schema.ts";

@@ -1,7 +1,7 @@
 import { deepEqual, equal, notEqual } from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { fc } from "../../tests/support/property/fast_check.ts";
 import { definitionDigest } from "../assets/definition_digest.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { expandDefinition } from "./expand_definition.ts";
 
 Deno.test("expandDefinition() names nodes without colliding with given names", () => {

@@ -1,6 +1,6 @@
 import { ok } from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
-import { invalidDefinitions } from "../../tests/support/fakes/invalid_definitions.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
+import { invalidDefinitions } from "../../tests/support/samples/invalid_definitions.ts";
 import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 
 Deno.test("checkDefinition() reports each invalid definition at the right position", async (t) => {

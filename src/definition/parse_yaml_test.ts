@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
-import { invalidDefinitions } from "../../tests/support/fakes/invalid_definitions.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
+import { invalidDefinitions } from "../../tests/support/samples/invalid_definitions.ts";
 import { fc } from "../../tests/support/property/fast_check.ts";
 import { jsoncToYaml } from "./jsonc_to_yaml.ts";
 import { parseDefinition } from "./parse_definition.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { validDefinition } from "../../tests/support/fakes/valid_definition.ts";
 
 Deno.test("schemaFindings() says to update hakube only for a higher definitionVersion", () => {

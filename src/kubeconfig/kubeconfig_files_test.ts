@@ -6,7 +6,7 @@ import {
   mergedBytes,
   mergedText,
   writtenKubeconfig,
-} from "../../tests/support/fakes/kubeconfigs.ts";
+} from "../../tests/support/samples/kubeconfigs.ts";
 import { UsageError } from "../errors.ts";
 
 const { clusters: [ownCluster], users: [ownUser], contexts } = addedKubeconfig;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { plainControls } from "../../tests/support/fakes/plain_controls.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { plainControls } from "../../tests/support/samples/plain_controls.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { allNodes } from "../definition/cluster_definition.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
 import type { ScriptInputs } from "../runs/script_runs.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { repositoryKeys } from "../catalog/repositories.ts";
 
 Deno.test("checkExpiredKeys() warns about a fingerprint that no repository has", () => {

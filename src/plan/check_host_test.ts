@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../tests/support/in_process/definition_problems.ts";
 
 function errors(keys: Record<string, unknown>, text = "a = 1\n"): string[] {
   return brokenRules(keys, { fileText: () => text }).filter((rule) => !rule.startsWith("warning:"))

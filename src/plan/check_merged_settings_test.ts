@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
-import { textProblems } from "../../tests/support/fakes/definition_problems.ts";
+import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { requiredKubeletFlags } from "./kubelet_flags.ts";
 import { knownNetworks } from "./network/network_providers.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "smol-toml";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { Release } from "../catalog/kubernetes.ts";
 import { containerdConfig, registryApi, registryHosts } from "./containerd_config.ts";
 import { findRelease } from "./release_catalog.ts";

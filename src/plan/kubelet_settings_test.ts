@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition, JsonObject } from "../definition/cluster_definition.ts";
 import { defaultShutdown, kubeletFiles, ownKubeletSettings } from "./kubelet_settings.ts";
 

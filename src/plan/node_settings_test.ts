@@ -1,6 +1,6 @@
 import assert, { equal, match } from "node:assert/strict";
 import { parse } from "yaml";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { JsonObject } from "../definition/cluster_definition.ts";
 import { coreDNSPatch } from "./core_dns.ts";
 import { auditPolicy, kernelSettings } from "./node_settings.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { repositoryKeys } from "../catalog/repositories.ts";
 import type { Mirror, Mirrors } from "../definition/cluster_definition.ts";
 import { etcdDownload, packageSources } from "./package_sources.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/support/fakes/definition_facts.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { checkDefinition } from "../definition/check_definition.ts";
 import { parseDefinition } from "../definition/parse_definition.ts";
 import type { NodePlan } from "./plan.ts";

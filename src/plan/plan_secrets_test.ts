@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import { sshKeyPath } from "./plan.ts";
 import { planCAs } from "./plan_certificates.ts";
 import { planSecrets } from "./plan_secrets.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { bucketLists, s3Configuration, snapshotTurns } from "./scheduled_snapshots.ts";
 
 const snapshots = {

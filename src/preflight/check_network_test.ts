@@ -3,8 +3,8 @@ import {
   checkContext,
   machineFacts,
   nodeMeasurement,
-} from "../../tests/support/fakes/machine_facts.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+} from "../../tests/support/samples/machine_facts.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { allNodes, type LoadBalancer } from "../definition/cluster_definition.ts";
 import type {
   Measurements,

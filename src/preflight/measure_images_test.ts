@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { imageFindings, withImages } from "../../tests/support/fakes/image_findings.ts";
+import { imageFindings, withImages } from "../../tests/support/in_process/image_findings.ts";
 import { Packing } from "../../tests/support/fakes/packing.ts";
 import { Hub, hubLogin } from "../../tests/support/servers/hub.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";

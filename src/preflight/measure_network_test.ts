@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { nodeMeasurement } from "../../tests/support/fakes/machine_facts.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { nodeMeasurement } from "../../tests/support/samples/machine_facts.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { allNodes } from "../definition/cluster_definition.ts";
 import { listenedPorts, planProbes, samplePairs } from "./measure_network.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { machineFacts } from "../../tests/support/fakes/machine_facts.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { machineFacts } from "../../tests/support/samples/machine_facts.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { flannel } from "../plan/network/flannel.ts";
 import { listSources } from "./measurements.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
-import { siteCA } from "../../tests/support/fakes/site_ca.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
+import { siteCA } from "../../tests/support/samples/site_ca.ts";
 import { fetchRequest } from "./node_downloads.ts";
 
 const decode = (word = "") => Buffer.from(word, "base64").toString();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { UsageError } from "../errors.ts";
 import type { CheckId, NodeFinding } from "./preflight_checks.ts";
 import { ignoredChecks, makeReport, parseIgnoredChecks } from "./preflight_report.ts";

@@ -4,8 +4,8 @@ import {
   machineFacts,
   memberFacts,
   nodeMeasurement,
-} from "../../tests/support/fakes/machine_facts.ts";
-import { resolvedDefinition } from "../../tests/support/fakes/resolved_definition.ts";
+} from "../../tests/support/samples/machine_facts.ts";
+import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
 import type { CheckContext, Measurements, NodeMeasurement } from "./measurements.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
-import { resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { resolvedNode } from "../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { AssetsError, ConnectionError, InterruptedError } from "../errors.ts";

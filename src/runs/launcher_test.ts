@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
+import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
 import {
   attachRequest,
   LauncherSession,

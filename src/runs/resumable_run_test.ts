@@ -2,9 +2,12 @@ import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { nodeFacts } from "../../tests/support/fakes/node_facts.ts";
-import { Rendering } from "../../tests/support/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { Rendering } from "../../tests/support/in_process/rendering.ts";
+import {
+  resolvedDefinition,
+  resolvedNode,
+} from "../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";

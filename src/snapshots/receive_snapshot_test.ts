@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { sealedSnapshot } from "../../tests/support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../../tests/support/samples/sealed_snapshot.ts";
 import { type ReceiveOptions, receiveSnapshot, SnapshotChecksum } from "./receive_snapshot.ts";
 
 async function checked(bytes: Uint8Array, pieceSize: number): Promise<object> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { snapshotWith } from "../../tests/support/fakes/sealed_snapshot.ts";
+import { snapshotWith } from "../../tests/support/samples/sealed_snapshot.ts";
 import { fc } from "../../tests/support/property/fast_check.ts";
 import { countObjects, readSnapshotContents } from "./snapshot_contents.ts";
 

@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
-import { loginRoute } from "../../tests/support/fakes/login_route.ts";
+import { loginRoute } from "../../tests/support/samples/login_route.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { ConnectionError, type ConnectionFailure } from "../errors.ts";
 import type { Clock, Ssh, SshTarget } from "../ports.ts";

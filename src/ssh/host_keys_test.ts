@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
-import { loginRoute } from "../../tests/support/fakes/login_route.ts";
+import { loginRoute } from "../../tests/support/samples/login_route.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { ConnectionError, type ConnectionFailure } from "../errors.ts";
 import type { HostKey } from "../ports.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { KeyReadingSsh } from "../../tests/support/fakes/key_reading_ssh.ts";
-import { loginRoute, usualKeys } from "../../tests/support/fakes/login_route.ts";
+import { loginRoute, usualKeys } from "../../tests/support/samples/login_route.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { noTerminal, typingPrompter } from "../../tests/support/fakes/typing_prompter.ts";
 import { ConnectionError } from "../errors.ts";

@@ -1,6 +1,6 @@
 import { deepEqual, equal, notEqual, throws } from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { resolvedNode } from "../../tests/support/fakes/resolved_definition.ts";
+import { resolvedNode } from "../../tests/support/samples/resolved_definition.ts";
 import type { NodeDefinition, SshSettings } from "../definition/cluster_definition.ts";
 import { routeHops } from "./login_route.ts";
 import { LoginResolver } from "./resolve_login.ts";

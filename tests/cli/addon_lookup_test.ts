@@ -5,7 +5,7 @@ import { chartSources } from "../support/fakes/chart_sources.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";
 import { smallPack } from "../support/fakes/packing.ts";
 import { documentIn } from "../support/json_documents.ts";
-import { secretFile } from "../support/fakes/provocation.ts";
+import { secretFile } from "../support/in_process/provocation.ts";
 
 /** The `addons` commands that ask servers. */
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { valueAt } from "../../src/definition/json_path.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { memberList } from "../support/fakes/kubeadm_machine.ts";
+import { memberList } from "../support/samples/kubeadm_machine.ts";
 import { typingPrompter } from "../support/fakes/typing_prompter.ts";
 import { documentsIn } from "../support/json_documents.ts";
 import { adoptableCluster } from "../support/fakes/adoptable_cluster.ts";

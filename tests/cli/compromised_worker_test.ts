@@ -5,8 +5,8 @@ import { readCADigests } from "../../src/runs/connect_nodes.ts";
 import { definitionPath, installedSiteOf } from "../support/fakes/installed_site.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";
 import { hostileSsh } from "../support/fakes/hostile_node.ts";
-import { resolvedDefinition } from "../support/fakes/resolved_definition.ts";
-import { apiList, nodeJson } from "../support/fakes/api_lists.ts";
+import { resolvedDefinition } from "../support/samples/resolved_definition.ts";
+import { apiList, nodeJson } from "../support/samples/api_lists.ts";
 
 const plan = planCluster(resolvedDefinition());
 

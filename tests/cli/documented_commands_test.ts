@@ -20,8 +20,8 @@ import type { SourceFile } from "../../scripts/source_file.ts";
 import type { FileInfo } from "../../src/ports.ts";
 import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../support/fakes/installed_assets.ts";
-import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
+import { sealedSnapshot } from "../support/samples/sealed_snapshot.ts";
 import { secretPatterns } from "../../src/workspace/secrets/git_ignore.ts";
 import { stagedSecrets } from "./staged_secrets.ts";
 

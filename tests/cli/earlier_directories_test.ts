@@ -10,7 +10,7 @@ import { needs } from "../../src/workspace/needs.ts";
 import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
 
 /** The first hakube had assets, logs, snapshots and a relative SSH key in the working directory. */
 

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { decryptSnapshot } from "../../src/snapshots/fetch_snapshot.ts";
 import { MemoryFiles } from "../support/fakes/memory_files.ts";
-import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 const identity = await generateIdentity();

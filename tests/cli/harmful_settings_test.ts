@@ -6,8 +6,8 @@ import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../support/fakes/installed_assets.ts";
-import { Rendering } from "../support/fakes/rendering.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
+import { Rendering } from "../support/in_process/rendering.ts";
 
 const path = "/site/cluster.yaml";
 const masters = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";

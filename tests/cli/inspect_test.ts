@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
-import { secretLines } from "../support/fakes/secret_lines.ts";
+import { secretLines } from "../support/in_process/secret_lines.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const place = ["/site/cluster.json", "--assets-dir", "/site/assets"];

@@ -5,8 +5,8 @@ import {
   refusedByLists,
   textPaths,
   withText,
-} from "../support/fakes/hostile_definitions.ts";
-import { invalidDefinitions } from "../support/fakes/invalid_definitions.ts";
+} from "../support/samples/hostile_definitions.ts";
+import { invalidDefinitions } from "../support/samples/invalid_definitions.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 
 const path = "/site/cluster.json";

@@ -11,8 +11,8 @@ import type { NodeOutcome, PublicEvent } from "../../src/runs/run_events.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
-import { oldDefinitions } from "../support/fakes/old_definitions.ts";
-import { operationDocuments } from "../support/fakes/operation_documents.ts";
+import { oldDefinitions } from "../support/samples/old_definitions.ts";
+import { operationDocuments } from "../support/samples/operation_documents.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 import { documentIn, documentsIn } from "../support/json_documents.ts";
 

@@ -3,7 +3,7 @@ import { needs } from "../../src/workspace/needs.ts";
 import { openWorkspace } from "../../src/workspace/open.ts";
 import { offlinePorts, ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
 
 const definition = "/site/cluster.yaml";
 const addresses = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";

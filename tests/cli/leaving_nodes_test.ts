@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { firstReleaseAnswer } from "../support/fakes/first_release.ts";
-import { controlPlaneManifests } from "../support/fakes/observed_masters.ts";
+import { firstReleaseAnswer } from "../support/samples/first_release.ts";
+import { controlPlaneManifests } from "../support/samples/observed_masters.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { validHostKey } from "../support/fakes/valid_definition.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { healthyAnswer } from "../support/fakes/observed_masters.ts";
+import { healthyAnswer } from "../support/samples/observed_masters.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Tests what `apply` does with the keys `host` and `etcd`, and with hooks. The lab tests what nodes do. */

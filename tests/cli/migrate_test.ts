@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
-import { oldDefinitions } from "../support/fakes/old_definitions.ts";
+import { oldDefinitions } from "../support/samples/old_definitions.ts";
 
 const old = "/site/old.json";
 

@@ -4,7 +4,7 @@ import { recordSettings, writeClusterRecord } from "../../src/assets/cluster_rec
 import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
-import { markInstalled } from "../support/fakes/installed_assets.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../src/errors.ts";
-import { withoutScripts } from "../support/fakes/received_files.ts";
+import { withoutScripts } from "../support/in_process/received_files.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { documentsIn } from "../support/json_documents.ts";
 

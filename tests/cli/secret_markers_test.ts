@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { fileReferences, pathsOfKind } from "../../src/definition/file_references.ts";
-import { secretFile } from "../support/fakes/provocation.ts";
+import { secretFile } from "../support/in_process/provocation.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /**

@@ -4,9 +4,9 @@ import { formsAt } from "../../src/definition/keys/schema_at.ts";
 import { parseJson } from "../../src/formats/read_json.ts";
 import { knownNetworks } from "../../src/plan/network/network_providers.ts";
 import { releaseCatalog } from "../../src/plan/release_catalog.ts";
-import { definitionFacts } from "../support/fakes/definition_facts.ts";
-import { textProblems } from "../support/fakes/definition_problems.ts";
-import { sampleKeys, withValue } from "../support/fakes/key_samples.ts";
+import { definitionFacts } from "../support/samples/definition_facts.ts";
+import { textProblems } from "../support/in_process/definition_problems.ts";
+import { sampleKeys, withValue } from "../support/samples/key_samples.ts";
 
 /** Gives each key of the schema wrong values, and follows what hakube says. */
 

@@ -7,7 +7,7 @@ import { buildProgram } from "../../src/cli/program.ts";
 import { definitionPath, installedSite } from "../support/fakes/installed_site.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
-import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../support/samples/sealed_snapshot.ts";
 import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 /** Returns the full names of all commands that log in to nodes. */

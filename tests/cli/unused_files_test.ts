@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { secretFile } from "../support/fakes/provocation.ts";
-import { sealedSnapshot } from "../support/fakes/sealed_snapshot.ts";
+import { secretFile } from "../support/in_process/provocation.ts";
+import { sealedSnapshot } from "../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Other people edit the files that a definition names. That must not stop a backup, a restore, a login or `status`. */

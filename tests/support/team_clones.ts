@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { type ProgramEnvironment, runInProcess } from "./fakes/cli_context.ts";
-import { type AgePair, agePair, sealedTexts } from "./fakes/team.ts";
+import { type AgePair, agePair, sealedTexts } from "./samples/team.ts";
 import { outputOf } from "./run_program.ts";
 
 /** Two people who share a cluster, with the real Git. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { type Header, pack } from "tar-stream";
-import { refusal } from "../../../tests/support/fakes/refusal.ts";
+import { refusal } from "../../../tests/support/in_process/refusal.ts";
 import { packTree, unpackTree } from "./tar_archive.ts";
 
 async function bytesOf(archive: AsyncIterable<Uint8Array>): Promise<Uint8Array> {

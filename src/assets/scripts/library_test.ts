@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { ProgramFiles } from "../../../tests/support/fakes/cli_context.ts";
-import { otherDefinitions } from "../../../tests/support/fakes/other_definitions.ts";
+import { otherDefinitions } from "../../../tests/support/samples/other_definitions.ts";
 import {
   resolvedAddon,
   resolvedDefinition,
-} from "../../../tests/support/fakes/resolved_definition.ts";
+} from "../../../tests/support/samples/resolved_definition.ts";
 import { planSample, sampleNames } from "../../../tests/support/rendered_samples.ts";
 import { completeHost } from "../../definition/host_settings.ts";
 import { newWorker } from "../../plan/autoscaling.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fewNodes, manyNodes } from "../../../tests/support/fakes/example_nodes.ts";
+import { fewNodes, manyNodes } from "../../../tests/support/samples/example_nodes.ts";
 import { fc } from "../../../tests/support/property/fast_check.ts";
 import { asciiMarks, liveLines, unicodeMarks } from "./live_lines.ts";
 import { initialNode, type LiveNode } from "./live_node.ts";

@@ -7,8 +7,8 @@ import {
   refusedByLists,
   textPaths,
   withText,
-} from "../../../tests/support/fakes/hostile_definitions.ts";
-import { invalidDefinitions } from "../../../tests/support/fakes/invalid_definitions.ts";
+} from "../../../tests/support/samples/hostile_definitions.ts";
+import { invalidDefinitions } from "../../../tests/support/samples/invalid_definitions.ts";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { listKeys } from "../../definition/keys/list_keys.ts";

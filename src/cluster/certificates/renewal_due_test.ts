@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { nodeCertificateUse } from "./list_certificates.ts";
 import { findDueRenewal } from "./renewal_due.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { firstReleaseAnswer } from "../../../tests/support/fakes/first_release.ts";
+import { firstReleaseAnswer } from "../../../tests/support/samples/first_release.ts";
 import { inEffectAnswer, storedAnswer } from "../../../tests/support/fakes/nodes_in_effect.ts";
-import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";

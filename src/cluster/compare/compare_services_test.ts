@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { inEffectAnswer } from "../../../tests/support/fakes/nodes_in_effect.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { parseNodeInEffect } from "../facts/node_in_effect.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   resolvedDefinition,
   resolvedNode,
-} from "../../../tests/support/fakes/resolved_definition.ts";
+} from "../../../tests/support/samples/resolved_definition.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { compareTaints } from "./compare_taints.ts";
 

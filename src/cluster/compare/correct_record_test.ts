@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { firstReleaseAnswer } from "../../../tests/support/fakes/first_release.ts";
-import { controlPlaneManifests } from "../../../tests/support/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { firstReleaseAnswer } from "../../../tests/support/samples/first_release.ts";
+import { controlPlaneManifests } from "../../../tests/support/samples/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import {
   assertFixedSettings,
   clusterSettings,

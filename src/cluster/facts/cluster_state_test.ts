@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
-import { apiList, nodeJson } from "../../../tests/support/fakes/api_lists.ts";
+import { apiList, nodeJson } from "../../../tests/support/samples/api_lists.ts";
 import { parseNodes } from "./cluster_state.ts";
 import { stateAnswers } from "./state_protocol.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { checkCluster } from "../status.ts";
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { networkInEffect } from "../../../tests/support/fakes/network_in_effect.ts";
-import { certificateEnding } from "../../../tests/support/fakes/node_certificate.ts";
-import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { networkInEffect } from "../../../tests/support/samples/network_in_effect.ts";
+import { certificateEnding } from "../../../tests/support/samples/node_certificate.ts";
+import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { ConnectionError } from "../../errors.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { parsed } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 import type { Background, Work } from "./rule.ts";
 import { findAll, findObstacles, refusalOf } from "./rules.ts";
-import { lineOf } from "../../../tests/support/fakes/api_lists.ts";
+import { lineOf } from "../../../tests/support/samples/api_lists.ts";
 
 /** `tests/slow/states/damaged_states_test.ts` tries whole commands. These tests are about work on only some of the nodes. */
 

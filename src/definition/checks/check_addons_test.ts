@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 
 const download = { url: "https://charts.example/web-1.0.0.tgz", sha256: "ab".repeat(32) };

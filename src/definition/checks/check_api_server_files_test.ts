@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 Deno.test("checkApiServerFiles() judges a file with odd values, and does not crash", () => {
   const errors = (text: string) =>

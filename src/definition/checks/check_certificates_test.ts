@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 Deno.test("checkCertificates() accepts 1 to 100 years and warns above 10", () => {
   const rules = (etcdCACertExpiry: string) => brokenRules({ etcdCACertExpiry });

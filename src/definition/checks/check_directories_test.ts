@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 Deno.test("checkDirectories() rejects overlapping directories", () => {
   const collision = (key: string) => [`colliding-directories /${key}`];

@@ -1,6 +1,9 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
-import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import {
+  brokenRules,
+  textProblems,
+} from "../../../tests/support/in_process/definition_problems.ts";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { hookTextProblem } from "./check_hooks.ts";
 

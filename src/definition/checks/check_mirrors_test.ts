@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
-import { siteCA } from "../../../tests/support/fakes/site_ca.ts";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { siteCA } from "../../../tests/support/samples/site_ca.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 Deno.test("checkMirrors() rejects dots in a URL's path", () => {
   const mirrors = { kubernetesPackages: "https://a/b/../c", images: { a: { url: "http://a/." } } };

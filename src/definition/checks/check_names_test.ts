@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
+import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
 import { releases } from "../../catalog/kubernetes.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import { checkNames } from "./check_names.ts";

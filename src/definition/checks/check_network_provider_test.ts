@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
-import { definitionFacts, knownNetwork } from "../../../tests/support/fakes/definition_facts.ts";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { definitionFacts, knownNetwork } from "../../../tests/support/samples/definition_facts.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 const bundledHooks = { ...definitionFacts().bundledHooks, networkProvider: ["net", "flannel"] };
 const hooks = { networkProvider: "net" };

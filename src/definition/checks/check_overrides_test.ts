@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import { checkOverrides } from "./check_overrides.ts";
 

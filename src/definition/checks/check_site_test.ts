@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
-import { siteCA, siteServer } from "../../../tests/support/fakes/site_ca.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
+import { siteCA, siteServer } from "../../../tests/support/samples/site_ca.ts";
 
 Deno.test("checkSite() requires a proxy URL", () => {
   deepEqual(brokenRules({ proxy: { noProxy: ["a"] } }), ["no-proxy-url /proxy"]);

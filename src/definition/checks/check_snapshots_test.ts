@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 
 const recipient = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
 const s3 = { url: "https://s3.example.com/backups", credentialsFile: "./s3.login" };

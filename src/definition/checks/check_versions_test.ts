@@ -1,5 +1,8 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { brokenRules, textProblems } from "../../../tests/support/fakes/definition_problems.ts";
+import {
+  brokenRules,
+  textProblems,
+} from "../../../tests/support/in_process/definition_problems.ts";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 
 function versionProblem(kubernetesVersion: string): string {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../../tests/support/fakes/definition_problems.ts";
-import { siteCA } from "../../../tests/support/fakes/site_ca.ts";
+import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
+import { siteCA } from "../../../tests/support/samples/site_ca.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 
 type Overrides = Record<string, unknown>;

@@ -1,8 +1,8 @@
 import { deepEqual, equal, match, ok, throws } from "node:assert/strict";
 import { parse, stripComments } from "jsonc-parser";
-import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
-import { textProblems } from "../../../tests/support/fakes/definition_problems.ts";
-import { oldDefinitions } from "../../../tests/support/fakes/old_definitions.ts";
+import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import { textProblems } from "../../../tests/support/in_process/definition_problems.ts";
+import { oldDefinitions } from "../../../tests/support/samples/old_definitions.ts";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { fc } from "../../../tests/support/property/fast_check.ts";
 import { DefinitionError } from "../../errors.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/fakes/definition_facts.ts";
+import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
 import {
   kubeadmMachine,
   memberList,
   nodeLine,
-} from "../../../tests/support/fakes/kubeadm_machine.ts";
+} from "../../../tests/support/samples/kubeadm_machine.ts";
 import { checkDefinition } from "../../definition/check_definition.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
@@ -15,7 +15,7 @@ import {
   type KubeadmCluster,
   runningSettings,
 } from "./adopted_definition.ts";
-import { apiList } from "../../../tests/support/fakes/api_lists.ts";
+import { apiList } from "../../../tests/support/samples/api_lists.ts";
 
 /** A part of what kubeadm 1.37 stores. */
 const clusterConfiguration = `

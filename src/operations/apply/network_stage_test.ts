@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { networkInEffect } from "../../../tests/support/fakes/network_in_effect.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { networkInEffect } from "../../../tests/support/samples/network_in_effect.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import type { NetworkInEffect } from "../../cluster/facts/network_in_effect.ts";
 import type { PodNetwork } from "../../definition/cluster_definition.ts";
 import { assertNetworkCanChange, describeRollout } from "./network_stage.ts";

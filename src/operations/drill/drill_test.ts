@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
-import { observedMasters } from "../../../tests/support/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
+import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
 import { findObstacles } from "../../cluster/rules/rules.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fullStatus, guardedMembers } from "../../../tests/support/fakes/guard_table.ts";
-import { resolvedNode } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedNode } from "../../../tests/support/samples/resolved_definition.ts";
 import { planDefrag } from "./defrag.ts";
 
 const masters = [0, 1, 2].map((index) => resolvedNode("master", `m${index}`, `10.0.0.${index}`));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { compareSnapshot } from "../../snapshots/compare_snapshot.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { snapshotViolation } from "../../snapshots/open_snapshot.ts";
 import type { SnapshotRecord } from "../../snapshots/snapshot_record.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { nodeFacts } from "../../../tests/support/fakes/node_facts.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { nodeFacts } from "../../../tests/support/samples/node_facts.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../../errors.ts";
 import type { NodeFacts } from "../../runs/launcher.ts";
 import { type BootstrapPlan, type ClusterFacts, planBootstrap } from "./plan_bootstrap.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodeFacts } from "../../../tests/support/fakes/node_facts.ts";
+import { nodeFacts } from "../../../tests/support/samples/node_facts.ts";
 import { findSettledNodes } from "./settled_nodes.ts";
 
 Deno.test("findSettledNodes() believes a node only if the API lists it as ready", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { guardedMembers } from "../../../tests/support/fakes/guard_table.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { ListedCertificate } from "../../cluster/certificates/list_certificates.ts";
 import { chooseRenewalOrder, type RenewalState, sortUnhealthyFirst } from "./renew_certificates.ts";

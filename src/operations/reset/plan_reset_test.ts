@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { nodeFacts } from "../../../tests/support/fakes/node_facts.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { nodeFacts } from "../../../tests/support/samples/node_facts.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { Member } from "../../cluster/quorum.ts";
 import { planReset, type ResetFacts } from "./plan_reset.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { plainControls } from "../../../tests/support/fakes/plain_controls.ts";
+import { plainControls } from "../../../tests/support/samples/plain_controls.ts";
 import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnFact } from "../../runs/run_events.ts";

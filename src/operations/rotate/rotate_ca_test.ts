@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { firstReleaseAnswer } from "../../../tests/support/fakes/first_release.ts";
-import { controlPlaneManifests } from "../../../tests/support/fakes/observed_masters.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { firstReleaseAnswer } from "../../../tests/support/samples/first_release.ts";
+import { controlPlaneManifests } from "../../../tests/support/samples/observed_masters.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { assertSeparateSigningCA } from "./rotate_ca.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   resolvedDefinition,
   resolvedNode,
-} from "../../../tests/support/fakes/resolved_definition.ts";
+} from "../../../tests/support/samples/resolved_definition.ts";
 import { upgradeNotes } from "./describe_upgrade.ts";
 
 Deno.test("an upgrade announces an outage of the API only if it restarts the only master", () => {

@@ -4,7 +4,7 @@ import {
   oldVersions,
   type OtherVersions,
   versionsOf,
-} from "../../../tests/support/fakes/installed_versions.ts";
+} from "../../../tests/support/samples/installed_versions.ts";
 import {
   interruptedMasters,
   isEmpty,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { plainControls } from "../../../tests/support/fakes/plain_controls.ts";
+import { plainControls } from "../../../tests/support/samples/plain_controls.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { awsReleases } from "../../catalog/aws.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { releases } from "../../catalog/kubernetes.ts";
 import { awsCloudControllerManager } from "./aws_cloud_controller_manager.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseAllDocuments } from "yaml";
 import { bundledHooks } from "../../assets/templates.ts";
 import type { Hook } from "../../definition/cluster_definition.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { cloudFiles } from "./cloud_files.ts";
 
 const { hooks } = resolvedDefinition();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { helm3 } from "../../catalog/helm.ts";
 import type { ClusterDefinition, Mirror, Mirrors } from "../../definition/cluster_definition.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { earlierNetworkFiles, helmDownload, networkFile } from "./network_downloads.ts";
 import { networkProviders } from "./network_providers.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { releases } from "../../catalog/kubernetes.ts";
 import { calico } from "./calico.ts";
 import { cilium } from "./cilium.ts";

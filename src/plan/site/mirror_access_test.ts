@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { siteCA } from "../../../tests/support/fakes/site_ca.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { siteCA } from "../../../tests/support/samples/site_ca.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { aptLoginEntry, curlLogin, curlOptions, mirrorCAs, mirrorLogins } from "./mirror_access.ts";
 
 const mirror = { keyFingerprint: undefined, sha256: {}, ca: siteCA, credentialsFile: "./login" };

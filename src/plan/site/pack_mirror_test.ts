@@ -3,7 +3,7 @@ import { parse } from "smol-toml";
 import {
   resolvedDefinition,
   resolvedNode,
-} from "../../../tests/support/fakes/resolved_definition.ts";
+} from "../../../tests/support/samples/resolved_definition.ts";
 import { packHostsToml } from "../containerd_config.ts";
 import { planCluster, planNewWorker } from "../plan_cluster.ts";
 import { mirrorUrls } from "./pack_mirror.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { releases } from "../../catalog/kubernetes.ts";
 import type { ClusterDefinition, Hook, Mirror } from "../../definition/cluster_definition.ts";
 import { flannel } from "../network/flannel.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { outputOf } from "../../../tests/support/run_program.ts";
-import { runInit, textOf } from "../../../tests/support/fakes/run_init.ts";
+import { runInit, textOf } from "../../../tests/support/in_process/run_init.ts";
 import { denoFiles } from "../../adapters/deno_files.ts";
 import { ignoreSecrets } from "./git_ignore.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
-import { resolvedDefinition } from "../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
 import type { Credentials } from "../../plan/site/mirror_access.ts";
 import { parseLoginFile } from "./login_file.ts";

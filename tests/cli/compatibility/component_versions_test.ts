@@ -8,7 +8,7 @@ import { earlierHelms, helm } from "../../../src/catalog/helm.ts";
 import { allReleases, networkProviders } from "../../../src/plan/network/network_providers.ts";
 import { ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { Site } from "./stored_site.ts";
 
 /** A running cluster keeps the versions of its components, whatever the defaults of this hakube are. */

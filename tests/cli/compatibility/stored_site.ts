@@ -5,7 +5,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import { offlinePorts, ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
-import { loadCluster } from "../../support/fakes/load_cluster.ts";
+import { loadCluster } from "../../support/in_process/load_cluster.ts";
 import { outputOf } from "../../support/run_program.ts";
 
 /**

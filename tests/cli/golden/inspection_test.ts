@@ -3,8 +3,8 @@ import { type ScriptPhase, scriptSteps } from "../../../src/assets/inspection/sc
 import { clusterParts } from "../../../src/plan/parts/cluster_parts.ts";
 import { partsByRole } from "../../../src/plan/parts/node_parts.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { otherDefinitions } from "../../support/fakes/other_definitions.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { otherDefinitions } from "../../support/samples/other_definitions.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { planSample, sampleNames, sampleScripts } from "../../support/rendered_samples.ts";
 
 Deno.test("inspect: every step of every sample has a description and functions", async () => {

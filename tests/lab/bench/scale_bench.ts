@@ -7,7 +7,7 @@ import { apiProxyConfiguration } from "../../../src/plan/api_proxy.ts";
 import { type Administrator, expectSuccess } from "../cluster/administrator.ts";
 import { addressOf, cache, labProgram, onMachine, run } from "../cluster/lab.ts";
 import { until } from "../../support/until.ts";
-import { resolvedDefinition, resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { assetsIn } from "../../support/kubernetes/master_secrets.ts";
 import { endProgramsOnInterruption } from "../runner/interruption.ts";
 import { print } from "../runner/print.ts";

@@ -7,8 +7,8 @@ import {
   healthyAnswer,
   healthyNetworkPods,
   systemPods,
-} from "../../support/fakes/observed_masters.ts";
-import { apiList, podJson } from "../../support/fakes/api_lists.ts";
+} from "../../support/samples/observed_masters.ts";
+import { apiList, podJson } from "../../support/samples/api_lists.ts";
 
 /** A program that runs the commands of the first pattern that its arguments match. */
 function standIn(cases: Readonly<Record<string, string>>): string {

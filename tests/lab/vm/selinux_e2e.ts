@@ -6,8 +6,8 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { expectSuccess } from "../cluster/administrator.ts";
 import { run } from "../cluster/lab.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
-import { resolvedDefinition, resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
+import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { installedSecrets } from "../../support/kubernetes/master_secrets.ts";
 import { print } from "./slow_machine.ts";
 

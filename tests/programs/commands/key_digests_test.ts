@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";

@@ -4,8 +4,8 @@ import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
 import { documentsIn } from "../../support/json_documents.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { InstallSite, renderTestAssets } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
 

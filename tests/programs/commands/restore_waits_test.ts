@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
 import { TerminalProcess } from "../../support/terminal_process.ts";

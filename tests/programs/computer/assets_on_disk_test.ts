@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { AssetsError } from "../../../src/errors.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
 
 async function withDirectory(work: (directory: string) => Promise<void>): Promise<void> {
   const parent = await Deno.makeTempDir();

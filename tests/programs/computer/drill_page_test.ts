@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readPageTemplate } from "../../../src/assets/page_template.ts";
 import { drillPage } from "../../../src/cli/commands/drill/drill_page.ts";
-import { drilled } from "../../support/fakes/drilled.ts";
+import { drilled } from "../../support/samples/drilled.ts";
 import { Browser } from "../../support/browser.ts";
 
 /** Measures how much wider the page is than its window, and what is visible. */

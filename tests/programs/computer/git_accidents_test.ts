@@ -10,7 +10,7 @@ import { ConnectionError, exitCodes } from "../../../src/errors.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
 import { noNetwork, runInProcess } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
 import { runProgram } from "../../support/run_program.ts";
 import {

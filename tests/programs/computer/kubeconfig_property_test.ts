@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { listedKubeconfigs, mergeIntoFile } from "../../../src/kubeconfig/kubeconfig_files.ts";
-import { addedKubeconfig, writtenKubeconfig } from "../../support/fakes/kubeconfigs.ts";
+import { addedKubeconfig, writtenKubeconfig } from "../../support/samples/kubeconfigs.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { outputOf } from "../../support/run_program.ts";

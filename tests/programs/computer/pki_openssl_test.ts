@@ -6,8 +6,8 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import type { CAPlan, CertificatePlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 
 const plan = planCluster(resolvedDefinition());
 

@@ -1,6 +1,6 @@
 /** Renders into a directory several times, each time with new secrets. Prints one dot per file. */
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
 
 const [directory, times] = Deno.args;
 if (directory === undefined) throw new Error("usage: render_repeatedly.ts DIRECTORY TIMES");

@@ -7,7 +7,7 @@ import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { repositoryRoot } from "../../../scripts/repository_files.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
 import { outputOf, runProgram } from "../../support/run_program.ts";
-import { agePair, sealedTexts } from "../../support/fakes/team.ts";
+import { agePair, sealedTexts } from "../../support/samples/team.ts";
 
 /** Runs the jobs of docs/ci.md in a clone with a changed definition. */
 

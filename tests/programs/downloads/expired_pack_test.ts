@@ -1,7 +1,7 @@
 // needs: node namespaces, apt-get, curl, gpg
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { withLocalLibrary } from "../../support/fakes/local_scripts.ts";
+import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { PackedCluster } from "../../support/fakes/packed_cluster.ts";
 import { smallPack } from "../../support/fakes/packing.ts";
 import { runProgram } from "../../support/run_program.ts";

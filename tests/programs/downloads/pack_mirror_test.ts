@@ -8,7 +8,7 @@ import { packTree } from "../../../src/assets/archive/tar_archive.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import type { SshChannel } from "../../../src/ports.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
-import { withLocalLibrary } from "../../support/fakes/local_scripts.ts";
+import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { sourceImages } from "../../support/fakes/pack_sources.ts";
 import { PackedCluster, packPath } from "../../support/fakes/packed_cluster.ts";
 import { smallPack } from "../../support/fakes/packing.ts";

@@ -11,7 +11,7 @@ import {
   imageFindings,
   type ImageSituation,
   withImages,
-} from "../../support/fakes/image_findings.ts";
+} from "../../support/in_process/image_findings.ts";
 import { hubLogin } from "../../support/servers/hub.ts";
 import { FileServer } from "./file_server.ts";
 import { LoopbackHub } from "./loopback_hub.ts";

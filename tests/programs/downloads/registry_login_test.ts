@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { packTree } from "../../../src/assets/archive/tar_archive.ts";
 import { criLoginToml, hostsToml } from "../../../src/plan/containerd_config.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { withImages } from "../../support/fakes/image_findings.ts";
+import { withImages } from "../../support/in_process/image_findings.ts";
 import { PackSources } from "../../support/fakes/pack_sources.ts";
 import { hubLogin } from "../../support/servers/hub.ts";
 import { outputOf } from "../../support/run_program.ts";

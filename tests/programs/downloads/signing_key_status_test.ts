@@ -6,7 +6,7 @@ import { rules } from "../../../src/cluster/rules/rules.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { makeExpiringKey } from "./expiring_key.ts";
 import { FileServer } from "./file_server.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../../support/node/node_namespace.ts";

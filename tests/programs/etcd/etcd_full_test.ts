@@ -15,7 +15,7 @@ import {
   parseEtcdMembers,
 } from "../../../src/cluster/facts/etcd_members.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
-import { operationRenderer } from "../../support/fakes/local_scripts.ts";
+import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { EtcdSite } from "../../support/kubernetes/etcd_site.ts";
 
 /** Fills the database of a real etcd until it refuses changes. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { operationRenderer } from "../../support/fakes/local_scripts.ts";
+import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { EtcdMember } from "../../support/kubernetes/etcd_member.ts";

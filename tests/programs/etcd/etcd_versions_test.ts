@@ -5,7 +5,7 @@ import { readStateScript, readTemplates } from "../../../src/assets/templates.ts
 import { releases } from "../../../src/catalog/kubernetes.ts";
 import { parseEtcdMembers } from "../../../src/cluster/facts/etcd_members.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
-import { operationRenderer } from "../../support/fakes/local_scripts.ts";
+import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { EtcdSite } from "../../support/kubernetes/etcd_site.ts";
 import { observeMembers } from "../../support/kubernetes/observe_members.ts";
 

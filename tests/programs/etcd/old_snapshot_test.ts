@@ -30,8 +30,8 @@ import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import type { Ports } from "../../../src/ports.ts";
 import { until } from "../../support/until.ts";
-import { markInstalled } from "../../support/fakes/installed_assets.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
+import { markInstalled } from "../../support/in_process/installed_assets.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
 
 /** Reads what a real API server has stored in a real etcd, and compares it with assets that move on. */

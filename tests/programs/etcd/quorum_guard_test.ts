@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { quorumViolation } from "../../../src/cluster/quorum.ts";
-import { operationRenderer } from "../../support/fakes/local_scripts.ts";
+import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { guardedMembers, guardTable } from "../../support/fakes/guard_table.ts";
 import { planSample } from "../../support/rendered_samples.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";

@@ -8,11 +8,11 @@ import type { NodeSetup, Review } from "../../../src/operations/adopt/review.ts"
 import { reviewAdoption } from "../../../src/operations/adopt/review_adoption.ts";
 import { containerdConfig } from "../../../src/plan/containerd_config.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { kubeadmMachine, memberList, nodeLine } from "../../support/fakes/kubeadm_machine.ts";
-import { resolvedDefinition, resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { kubeadmMachine, memberList, nodeLine } from "../../support/samples/kubeadm_machine.ts";
+import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { labProgram } from "../../support/lab_program.ts";
-import { apiList } from "../../support/fakes/api_lists.ts";
+import { apiList } from "../../support/samples/api_lists.ts";
 
 /** Edits the files that the real kubeadm and containerd write, as people do, and checks what `hakube adopt` says. */
 

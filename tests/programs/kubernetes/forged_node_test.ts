@@ -9,7 +9,7 @@ import {
 } from "../../../src/cluster/facts/cluster_state.ts";
 import { stateAnswers } from "../../../src/cluster/facts/state_protocol.ts";
 import { maxJsonLevels } from "../../../src/formats/limits.ts";
-import { nodeJson } from "../../support/fakes/api_lists.ts";
+import { nodeJson } from "../../support/samples/api_lists.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { labProgram } from "../../support/lab_program.ts";
 

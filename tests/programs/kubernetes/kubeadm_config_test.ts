@@ -11,7 +11,7 @@ import { discoveryKubeconfigPath } from "../../../src/plan/kubeadm_documents.ts"
 import { nodePaths } from "../../../src/plan/node_paths.ts";
 import type { NodePlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { resolvedDefinition, resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { labProgram, runLabProgram } from "../../support/lab_program.ts";
 

@@ -6,7 +6,7 @@ import { isSameSetting } from "../../../src/assets/compare_setting.ts";
 import { kubeadmDocuments } from "../../../src/definition/checks/check_kubeadm.ts";
 import { fieldTypes } from "../../../src/definition/checks/kubeadm_fields.ts";
 import { isObject } from "../../../src/json.ts";
-import { brokenRules } from "../../support/fakes/definition_problems.ts";
+import { brokenRules } from "../../support/in_process/definition_problems.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { runLabProgram } from "../../support/lab_program.ts";
 

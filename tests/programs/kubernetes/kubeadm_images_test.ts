@@ -5,7 +5,7 @@ import type { ClusterDefinition, JsonObject } from "../../../src/definition/clus
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { findRelease } from "../../../src/plan/release_catalog.ts";
 import { kubernetesImages } from "../../../src/plan/sources/kubernetes_images.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { runLabProgram } from "../../support/lab_program.ts";
 
 /** A definition for the release of the lab's kubeadm, because kubeadm does not know the images of other releases. */

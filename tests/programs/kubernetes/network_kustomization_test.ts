@@ -8,7 +8,7 @@ import { flannel } from "../../../src/plan/network/flannel.ts";
 import type { NetworkProvider } from "../../../src/plan/network/network_provider.ts";
 import { networkFiles } from "../../../src/plan/network/network_files.ts";
 import { weave } from "../../../src/plan/network/weave.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   calicoManifest,
   flannelManifest,

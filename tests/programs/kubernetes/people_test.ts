@@ -9,7 +9,7 @@ import {
 } from "../../../scripts/command_lines/code_blocks.ts";
 import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { until } from "../../support/until.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
 import { oidcProvider } from "./oidc_provider.ts";

@@ -7,7 +7,7 @@ import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { createUserData } from "../../../src/runs/user_data.ts";
-import { bootRenderer } from "../../support/fakes/local_scripts.ts";
+import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
 import { assetsIn } from "../../support/kubernetes/master_secrets.ts";

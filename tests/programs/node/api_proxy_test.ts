@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { withDeadline } from "../../../src/deadline.ts";
 import { apiProxyConfiguration } from "../../../src/plan/api_proxy.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   type LoadBalancedServers,
   startLoadBalancer,

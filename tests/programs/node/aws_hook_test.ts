@@ -6,8 +6,8 @@ import { renderUserData } from "../../../src/assets/scripts/render_user_data.ts"
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { withChange, withLocalLibrary } from "../../support/fakes/local_scripts.ts";
-import { resolvedDefinition, resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { withChange, withLocalLibrary } from "../../support/node/local_scripts.ts";
+import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
 import { outputOf, type ProgramResult, runProgram } from "../../support/run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../../support/node/node_namespace.ts";

@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { bootRenderer } from "../../support/fakes/local_scripts.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { bootRenderer } from "../../support/node/local_scripts.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { temporaryNamePrefix } from "../../../src/ports.ts";
-import { secretFile } from "../../support/fakes/provocation.ts";
-import { allCommands } from "../../support/fakes/all_commands.ts";
+import { secretFile } from "../../support/in_process/provocation.ts";
+import { allCommands } from "../../support/in_process/all_commands.ts";
 import { adoptableCluster } from "../../support/fakes/adoptable_cluster.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 import { Packing, smallPack } from "../../support/fakes/packing.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { SmallDisk, type Write } from "./small_disk.ts";
 import { Encrypter, generateX25519Identity, identityToRecipient } from "age-encryption";

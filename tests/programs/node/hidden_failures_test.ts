@@ -4,8 +4,8 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { bootRenderer } from "../../support/fakes/local_scripts.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { bootRenderer } from "../../support/node/local_scripts.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { planSample } from "../../support/rendered_samples.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 

@@ -1,8 +1,8 @@
 // needs: node namespaces, ip, keepalived, nft
 import assert from "node:assert/strict";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { withLocalLibrary } from "../../support/fakes/local_scripts.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { withLocalLibrary } from "../../support/node/local_scripts.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { startKeepalived } from "../../support/servers/keepalived.ts";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { nodeFacts } from "../../support/fakes/node_facts.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
+import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
 import { LauncherProcess } from "../../support/node/launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../../support/node/node_namespace.ts";
 

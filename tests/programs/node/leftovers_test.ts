@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { bootRenderer } from "../../support/fakes/local_scripts.ts";
+import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { planSample } from "../../support/rendered_samples.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 

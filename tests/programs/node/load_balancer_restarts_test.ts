@@ -1,7 +1,7 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
 import { planSample, sampleScripts } from "../../support/rendered_samples.ts";
-import { withLocalLibrary } from "../../support/fakes/local_scripts.ts";
+import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 /** Both services run. They have started at the time of `/run/started`. */

@@ -8,7 +8,7 @@ import {
   EncryptionKeyAssets,
   ServiceAccountKeyAssets,
 } from "../../../src/assets/rotate_shared_keys.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
 import { planSample } from "../../support/rendered_samples.ts";
 import { installedSecrets } from "../../support/kubernetes/master_secrets.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";

@@ -4,7 +4,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../../src/assets/templates.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { observeMembers } from "../../support/kubernetes/observe_members.ts";
 import { processConnection } from "../../support/node/process_connection.ts";
 

@@ -14,7 +14,7 @@ import {
 import { approveHostKeys, scanHostKeys } from "../../../src/ssh/host_key_approval.ts";
 import { HostKeys } from "../../../src/ssh/host_keys.ts";
 import type { LoginRoute } from "../../../src/ssh/login_route.ts";
-import { loginRoute } from "../../support/fakes/login_route.ts";
+import { loginRoute } from "../../support/samples/login_route.ts";
 import { failsWith } from "../../support/ssh/login_setup.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { freePort, makeKey, sshTest, startSshd, type TestSshd } from "../../support/ssh/sshd.ts";

@@ -4,7 +4,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import type { LoginRoute } from "../../../src/ssh/login_route.ts";
 import { LoginResolver } from "../../../src/ssh/resolve_login.ts";
 import { SshConfig } from "../../../src/ssh/ssh_config.ts";
-import { resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { resolvedNode } from "../../support/samples/resolved_definition.ts";
 
 /** The user who runs the tests. */
 export const localUser = userInfo().username;

@@ -12,9 +12,9 @@ import { readTemplates } from "../../../src/assets/templates.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { libraryDirectory } from "../../support/fakes/local_scripts.ts";
-import { otherDefinitions } from "../../support/fakes/other_definitions.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { libraryDirectory } from "../../support/node/local_scripts.ts";
+import { otherDefinitions } from "../../support/samples/other_definitions.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   planSample,
   sampleNames,

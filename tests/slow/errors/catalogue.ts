@@ -13,7 +13,7 @@ import { installationErrors } from "./provoke_installation.ts";
 import { releaseErrors } from "./provoke_releases.ts";
 import { uploadErrors } from "./provoke_upload.ts";
 import { usageErrors } from "./provoke_usage.ts";
-import type { Provocation, Provoked } from "../../support/fakes/provocation.ts";
+import type { Provocation, Provoked } from "../../support/in_process/provocation.ts";
 import { addonErrors } from "./provoke_addons.ts";
 import { teamErrors } from "./provoke_team.ts";
 

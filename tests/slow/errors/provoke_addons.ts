@@ -1,5 +1,5 @@
 import { chartSources } from "../../support/fakes/chart_sources.ts";
-import { byCommand, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCommand, type Provocation } from "../../support/in_process/provocation.ts";
 
 const http = await chartSources("1.0.0");
 const start = "masters: [10.0.0.1, 10.0.0.2, 10.0.0.3]\n";

@@ -9,8 +9,8 @@ import { exportAssets } from "../../../src/assets/archive/export_assets.ts";
 import { importAssets } from "../../../src/assets/archive/import_assets.ts";
 import { packTree } from "../../../src/assets/archive/tar_archive.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const identity = await generateX25519Identity();
 const lock = { kind: "recipients", recipients: [await identityToRecipient(identity)] } as const;

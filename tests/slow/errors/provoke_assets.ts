@@ -6,7 +6,7 @@ import {
   replaceEtcdCluster,
   writeClusterRecord,
 } from "../../../src/assets/cluster_record.ts";
-import { byCall, byCommand, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCall, byCommand, type Provocation } from "../../support/in_process/provocation.ts";
 import { type DownloadDeps, DownloadDirectory } from "../../../src/pack/download_directory.ts";
 
 const cluster = "/site/cluster.json";

@@ -15,9 +15,9 @@ import {
 } from "../../../src/ssh/host_keys.ts";
 import { noLoginKeyError } from "../../../src/ssh/login_keys.ts";
 import { loadConfigFiles } from "../../../src/ssh/ssh_config_files.ts";
-import { loginRoute } from "../../support/fakes/login_route.ts";
+import { loginRoute } from "../../support/samples/login_route.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const target = { nodeName: "worker0", host: "10.0.0.1", port: 22, user: "ubuntu" };
 const behind = { ...target, via: "bastion.example.com" };

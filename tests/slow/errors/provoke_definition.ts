@@ -1,8 +1,8 @@
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
-import { invalidDefinitions } from "../../support/fakes/invalid_definitions.ts";
-import { oldDefinitions } from "../../support/fakes/old_definitions.ts";
+import { invalidDefinitions } from "../../support/samples/invalid_definitions.ts";
+import { oldDefinitions } from "../../support/samples/old_definitions.ts";
 import { validDefinition } from "../../support/fakes/valid_definition.ts";
-import { byCommand, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCommand, type Provocation } from "../../support/in_process/provocation.ts";
 
 /** Creates a directory with a definition and all files that the valid definition uses. */
 function siteWith(text: string): { files: ProgramFiles } {

@@ -3,13 +3,13 @@ import { chooseAddress } from "../../../src/importers/host_addresses.ts";
 import type { Prompter } from "../../../src/ports.ts";
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { launcherConnection } from "../../support/fakes/launcher_connection.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   byCall,
   byCommand,
   type Provocation,
   secretFile,
-} from "../../support/fakes/provocation.ts";
+} from "../../support/in_process/provocation.ts";
 
 const sshConfig = "Host nameless\n  HostName nameless.example.com\n";
 const outputs = (values: Record<string, unknown>) =>

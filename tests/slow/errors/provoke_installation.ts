@@ -4,9 +4,9 @@ import {
   planBootstrap,
 } from "../../../src/operations/install/plan_bootstrap.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { nodeFacts } from "../../support/fakes/node_facts.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const names = ["m0", "m1", "m2", "w0", "w1"];
 

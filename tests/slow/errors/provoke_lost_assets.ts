@@ -3,7 +3,7 @@ import { nodePaths } from "../../../src/plan/node_paths.ts";
 import { offlinePorts } from "../../support/fakes/cli_context.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const pki = nodePaths.kubernetesPKI;
 const masters = ["m0", "m1", "m2"];

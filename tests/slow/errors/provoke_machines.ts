@@ -15,9 +15,9 @@ import { expandPath } from "../../../src/ssh/expand_value.ts";
 import { assertValidUser, parseJumpHops, parseSeconds } from "../../../src/ssh/route_settings.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../support/fakes/node_facts.ts";
+import { nodeFacts } from "../../support/samples/node_facts.ts";
 import { SeededRandom } from "../../support/fakes/seeded_random.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const program = { name: "test", text: "true", args: [], greeting: '{"hakube":' };
 const call = { launcher: "true", nodeName: "m0", runner: "systemd" } as const;

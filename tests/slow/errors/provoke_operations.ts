@@ -1,7 +1,7 @@
 import type { Work } from "../../../src/cluster/rules/rule.ts";
 import { findObstacles, refusalOf } from "../../../src/cluster/rules/rules.ts";
-import { newVersions, versionsOf } from "../../support/fakes/installed_versions.ts";
-import { observedMasters } from "../../support/fakes/observed_masters.ts";
+import { newVersions, versionsOf } from "../../support/samples/installed_versions.ts";
+import { observedMasters } from "../../support/samples/observed_masters.ts";
 import { definitionPath as cluster, installedSite } from "../../support/fakes/installed_site.ts";
 import { confirmName } from "../../../src/cli/session/confirm.ts";
 import { assertAllReachable } from "../../../src/cluster/preconditions.ts";
@@ -25,11 +25,11 @@ import { versionViolations } from "../../../src/operations/upgrade/plan_upgrade.
 import { stillRunningError } from "../../../src/operations/virtual_ip.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../../support/fakes/guard_table.ts";
-import { networkInEffect } from "../../support/fakes/network_in_effect.ts";
-import { nodeFacts } from "../../support/fakes/node_facts.ts";
+import { networkInEffect } from "../../support/samples/network_in_effect.ts";
+import { nodeFacts } from "../../support/samples/node_facts.ts";
 import { inEffectAnswer } from "../../support/fakes/nodes_in_effect.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
-import { byCall, byCommand, type Provocation } from "../../support/fakes/provocation.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
+import { byCall, byCommand, type Provocation } from "../../support/in_process/provocation.ts";
 
 const definition = resolvedDefinition();
 const { masters } = definition;

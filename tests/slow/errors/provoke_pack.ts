@@ -1,7 +1,7 @@
 import { HttpFailure } from "../../../src/ports.ts";
 import { kubernetesPath, unsignedKey } from "../../support/fakes/pack_sources.ts";
 import { Packing, smallPack } from "../../support/fakes/packing.ts";
-import type { Provocation } from "../../support/fakes/provocation.ts";
+import type { Provocation } from "../../support/in_process/provocation.ts";
 
 function byPack(
   title: string,

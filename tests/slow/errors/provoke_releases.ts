@@ -5,9 +5,9 @@ import {
 import { assertSeparateSigningCA } from "../../../src/operations/rotate/rotate_ca.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { assertNoNewerMaster } from "../../../src/runs/newer_nodes.ts";
-import { firstReleaseAnswer } from "../../support/fakes/first_release.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
-import { byCall, type Provocation } from "../../support/fakes/provocation.ts";
+import { firstReleaseAnswer } from "../../support/samples/first_release.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
+import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const definition = resolvedDefinition();
 

@@ -10,9 +10,9 @@ import { assertCertificatesValid } from "../../../src/runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../../src/runs/follow_run.ts";
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
-import { sealedSnapshot, snapshotWith } from "../../support/fakes/sealed_snapshot.ts";
-import { byCall, byCommand, type Provocation } from "../../support/fakes/provocation.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
+import { sealedSnapshot, snapshotWith } from "../../support/samples/sealed_snapshot.ts";
+import { byCall, byCommand, type Provocation } from "../../support/in_process/provocation.ts";
 
 const snapshot = "/site/lab.db";
 const sealed = sealedSnapshot(512);

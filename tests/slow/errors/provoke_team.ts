@@ -2,14 +2,14 @@ import { Buffer } from "node:buffer";
 import { sealSecrets } from "../../../src/assets/sealed/seal_secrets.ts";
 import { readOrDecrypt } from "../../../src/workspace/secrets/encrypted_file.ts";
 import { offlinePorts, type ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
-import { agePair } from "../../support/fakes/team.ts";
+import { agePair } from "../../support/samples/team.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
 import {
   byCall,
   byCommand,
   type Provocation,
   secretFile,
-} from "../../support/fakes/provocation.ts";
+} from "../../support/in_process/provocation.ts";
 
 const { identity, recipient } = await agePair();
 const other = "age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";

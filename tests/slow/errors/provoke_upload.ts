@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { type Header, pack } from "tar-stream";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { type PackAnswers, PackedCluster, packPath } from "../../support/fakes/packed_cluster.ts";
-import type { Provocation } from "../../support/fakes/provocation.ts";
+import type { Provocation } from "../../support/in_process/provocation.ts";
 
 let shared: Promise<{ readonly packed: PackedCluster; readonly bytes: Uint8Array }> | undefined;
 

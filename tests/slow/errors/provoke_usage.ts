@@ -8,7 +8,7 @@ import {
   byCommand,
   type Provocation,
   secretFile,
-} from "../../support/fakes/provocation.ts";
+} from "../../support/in_process/provocation.ts";
 
 const cluster = "/site/cluster.json";
 const where = ["--assets-dir", "/site/assets"];

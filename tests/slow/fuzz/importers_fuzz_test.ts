@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runInit, textOf } from "../../support/fakes/run_init.ts";
+import { runInit, textOf } from "../../support/in_process/run_init.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText, mutated } from "./mutations.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { UsageError } from "../../../src/errors.ts";
-import { mergedBytes, mergedText, writtenKubeconfig } from "../../support/fakes/kubeconfigs.ts";
+import { mergedBytes, mergedText, writtenKubeconfig } from "../../support/samples/kubeconfigs.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText, mutated, mutatedBytes } from "./mutations.ts";

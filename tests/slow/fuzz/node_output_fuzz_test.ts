@@ -14,9 +14,9 @@ import {
   machineFacts,
   memberFacts,
   nodeMeasurement,
-} from "../../support/fakes/machine_facts.ts";
-import { nodeFacts } from "../../support/fakes/node_facts.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+} from "../../support/samples/machine_facts.ts";
+import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText, mutated, mutatedBytes } from "./mutations.ts";

@@ -18,9 +18,9 @@ import {
   sampleFiles,
   sampleKeys,
   withValue,
-} from "../../support/fakes/key_samples.ts";
+} from "../../support/samples/key_samples.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { agePair } from "../../support/fakes/team.ts";
+import { agePair } from "../../support/samples/team.ts";
 
 /**
  * Changes each key of the schema on a running cluster, and then the content of the file that it names. `apply` has to make

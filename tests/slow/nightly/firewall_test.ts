@@ -5,7 +5,7 @@ import { readPreflightScript } from "../../../src/assets/templates.ts";
 import { completeFirewall } from "../../../src/preflight/firewall.ts";
 import { openPreflight, type PreflightSession } from "../../../src/preflight/preflight_protocol.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import type { NodeNamespace } from "../../support/node/node_namespace.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../support/fakes/definition_facts.ts";
-import { textProblems } from "../../support/fakes/definition_problems.ts";
+import { definitionFacts } from "../../support/samples/definition_facts.ts";
+import { textProblems } from "../../support/in_process/definition_problems.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
-import { resolvedNode } from "../../support/fakes/resolved_definition.ts";
+import { resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { validDefinition, validHostKey } from "../../support/fakes/valid_definition.ts";
 import { readManifest } from "../../../src/assets/manifest.ts";
 import { cleanLine } from "../../../src/safe_text.ts";

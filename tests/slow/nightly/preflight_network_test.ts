@@ -9,7 +9,7 @@ import { runPreflight } from "../../../src/preflight/preflight.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
 import type { CheckId } from "../../../src/preflight/preflight_checks.ts";
 import type { PreflightReport, ReportedFinding } from "../../../src/preflight/preflight_report.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { startKeepalived, waitForAddress } from "../../support/servers/keepalived.ts";
 import { makeNodeNetwork, type NodeNetwork } from "../../support/node/node_network.ts";
 import {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { NodePlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { parseScriptFiles, type ScriptFiles } from "../../support/property/bash.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { hostileText } from "../../support/property/hostile_texts.ts";

@@ -8,7 +8,7 @@ import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { bugExitCode } from "../../../src/errors.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { sealedTexts } from "../../support/fakes/team.ts";
+import { sealedTexts } from "../../support/samples/team.ts";
 import {
   Clone,
   commit,

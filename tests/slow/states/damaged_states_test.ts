@@ -5,7 +5,7 @@ import { exitCodes } from "../../../src/errors.ts";
 import { columns, preparedColumns, similarColumns } from "../../support/fakes/damaged_columns.ts";
 import { type Cell, type DamagedState, damagedStates } from "../../support/fakes/damaged_states.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { allCommands } from "../../support/fakes/all_commands.ts";
+import { allCommands } from "../../support/in_process/all_commands.ts";
 import type { ProgramResult } from "../../support/fakes/cli_context.ts";
 
 /**

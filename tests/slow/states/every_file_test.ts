@@ -11,8 +11,8 @@ import {
   installedSite,
   writeSiteFile,
 } from "../../support/fakes/installed_site.ts";
-import { sampleFileKeys, sampleFiles, withValue } from "../../support/fakes/key_samples.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { sampleFileKeys, sampleFiles, withValue } from "../../support/samples/key_samples.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 
 /** Tries each guard on each key of the schema that names a file. */

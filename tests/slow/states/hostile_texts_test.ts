@@ -1,11 +1,11 @@
 import { deepEqual, ok } from "node:assert/strict";
-import { textProblems } from "../../support/fakes/definition_problems.ts";
+import { textProblems } from "../../support/in_process/definition_problems.ts";
 import {
   neverAccepted,
   refusedByLists,
   textPaths,
   withText,
-} from "../../support/fakes/hostile_definitions.ts";
+} from "../../support/samples/hostile_definitions.ts";
 import { validDefinition } from "../../support/fakes/valid_definition.ts";
 import { type JsonPath, toPointer } from "../../../src/definition/json_path.ts";
 

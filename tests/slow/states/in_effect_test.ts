@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../../src/errors.ts";
-import { healthyAnswer } from "../../support/fakes/observed_masters.ts";
+import { healthyAnswer } from "../../support/samples/observed_masters.ts";
 import { type Damage, SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 
 /** `status`, `diff --against nodes` and `apply` see the same differences. The nodes are simulated. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
-import { Rendering } from "../../support/fakes/rendering.ts";
-import { resolvedDefinition } from "../../support/fakes/resolved_definition.ts";
+import { Rendering } from "../../support/in_process/rendering.ts";
+import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import type { RenderOptions } from "../../../src/assets/render_assets.ts";
 
 /** Small, because the tests render it once for each of its files. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { exitCodes } from "../../../src/errors.ts";
 import { definitionPath } from "../../support/fakes/installed_site.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { noTerminal } from "../../support/fakes/typing_prompter.ts";
 import { validHostKey } from "../../support/fakes/valid_definition.ts";

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { WorkTrees } from "../../../src/git/work_trees.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { secretFile } from "../../support/fakes/provocation.ts";
+import { secretFile } from "../../support/in_process/provocation.ts";
 import { adoptableCluster } from "../../support/fakes/adoptable_cluster.ts";
-import { allCommands } from "../../support/fakes/all_commands.ts";
+import { allCommands } from "../../support/in_process/all_commands.ts";
 import type { MemoryFiles } from "../../support/fakes/memory_files.ts";
 import { Packing, smallPack } from "../../support/fakes/packing.ts";
-import { sealedSnapshot } from "../../support/fakes/sealed_snapshot.ts";
+import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { agePair, sealedTexts } from "../../support/fakes/team.ts";
+import { agePair, sealedTexts } from "../../support/samples/team.ts";
 import { validHostKey } from "../../support/fakes/valid_definition.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 

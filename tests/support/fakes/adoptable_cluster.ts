@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { kubeadmMachine } from "./kubeadm_machine.ts";
+import { kubeadmMachine } from "../samples/kubeadm_machine.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 import { validHostKey } from "./valid_definition.ts";
 

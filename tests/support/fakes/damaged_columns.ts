@@ -7,7 +7,7 @@ import {
   type Group,
   optionalKeys,
 } from "./damaged_states.ts";
-import { sealedSnapshot } from "./sealed_snapshot.ts";
+import { sealedSnapshot } from "../samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 
 /** The columns of the table of damaged states. Dry runs make all checks, and let one cluster serve all cells. */

@@ -1,9 +1,13 @@
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
-import { certificateEnding } from "./node_certificate.ts";
-import { controlPlaneManifests, healthyAnswer, healthyNetworkPods } from "./observed_masters.ts";
+import { certificateEnding } from "../samples/node_certificate.ts";
+import {
+  controlPlaneManifests,
+  healthyAnswer,
+  healthyNetworkPods,
+} from "../samples/observed_masters.ts";
 import type { Damage, SimulatedCluster } from "./simulated_cluster.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { appending, lineOf, nodeJson } from "./api_lists.ts";
+import { appending, lineOf, nodeJson } from "../samples/api_lists.ts";
 
 /** The rows of the table in `tests/slow/states/damaged_states_test.ts`. `damaged_columns.ts` has the columns. */
 

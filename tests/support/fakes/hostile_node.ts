@@ -5,11 +5,11 @@ import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";
 import type { LoginKey, Ssh, SshChannel, SshConnection } from "../../../src/ports.ts";
 import { parseFacts } from "../../../src/runs/launcher.ts";
-import { machineFacts } from "./machine_facts.ts";
-import { nodeFacts } from "./node_facts.ts";
+import { machineFacts } from "../samples/machine_facts.ts";
+import { nodeFacts } from "../samples/node_facts.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
-import { healthyAnswer } from "./observed_masters.ts";
+import { healthyAnswer } from "../samples/observed_masters.ts";
 
 /** What an attacker does who has root on all nodes of a running cluster. */
 export interface Attack {

@@ -5,7 +5,7 @@ import type {
 } from "../../../src/definition/cluster_definition.ts";
 import { ProgramFiles, runInProcess } from "./cli_context.ts";
 import { FixedClock } from "./fixed_clock.ts";
-import { markInstalled } from "./installed_assets.ts";
+import { markInstalled } from "../in_process/installed_assets.ts";
 import { validDefinition, validHostKey } from "./valid_definition.ts";
 
 /** The path of the definition in {@link installedSite}. */

@@ -9,8 +9,8 @@ import { initDocuments } from "../../../src/plan/kubeadm_documents.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
 import { hostEntries } from "../../../src/plan/parts/host_settings.ts";
 import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
-import { controlPlaneManifests } from "./observed_masters.ts";
-import { certificateEnding } from "./node_certificate.ts";
+import { controlPlaneManifests } from "../samples/observed_masters.ts";
+import { certificateEnding } from "../samples/node_certificate.ts";
 
 /** Answers of `lib/sessions/state.sh` about what is in effect, for a cluster without changes by hand. */
 

@@ -33,17 +33,17 @@ import {
   runInProcess,
 } from "./cli_context.ts";
 import { FixedClock } from "./fixed_clock.ts";
-import { loadCluster } from "./load_cluster.ts";
-import { machineFacts } from "./machine_facts.ts";
-import { nodeFacts } from "./node_facts.ts";
-import { isBundledData, untar } from "./received_files.ts";
+import { loadCluster } from "../in_process/load_cluster.ts";
+import { machineFacts } from "../samples/machine_facts.ts";
+import { nodeFacts } from "../samples/node_facts.ts";
+import { isBundledData, untar } from "../in_process/received_files.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
-import { healthyAnswer } from "./observed_masters.ts";
-import { sealedSnapshot } from "./sealed_snapshot.ts";
+import { healthyAnswer } from "../samples/observed_masters.ts";
+import { sealedSnapshot } from "../samples/sealed_snapshot.ts";
 import { SeededRandom } from "./seeded_random.ts";
 import { validHostKey } from "./valid_definition.ts";
-import { apiList, nodeJson } from "./api_lists.ts";
+import { apiList, nodeJson } from "../samples/api_lists.ts";
 
 const assetsDir = "/site/assets";
 const kubeletCertificate = "/var/lib/kubelet/pki/kubelet.crt";

@@ -9,7 +9,7 @@ import type { ClusterDefinition } from "../../../src/definition/cluster_definiti
 import type { OperationName } from "../../../src/plan/operations.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
-import { bootRenderer, operationRenderer } from "../fakes/local_scripts.ts";
+import { bootRenderer, operationRenderer } from "../node/local_scripts.ts";
 import { until } from "../until.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { EtcdSite } from "./etcd_site.ts";

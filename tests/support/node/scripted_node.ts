@@ -5,7 +5,7 @@ import type { ClusterDefinition } from "../../../src/definition/cluster_definiti
 import type { OperationName } from "../../../src/plan/operations.ts";
 import type { NodePlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { bootRenderer, operationRenderer, withChange } from "../fakes/local_scripts.ts";
+import { bootRenderer, operationRenderer, withChange } from "./local_scripts.ts";
 import { planSample } from "../rendered_samples.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";

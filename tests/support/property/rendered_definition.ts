@@ -13,7 +13,7 @@ import { checkMergedSettings } from "../../../src/plan/check_merged_settings.ts"
 import { knownNetworks } from "../../../src/plan/network/network_providers.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
-import { bootRenderer } from "../fakes/local_scripts.ts";
+import { bootRenderer } from "../node/local_scripts.ts";
 import { hookTexts, type WrittenDefinition } from "./valid_definitions.ts";
 
 /** The templates, read only once. */

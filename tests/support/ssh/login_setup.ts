@@ -8,7 +8,7 @@ import type { NodeDefinition, SshSettings } from "../../../src/definition/cluste
 import { ConnectionError, type ConnectionFailure } from "../../../src/errors.ts";
 import type { BuiltInConnectorOptions } from "../../../src/ssh/built_in_connector.ts";
 import type { SshConnection } from "../../../src/ports.ts";
-import { resolvedNode } from "../fakes/resolved_definition.ts";
+import { resolvedNode } from "../samples/resolved_definition.ts";
 import { noTerminal } from "../fakes/typing_prompter.ts";
 import { outputOf } from "../run_program.ts";
 import { makeKey, type TestSshd } from "./sshd.ts";

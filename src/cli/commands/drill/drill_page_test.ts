@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drilled } from "../../../../tests/support/fakes/drilled.ts";
+import { drilled } from "../../../../tests/support/samples/drilled.ts";
 import { denoFiles } from "../../../adapters/deno_files.ts";
 import { readPageTemplate } from "../../../assets/page_template.ts";
 import { drillPage, timelinePicture } from "./drill_page.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drilled } from "../../../../tests/support/fakes/drilled.ts";
+import { drilled } from "../../../../tests/support/samples/drilled.ts";
 import { drillText } from "./run_drill.ts";
 
 Deno.test("drillText() prints one line per master, and whether the drill passed", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { launcherConnection } from "../../../../tests/support/fakes/launcher_connection.ts";
-import { resolvedDefinition } from "../../../../tests/support/fakes/resolved_definition.ts";
+import { resolvedDefinition } from "../../../../tests/support/samples/resolved_definition.ts";
 import { allNodes } from "../../../definition/cluster_definition.ts";
 import { FixedClock } from "../../../../tests/support/fakes/fixed_clock.ts";
 import { MemoryFiles } from "../../../../tests/support/fakes/memory_files.ts";

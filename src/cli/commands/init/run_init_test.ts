@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
-import { runInit, textOf } from "../../../../tests/support/fakes/run_init.ts";
+import { runInit, textOf } from "../../../../tests/support/in_process/run_init.ts";
 import { defaultKubernetes } from "../../../catalog/kubernetes.ts";
 
 const sshConfig = `Host master-a master-b master-c

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   resolvedDefinition,
   resolvedNode,
-} from "../../../../tests/support/fakes/resolved_definition.ts";
+} from "../../../../tests/support/samples/resolved_definition.ts";
 import { clusterPicture, type Picture } from "./cluster_picture.ts";
 
 function picture(masters: number, workers: number, width: number): Picture {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { resolvedDefinition } from "../../../../tests/support/fakes/resolved_definition.ts";
-import { observedMasters } from "../../../../tests/support/fakes/observed_masters.ts";
+import { resolvedDefinition } from "../../../../tests/support/samples/resolved_definition.ts";
+import { observedMasters } from "../../../../tests/support/samples/observed_masters.ts";
 import { ConnectionError } from "../../../errors.ts";
 import { checkCluster } from "../../../cluster/status.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withValue } from "../../../support/fakes/key_samples.ts";
+import { withValue } from "../../../support/samples/key_samples.ts";
 import { lab } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";

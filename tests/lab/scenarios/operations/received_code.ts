@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { expectSuccess } from "../../cluster/administrator.ts";
 import { onMachine } from "../../cluster/lab.ts";
-import { isBundledData, untar, withoutScripts } from "../../../support/fakes/received_files.ts";
+import {
+  isBundledData,
+  untar,
+  withoutScripts,
+} from "../../../support/in_process/received_files.ts";
 import { outputOf } from "../../../support/run_program.ts";
 
 const directory = "/var/lib/received";

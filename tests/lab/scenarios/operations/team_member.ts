@@ -1,6 +1,6 @@
 import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { inNetwork } from "../../cluster/lab.ts";
-import { agePair } from "../../../support/fakes/team.ts";
+import { agePair } from "../../../support/samples/team.ts";
 import { outputOf, type ProgramResult } from "../../../support/run_program.ts";
 
 interface TeamMember {

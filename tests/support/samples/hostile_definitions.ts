@@ -1,5 +1,5 @@
 import type { JsonPath } from "../../../src/definition/json_path.ts";
-import { validDefinition } from "./valid_definition.ts";
+import { validDefinition } from "../fakes/valid_definition.ts";
 
 /** Rejected in every text field: line breaks, control characters and invisible characters. */
 export const neverAccepted = [

@@ -3,7 +3,7 @@ import {
   ProgramFiles,
   type ProgramResult,
   runInProcess,
-} from "./cli_context.ts";
+} from "../fakes/cli_context.ts";
 
 export interface InitResult extends ProgramResult {
   readonly files: ProgramFiles;

@@ -1,6 +1,6 @@
 import type { KubeconfigDocument } from "../../../src/assets/kubeconfig.ts";
 import { mergeIntoFile } from "../../../src/kubeconfig/kubeconfig_files.ts";
-import { MemoryFiles } from "./memory_files.ts";
+import { MemoryFiles } from "../fakes/memory_files.ts";
 
 /** What hakube adds for the cluster "lab". */
 export const addedKubeconfig = {

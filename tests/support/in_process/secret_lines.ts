@@ -1,4 +1,4 @@
-import type { MemoryFiles } from "./memory_files.ts";
+import type { MemoryFiles } from "../fakes/memory_files.ts";
 
 /** Returns all lines of secret files that are long enough to be unique. */
 export function secretLines({ files }: MemoryFiles): string[] {

@@ -9,9 +9,9 @@ import type { ClusterDefinition } from "../../../src/definition/cluster_definiti
 import type { NodePlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import type { Files, Random } from "../../../src/ports.ts";
-import { FixedClock } from "./fixed_clock.ts";
-import { resolvedDefinition } from "./resolved_definition.ts";
-import { SeededRandom } from "./seeded_random.ts";
+import { FixedClock } from "../fakes/fixed_clock.ts";
+import { resolvedDefinition } from "../samples/resolved_definition.ts";
+import { SeededRandom } from "../fakes/seeded_random.ts";
 
 /** A boot script that only contains its input. */
 export function plainScript({ node }: NodePlan, loginPublicKey: string): string {

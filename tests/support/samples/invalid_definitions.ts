@@ -1,5 +1,5 @@
 import { ok } from "node:assert/strict";
-import { validDefinition } from "./valid_definition.ts";
+import { validDefinition } from "../fakes/valid_definition.ts";
 
 /** A definition with one mistake. */
 export interface InvalidDefinition {

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import type { CommandContext } from "../../../src/cli/cli_context.ts";
 import { buildProgram } from "../../../src/cli/program.ts";
-import { FakeTerminal } from "./fake_terminal.ts";
+import { FakeTerminal } from "../fakes/fake_terminal.ts";
 
 /** Every command that does something, by its words. Tables of tests take their rows from here. */
 export function allCommands(): Map<string, CommandUnknownOpts> {

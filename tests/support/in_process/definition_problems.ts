@@ -2,8 +2,8 @@ import { checkDefinition } from "../../../src/definition/check_definition.ts";
 import type { DefinitionFacts } from "../../../src/definition/definition_facts.ts";
 import { parseDefinition } from "../../../src/definition/parse_definition.ts";
 import { DefinitionError, type Problem } from "../../../src/errors.ts";
-import { definitionFacts } from "./definition_facts.ts";
-import { validDefinition } from "./valid_definition.ts";
+import { definitionFacts } from "../samples/definition_facts.ts";
+import { validDefinition } from "../fakes/valid_definition.ts";
 
 /**
  * Returns all problems of a definition, including warnings.

@@ -5,9 +5,9 @@ import type { Http } from "../../../src/ports.ts";
 import { checkImages } from "../../../src/preflight/check_images.ts";
 import { measureImages } from "../../../src/preflight/measure_images.ts";
 import { NodeFindings } from "../../../src/preflight/preflight_checks.ts";
-import { definitionFacts } from "./definition_facts.ts";
-import { FixedClock } from "./fixed_clock.ts";
-import { resolvedDefinition, resolvedNode } from "./resolved_definition.ts";
+import { definitionFacts } from "../samples/definition_facts.ts";
+import { FixedClock } from "../fakes/fixed_clock.ts";
+import { resolvedDefinition, resolvedNode } from "../samples/resolved_definition.ts";
 
 /** A definition with these mirrors for registries, and an add-on with these images. */
 export function withImages(

@@ -1,7 +1,7 @@
 import { exitCodeOf, reportError } from "../../../src/cli/output/error_report.ts";
 import { type ConnectionFailure, type ErrorKind, HakubeError } from "../../../src/errors.ts";
-import { type ProgramEnvironment, type ProgramFiles, runInProcess } from "./cli_context.ts";
-import { FakeTerminal } from "./fake_terminal.ts";
+import { type ProgramEnvironment, type ProgramFiles, runInProcess } from "../fakes/cli_context.ts";
+import { FakeTerminal } from "../fakes/fake_terminal.ts";
 
 /** An error as a user sees it. */
 export interface Provoked {

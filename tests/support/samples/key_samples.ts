@@ -7,7 +7,7 @@ import { notesOf } from "../../../src/definition/keys/key.ts";
 import { formsAt, formsOf, innerSchema } from "../../../src/definition/keys/schema_at.ts";
 import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
 import { siteCA } from "./site_ca.ts";
-import { validHostKey } from "./valid_definition.ts";
+import { validHostKey } from "../fakes/valid_definition.ts";
 
 /** Makes a definition for each key of the schema. The value of a key is its example in the reference. */
 
