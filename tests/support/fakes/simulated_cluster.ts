@@ -25,6 +25,7 @@ import type { HostKey, LoginKey, Ssh, SshChannel } from "../../../src/ports.ts";
 import type { MachineFacts } from "../../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
 import type { NodeFacts } from "../../../src/runs/launcher.ts";
+import { Rig } from "../rig.ts";
 import { definitionPath, installedSite } from "./installed_site.ts";
 import {
   type ProgramEnvironment,
@@ -95,7 +96,7 @@ type Output = { readonly pieces: readonly (object | string | Uint8Array)[]; isLa
  * hakube sends. They do not run the scripts: they imitate what these do to
  * members, versions and certificates, which the integration tests check with the real programs.
  */
-export class SimulatedCluster {
+export class SimulatedCluster extends Rig {
   readonly clock = new FixedClock();
   /** The nodes that the cluster knows. Other machines are empty. */
   readonly nodes = new Map<string, SimulatedNode>();
@@ -152,6 +153,7 @@ export class SimulatedCluster {
   #isEdited = false;
 
   private constructor(files: ProgramFiles, kubeadmHours: number) {
+    super();
     this.files = files;
     this.#kubeadmHours = kubeadmHours;
   }
