@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { posix } from "node:path";
 import type { Finding } from "./finding.ts";
 import { repositoryFiles } from "./repository_files.ts";
 import { layerFindings } from "./rules/layer_rules.ts";
@@ -46,10 +47,55 @@ Deno.test("layerFindings() forbids one command to import another", () => {
     layerFindings([{ path: `src/cli/commands/${path}`, text: `await import("${target}");` }])
       .map(({ rule }) => rule);
   assert.deepEqual(rules("apply_command.ts", "./install_command.ts"), ["commands"]);
-  assert.deepEqual(rules("adopt/run_adopt.ts", "../certs/run_certs_list.ts"), ["commands"]);
+  assert.deepEqual(rules("pack/run_pack.ts", "../certs/run_certs_list.ts"), ["commands"]);
   assert.deepEqual(rules("access/ssh_command.ts", "./kubeconfig_command.ts"), ["commands"]);
   assert.deepEqual(rules("access/ssh_command.ts", "./find_host.ts"), []);
   assert.deepEqual(rules("apply_command.ts", "../session/run_change.ts"), []);
+});
+
+/** The rules that one import breaks. Both paths start in `src/`. */
+function brokenRules(path: string, target: string): string[] {
+  const text = `import "./${posix.relative(posix.dirname(path), target)}";`;
+  return layerFindings([{ path: `src/${path}`, text }]).map(({ rule }) => rule);
+}
+
+Deno.test("layerFindings() lets only the list of commands import a feature", () => {
+  const [command, logic] = ["features/drill/cli/drill_command.ts", "features/drill/a.ts"];
+  const others = [
+    "operations",
+    "cli/session",
+    "cli/commands",
+    "features/init",
+    "features/init/cli",
+  ];
+  for (const folder of others) {
+    assert.deepEqual(brokenRules(`${folder}/b.ts`, command), ["features"], folder);
+    assert.deepEqual(brokenRules(`${folder}/b.ts`, logic), ["features"], folder);
+  }
+  assert.deepEqual(brokenRules("cli/program.ts", command), []);
+  assert.deepEqual(brokenRules("cli/program.ts", logic), ["features"]);
+  assert.deepEqual(brokenRules("cli/program.ts", "features/drill/cli/run_drill.ts"), ["features"]);
+});
+
+Deno.test("layerFindings() keeps the logic of a feature away from the command line and to the ports", () => {
+  const [cli, logic] = ["features/drill/cli/a.ts", "features/drill/b.ts"];
+  assert.deepEqual(brokenRules(cli, logic), []);
+  assert.deepEqual(brokenRules(cli, "cli/session/a.ts"), []);
+  assert.deepEqual(brokenRules(cli, "cli/commands/a.ts"), ["layers"]);
+  assert.deepEqual(brokenRules(logic, "operations/a.ts"), []);
+  for (const target of [cli, "cli/output/a.ts", "adapters/a.ts"]) {
+    assert.deepEqual(brokenRules(logic, target), ["layers"], target);
+  }
+  const onlyInCli = [
+    ["Deno.exit(1);", /\[effects\]/],
+    ['import "node:fs";', /\[effects\]/],
+    ['import "commander";', /\[libraries\]/],
+    ['import { knownOr } from "./c.ts";', /\[facts\]/],
+  ] as const;
+  for (const [text, rule] of onlyInCli) {
+    assert.match(findingsIn(`src/${logic}`, text).join(), rule);
+    assert.deepEqual(findingsIn(`src/${cli}`, text), []);
+  }
 });
 
 Deno.test("layerFindings() reports a circle once, with the files in it", () => {

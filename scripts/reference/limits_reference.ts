@@ -15,7 +15,7 @@ import {
   maxOutputs,
   type OutputFormat,
   terraformFormat,
-} from "../../src/importers/input_limits.ts";
+} from "../../src/features/init/input_limits.ts";
 import { kubeconfigLimits } from "../../src/kubeconfig/kubeconfig_limits.ts";
 import { table } from "./markdown.ts";
 

@@ -15,7 +15,7 @@ export const libraryHomes: readonly LibraryHome[] = [
   { library: specifierPattern("ssh2|@types/ssh2"), home: "src/adapters/ssh2/" },
   { library: specifierPattern("@peculiar/x509|reflect-metadata"), home: "src/assets/pki/" },
   { library: specifierPattern("eta"), home: "src/assets/" },
-  { library: specifierPattern("highlight\\.js"), home: "src/cli/commands/inspect/" },
+  { library: specifierPattern("highlight\\.js"), home: "src/features/inspect/cli/" },
   { library: specifierPattern("diff"), home: "src/cli/output/" },
   { library: specifierPattern("age-encryption"), home: "src/assets/archive/" },
   { library: specifierPattern("@noble/ciphers"), home: "src/snapshots/" },

@@ -45,7 +45,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { preflight: ["src/preflight/"] },
   { cluster: ["src/cluster/"] },
   { snapshots: ["src/snapshots/"] },
-  { importers: ["src/importers/"], pack: ["src/pack/"] },
+  { pack: ["src/pack/"] },
   { operations: ["src/operations/"], workspace: ["src/workspace/"] },
   {
     "cli/output": [
@@ -69,6 +69,8 @@ const adapters = { name: "adapters", floor: 1 };
 interface Room {
   readonly name: string;
   readonly floor: number;
+  /** The folder in `src/features/` that it belongs to. The rooms of the core have none. */
+  readonly feature?: string;
 }
 
 interface Module {
@@ -105,6 +107,8 @@ function isProgram({ path }: SourceFile): boolean {
 
 function roomOf(path: string): Room | undefined {
   if (path.startsWith("src/adapters/")) return adapters;
+  const [, feature, cli] = /^src\/features\/([^/]+)\/(cli\/)?/.exec(path) ?? [];
+  if (feature !== undefined) return featureRoom(feature, cli !== undefined);
   return floors.flatMap((rooms, floor) =>
     Object.entries(rooms)
       .filter(([, places]) =>
@@ -114,14 +118,22 @@ function roomOf(path: string): Room | undefined {
   )[0];
 }
 
+/** A feature has two rooms. Its `cli/` stands beside the commands, and its logic sees everything below `src/cli/`. */
+function featureRoom(feature: string, inCli: boolean): Room {
+  const neighbor = inCli ? "cli/commands" : "cli/output";
+  const floor = floors.findIndex((rooms) => neighbor in rooms);
+  return { name: `features/${feature}${inCli ? "/cli" : ""}`, floor, feature };
+}
+
 function moduleFindings({ path, room, syntax }: Module): Finding[] {
   const report: Report = (line, rule, message) => ({ path, line, rule, message });
+  const plansChanges = room.name === "operations" || (room.feature !== undefined && !isCli(room));
   return [
     ...importFindings(path, room, syntax, report),
     ...nameFindings(room, syntax, report),
     ...exportFindings(syntax, report),
     ...path.startsWith(parsersHome) ? [] : parserFindings(syntax, report),
-    ...path.startsWith("src/operations/") ? factFindings(syntax, report) : [],
+    ...plansChanges ? factFindings(syntax, report) : [],
     ...path.startsWith("src/workspace/") ? [] : userFileFindings(syntax, report),
   ];
 }
@@ -146,6 +158,11 @@ function importFindings(
       return [report(line, "commands", `a command must not import ${target}: ${advice}`)];
     }
     const other = roomOf(target);
+    if (other?.feature !== undefined && other.feature !== room.feature) {
+      if (room.name === "cli" && isCli(other) && target.endsWith("_command.ts")) return [];
+      const advice = "move what they share to the core";
+      return [report(line, "features", `${room.name} must not import ${target}: ${advice}`)];
+    }
     if (other !== undefined && mayImport(room, other)) return [];
     return [
       report(line, "layers", `${room.name} must not import ${other?.name ?? "this"}: ${target}`),
@@ -178,16 +195,22 @@ function libraryFindings(
   }
   return libraryHomes
     .filter(({ library, home }) => library.test(specifier) && !path.startsWith(home))
+    .filter(({ home }) => !(home === "src/cli/" && isCli(room)))
     .map(({ home }) => report(line, "libraries", `only ${home} imports ${specifier}`));
 }
 
-function mayHaveEffects({ name }: Room): boolean {
-  return name === "adapters" || name === "main" || name.startsWith("cli");
+/** Whether the room is in `src/cli/`, or is the `cli/` of a feature. */
+function isCli({ name }: Room): boolean {
+  return name.split("/").includes("cli");
+}
+
+function mayHaveEffects(room: Room): boolean {
+  return room.name === "adapters" || room.name === "main" || isCli(room);
 }
 
 function nameFindings(room: Room, { names }: ModuleSyntax, report: Report): Finding[] {
   if (mayHaveEffects(room)) return [];
-  const isPure = room.name === "definition" || room.name === "plan";
+  const isPure = ["definition", "plan", "features/migrate"].includes(room.name);
   return names.flatMap(({ name, line }) => {
     const reason = forbiddenName(name, isPure);
     return reason === undefined ? [] : [report(line, "effects", `${room.name} ${reason}: ${name}`)];

@@ -8,7 +8,7 @@ import { presetPins } from "../../src/catalog/presets.ts";
 import { checkDefinitionText } from "../../src/workspace/load_definition.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { ComponentVersions } from "../../src/definition/known_releases.ts";
-import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
+import { presetEntries, presetNames } from "../../src/definition/presets/presets.ts";
 import { cloudControllerManagers } from "../../src/plan/cloud/cloud_files.ts";
 import { allReleases, networkProviders } from "../../src/plan/network/network_providers.ts";
 

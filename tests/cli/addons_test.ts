@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { addonDigest } from "../../src/assets/scripts/addon_files.ts";
 import { sha256 } from "../../src/assets/digest.ts";
-import { traefik } from "../../src/importers/presets/preset_entries.ts";
-import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
+import { traefik } from "../../src/definition/presets/preset_entries.ts";
+import { presetEntries, presetNames } from "../../src/definition/presets/presets.ts";
 import { definitionPath } from "../support/fakes/installed_site.ts";
 import { secretFile } from "../support/in_process/provocation.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../src/assets/digest.ts";
 import { fullImageName } from "../../src/definition/image_name.ts";
-import { presetEntries, presetNames } from "../../src/importers/presets/presets.ts";
+import { presetEntries, presetNames } from "../../src/definition/presets/presets.ts";
 import { HttpFailure } from "../../src/ports.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";
 import { Packing, smallPack } from "../support/fakes/packing.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type ScriptPhase, scriptSteps } from "../../../src/assets/inspection/script_code.ts";
+import { type ScriptPhase, scriptSteps } from "../../../src/features/inspect/script_code.ts";
 import { clusterParts } from "../../../src/plan/parts/cluster_parts.ts";
 import { partsByRole } from "../../../src/plan/parts/node_parts.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readPageTemplate } from "../../../src/assets/page_template.ts";
-import { drillPage } from "../../../src/cli/commands/drill/drill_page.ts";
+import { drillPage } from "../../../src/features/drill/cli/drill_page.ts";
 import { drilled } from "../../support/samples/drilled.ts";
 import { Browser } from "../../support/browser.ts";
 

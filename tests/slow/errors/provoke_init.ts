@@ -1,5 +1,5 @@
-import { readAddresses } from "../../../src/cli/commands/init/node_access.ts";
-import { chooseAddress } from "../../../src/importers/host_addresses.ts";
+import { readAddresses } from "../../../src/features/init/cli/node_access.ts";
+import { chooseAddress } from "../../../src/features/init/host_addresses.ts";
 import type { Prompter } from "../../../src/ports.ts";
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { launcherConnection } from "../../support/fakes/launcher_connection.ts";

@@ -1,4 +1,4 @@
-import { writeRecoveredAssets } from "../../../src/assets/recover_assets.ts";
+import { writeRecoveredAssets } from "../../../src/features/recover/write_assets.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
 import { offlinePorts } from "../../support/fakes/cli_context.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";

@@ -10,7 +10,7 @@ import { parseNodeInEffect } from "../../../src/cluster/facts/node_in_effect.ts"
 import { assertSameApiServerFiles } from "../../../src/assets/api_server_files.ts";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { ConnectionError } from "../../../src/errors.ts";
-import { assertSupported } from "../../../src/operations/adopt/import_cluster.ts";
+import { assertSupported } from "../../../src/features/adopt/import_cluster.ts";
 import { assertNetworkCanChange } from "../../../src/operations/apply/network_stage.ts";
 import {
   chooseRenewalOrder,

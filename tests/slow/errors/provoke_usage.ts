@@ -1,6 +1,6 @@
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { assertJsonNames } from "../../../src/cli/output/json_names.ts";
-import { presetEntries } from "../../../src/importers/presets/presets.ts";
+import { presetEntries } from "../../../src/definition/presets/presets.ts";
 import type { Prompter } from "../../../src/ports.ts";
 import { validDefinition } from "../../support/fakes/valid_definition.ts";
 import {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { createCA } from "../../../src/assets/pki/x509_certificates.ts";
 import { printCertificates } from "../../../src/cli/commands/certs/run_certs_list.ts";
-import { drillText } from "../../../src/cli/commands/drill/run_drill.ts";
-import { printLoginTests } from "../../../src/cli/commands/init/node_access.ts";
+import { drillText } from "../../../src/features/drill/cli/run_drill.ts";
+import { printLoginTests } from "../../../src/features/init/cli/node_access.ts";
 import { statusText } from "../../../src/cli/commands/status/status_view.ts";
 import { verifyText } from "../../../src/cli/commands/verify/run_verify.ts";
 import { diffText, scriptDifference } from "../../../src/cli/output/diff_view.ts";

@@ -6,7 +6,7 @@ import { valueAt } from "../../../src/definition/json_path.ts";
 import {
   localPathNamespace,
   metallbNamespace,
-} from "../../../src/importers/presets/preset_entries.ts";
+} from "../../../src/definition/presets/preset_entries.ts";
 import { until } from "../../support/until.ts";
 import { AddonSite, claim, configMap, manifest, object, workload } from "./addon_site.ts";
 

@@ -2,7 +2,7 @@ import {
   createDrillReport,
   createMasterReport,
   type DrillReport,
-} from "../../../src/operations/drill/drill_report.ts";
+} from "../../../src/features/drill/drill_report.ts";
 
 /** Creates the report of a drill in which writes failed for this many seconds. The limit is five. */
 export function drilled(

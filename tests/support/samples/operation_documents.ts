@@ -12,11 +12,8 @@ import { checkCluster } from "../../../src/cluster/status.ts";
 import { allNodes } from "../../../src/definition/cluster_definition.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import type { DocumentFields, JsonDocument } from "../../../src/json_document.ts";
-import { drillPlan } from "../../../src/operations/drill/drill_operation.ts";
-import {
-  createDrillReport,
-  createMasterReport,
-} from "../../../src/operations/drill/drill_report.ts";
+import { drillPlan } from "../../../src/features/drill/drill_operation.ts";
+import { createDrillReport, createMasterReport } from "../../../src/features/drill/drill_report.ts";
 import { planDefrag } from "../../../src/operations/etcd/defrag.ts";
 import { recoveryFields } from "../../../src/operations/etcd/recover.ts";
 import { restoreFields } from "../../../src/operations/etcd/restore_plan.ts";

@@ -2,7 +2,7 @@ import { bundledHooks } from "../../../assets/templates.ts";
 import { expandDefinition } from "../../../definition/expand_definition.ts";
 import { valueAt } from "../../../definition/json_path.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
-import { presetNames } from "../../../importers/presets/presets.ts";
+import { presetNames } from "../../../definition/presets/presets.ts";
 import { systems } from "../../../plan/sources/systems.ts";
 import { checkIds } from "../../../preflight/preflight_checks.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../../download/charts.ts";
 import { DownloadError } from "../../../download/download_error.ts";
 import { DefinitionError, UsageError } from "../../../errors.ts";
-import { parseChartAddress } from "../../../importers/addons/chart_address.ts";
+import { parseChartAddress } from "../../../definition/addons/chart_address.ts";
 import { quote } from "../../../text.ts";
 import { definitionDirectory } from "../../../workspace/context.ts";
 import type { CommandContext } from "../../cli_context.ts";

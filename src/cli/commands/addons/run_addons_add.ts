@@ -3,14 +3,14 @@ import type { ClusterDefinition } from "../../../definition/cluster_definition.t
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
 import { parseDefinition } from "../../../definition/parse_definition.ts";
 import { UsageError } from "../../../errors.ts";
-import { insertAddons } from "../../../importers/addons/insert_addons.ts";
-import { parsePoolAddresses } from "../../../importers/presets/pool_addresses.ts";
+import { insertAddons } from "../../../definition/edit/insert_addons.ts";
+import { parsePoolAddresses } from "../../../definition/presets/pool_addresses.ts";
 import {
   hasEntry,
   parsePresets,
   presetEntries,
   presetPosition,
-} from "../../../importers/presets/presets.ts";
+} from "../../../definition/presets/presets.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";

@@ -6,8 +6,8 @@ import {
   findImages,
   type FoundImages,
   updatedImages,
-} from "../../../importers/addons/found_images.ts";
-import type { NewValue } from "../../../importers/addons/set_values.ts";
+} from "../../../definition/addons/found_images.ts";
+import type { NewValue } from "../../../definition/edit/set_values.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";

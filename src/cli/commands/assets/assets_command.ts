@@ -6,7 +6,7 @@ import { safe } from "../../../safe_text.ts";
 import { formatCount } from "../../../text.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, GlobalOptions, ParentCommand, Program } from "../../cli_context.ts";
-import { assetsDirectoryOption, operationCommand, withNeeds } from "../../options.ts";
+import { assetsDirectoryOption, withNeeds } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { fileExistsError, writeOutput } from "../../output/write_output.ts";
@@ -24,8 +24,8 @@ const exportExample = [
 ];
 const importExample = "hakube assets import cluster.age --assets-dir assets";
 
-/** `hakube assets export`, `import` and `recover` */
-export function addAssetsCommand(program: Program, context: CommandContext): void {
+/** `hakube assets export` and `import`. @returns `hakube assets`, for its other subcommands */
+export function addAssetsCommand(program: Program, context: CommandContext): ParentCommand {
   const assets = program
     .command("assets")
     .summary("back up the assets, restore them, or rebuild lost ones")
@@ -66,32 +66,7 @@ export function addAssetsCommand(program: Program, context: CommandContext): voi
     .action(async (file, _options, command) => {
       await runImport(file, command.optsWithGlobals(), context);
     });
-  addRecoverCommand(assets, context);
-}
-
-function addRecoverCommand(assets: ParentCommand, context: CommandContext): void {
-  operationCommand(assets, "recover", needs.recoverAssets, "cluster definition")
-    .summary("rebuild lost assets from the running cluster")
-    .description(
-      "Rebuild lost assets from the running cluster. You need the definition, and your own SSH login.\n\n" +
-        "The command copies the keys that the masters have. Some private keys were only in the lost " +
-        "assets, so it replaces them: the cluster's SSH keys, and the CAs of etcd and the front " +
-        "proxy. With three or more masters there is no " +
-        "downtime. If the command is interrupted, run it again to continue.",
-    )
-    .option(
-      "--keys-only",
-      "write the assets, but do not change the cluster; use it if you must repair the cluster first",
-    )
-    .option(
-      "--allow-outside-files",
-      "allow hooks and secrets that are not in the definition's directory",
-    )
-    .addHelpText("after", example("hakube assets recover --dry-run", "hakube assets recover"))
-    .action(async (path, _options, command) => {
-      const { runRecover } = await import("./run_recover.ts");
-      context.setExitCode(await runRecover(path, command.optsWithGlobals(), context));
-    });
+  return assets;
 }
 
 interface ExportOptions extends GlobalOptions, EncryptionOptions {

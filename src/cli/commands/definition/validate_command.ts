@@ -1,5 +1,5 @@
 /**
- * This folder has the commands that need only a definition: they check it, show it, or convert it.
+ * This folder has the commands that need only a definition: they check it, or show it.
  */
 
 import type { CheckedDefinition } from "../../../definition/check_definition.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   drillReportSchema,
   slowestReconnects,
-} from "../../../../src/operations/drill/drill_report.ts";
+} from "../../../../src/features/drill/drill_report.ts";
 import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { lab, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";

@@ -7,7 +7,7 @@ const oldestDeno = "2.6.8";
 /** Without rotate_cas_test.ts: its assertions use `X509Certificate.verify()`, which this Deno lacks. */
 const keyTests = [
   "src/adapters/ssh2/key_file_test.ts",
-  "src/assets/import_cluster_test.ts",
+  "src/features/adopt/import_keys_test.ts",
   "src/assets/kubeconfig_test.ts",
   "src/assets/openssh_key_test.ts",
   "src/assets/pki",

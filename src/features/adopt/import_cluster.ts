@@ -1,0 +1,184 @@
+import {
+  assertNoForeignFiles,
+  assertSameCluster,
+  readAssetsState,
+} from "../../assets/assets_state.ts";
+import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.ts";
+import { clusterSettings } from "../../assets/cluster_settings.ts";
+import { type ClusterKeys, importClusterKeys } from "./import_keys.ts";
+import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
+import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
+import { readStateScript, readTemplates } from "../../assets/templates.ts";
+import { versionsOf } from "../../assets/versions.ts";
+import type { WorkContext } from "../../cluster/live_cluster.ts";
+import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
+import type { CheckedDefinition } from "../../definition/check_definition.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { expandDefinition } from "../../definition/expand_definition.ts";
+import { hasYamlName } from "../../definition/file_format.ts";
+import { jsoncToYaml } from "../../definition/jsonc_to_yaml.ts";
+import { parseDefinition } from "../../definition/parse_definition.ts";
+import { linesIf } from "../../text.ts";
+import { DefinitionError, PreconditionError } from "../../errors.ts";
+import { definitionText } from "../../definition/edit/new_definition.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
+import { planCluster } from "../../plan/plan_cluster.ts";
+import type { Files, SshConnection } from "../../ports.ts";
+import { LauncherSession, type Runner } from "../../runs/launcher.ts";
+import {
+  addUserSettings,
+  clusterObstacles,
+  describeCluster,
+  type KubeadmCluster,
+  runningSettings,
+  type WrittenDefinition,
+} from "./adopted_definition.ts";
+
+/** What the first master of the definition reports. */
+interface RunningCluster extends KubeadmCluster {
+  readonly master: string;
+  readonly keys: StateAnswer<"keys">;
+  readonly etcdClusterId: string;
+}
+
+/** A definition that has only what hakube needs to log in to one master. */
+export interface ImportRequest {
+  /** Of the definition. */
+  readonly path: string;
+  readonly text: string;
+  readonly assetsDir: string;
+  /** Checks another text in the place of the definition. @throws DefinitionError */
+  readonly check: (text: string, changesSettings: boolean) => Promise<CheckedDefinition>;
+  readonly connect: (plan: ClusterPlan, master: NodeDefinition) => Promise<SshConnection>;
+  readonly runner: Runner;
+  readonly startedBy: string;
+  readonly ports: WorkContext["ports"];
+}
+
+/**
+ * Reads a cluster that kubeadm created. Writes a complete definition, the assets, and the record of the cluster.
+ * @returns the path of a copy of the user's own definition
+ * @throws PreconditionError if hakube cannot take it over; AssetsError, ConnectionError
+ */
+export async function importCluster(request: ImportRequest): Promise<string> {
+  const { path, assetsDir, check, ports } = request;
+  // Settings can only be judged with the versions and ranges of the cluster.
+  const cluster = await readCluster(await check(request.text, false), request);
+  const { value } = parseDefinition(request.text, path);
+  const described = describeCluster(expandDefinition(value) as WrittenDefinition, cluster);
+  const clusterName = `${described["clusterName"] ?? cluster.master}`;
+  assertSupported(clusterName, clusterObstacles(cluster));
+  assertSupported(
+    clusterName,
+    linesIf([
+      described["podNetworkCIDR"] === undefined,
+      "kubeadm does not know the addresses of its pods; add podNetworkCIDR to the definition",
+    ]),
+  );
+  const planDefinition = async (definition: WrittenDefinition) =>
+    planCluster(
+      (await explain(clusterName, () => check(JSON.stringify(definition), true))).definition,
+    );
+  const defaults = clusterSettings(await planDefinition(described));
+  const adopted = addUserSettings(described, cluster, defaults);
+  const plan = await planDefinition(adopted);
+
+  await assertNoForeignFiles(ports.files, assetsDir, plan);
+  assertSameCluster(await readAssetsState(ports.files, assetsDir), plan, assetsDir);
+  await importClusterKeys(clusterKeys(cluster), plan, assetsDir, ports, cluster.master);
+  const copy = await copyDefinition(path, request.text, ports.files);
+  const text = definitionText(adopted, undefined, "hakube adopt");
+  const content = hasYamlName(path) ? jsoncToYaml(text) : text;
+  await ports.files.writeAtomically(path, new TextEncoder().encode(content), 0o644);
+  await completeAssets(plan, cluster, request);
+  return copy;
+}
+
+/** The user's own text may have comments. Copies from earlier attempts stay. */
+async function copyDefinition(path: string, text: string, files: Files): Promise<string> {
+  const bytes = new TextEncoder().encode(text);
+  for (let number = 1;; number++) {
+    const copy = `${path}.before-adopt${number === 1 ? "" : `-${number}`}`;
+    if (await files.createNew(copy, bytes, 0o644)) return copy;
+  }
+}
+
+function clusterKeys({ keys }: RunningCluster): ClusterKeys {
+  return {
+    cas: {
+      kubernetes: { certificate: keys.kubernetesCA, key: keys.kubernetesCAKey },
+      etcd: { certificate: keys.etcdCA, key: keys.etcdCAKey },
+      "front-proxy": { certificate: keys.frontProxyCA, key: keys.frontProxyCAKey },
+    },
+    serviceAccountKey: keys.serviceAccountKey,
+  };
+}
+
+/** Renders the assets, and records that the cluster exists. */
+async function completeAssets(
+  plan: ClusterPlan,
+  cluster: RunningCluster,
+  { assetsDir: directory, ports, startedBy }: ImportRequest,
+): Promise<void> {
+  const renderScript = await assetScripts(plan, ports.files);
+  await renderAssets(plan, renderScript, directory, ports, { ...keepSecrets, prune: true });
+  const { manifest } = await readAssetsState(ports.files, directory);
+  await writeClusterRecord(ports, directory, {
+    clusterName: plan.definition.clusterName,
+    clusterId: manifest?.clusterId ?? "",
+    etcdClusterId: cluster.etcdClusterId,
+    initialisedAt: ports.clock.now().toISOString(),
+    initialisedBy: startedBy,
+    versions: versionsOf(plan.definition),
+  });
+  const settings = { ...clusterSettings(plan), ...runningSettings(cluster) };
+  await recordSettings(ports, directory, settings);
+}
+
+/** Reads the cluster from the first master of the definition. */
+async function readCluster(
+  { definition }: CheckedDefinition,
+  { connect, runner, ports: { files } }: ImportRequest,
+): Promise<RunningCluster> {
+  const [master] = definition.masters;
+  if (master === undefined) throw new Error("a definition has masters");
+  await using connection = await connect(planCluster(definition), master);
+  const { nodeName } = master;
+  const launcher = await LauncherSession.open(connection, {
+    launcher: (await readTemplates(files)).launcher,
+    runner,
+    nodeName,
+  });
+  launcher.detach();
+  await using session = await openStateSession(connection, await readStateScript(files), nodeName);
+  return {
+    master: nodeName,
+    etcdClusterId: launcher.facts.etcdClusterId,
+    containerdVersion: launcher.facts.containerdVersion,
+    settings: await session.ask("settings"),
+    versions: await session.ask("versions"),
+    adoption: await session.ask("adoption"),
+    keys: await session.ask("keys"),
+  };
+}
+
+/** @throws PreconditionError if there are obstacles */
+export function assertSupported(clusterName: string, obstacles: readonly string[]): void {
+  if (obstacles.length === 0) return;
+  throw new PreconditionError(`hakube cannot take over "${clusterName}"`, obstacles);
+}
+
+/** Reports problems without line numbers, because the user has not seen this definition yet. */
+async function explain<Value>(clusterName: string, check: () => Promise<Value>): Promise<Value> {
+  try {
+    return await check();
+  } catch (error) {
+    if (!(error instanceof DefinitionError)) throw error;
+    const errors = error.problems.filter(({ severity }) => severity === "error");
+    assertSupported(
+      clusterName,
+      errors.flatMap(({ message, hint }) => hint === undefined ? [message] : [message, hint]),
+    );
+    throw error;
+  }
+}

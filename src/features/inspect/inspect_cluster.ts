@@ -1,0 +1,167 @@
+/**
+ * This folder collects what `hakube inspect` shows. It reads the rendered scripts themselves, so it describes what
+ * would really run.
+ */
+
+import { mapLimit } from "../../concurrency.ts";
+import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { clusterParts } from "../../plan/parts/cluster_parts.ts";
+import type { NodePart, StepDescription } from "../../plan/parts/node_part.ts";
+import { partsByRole } from "../../plan/parts/node_parts.ts";
+import {
+  type ClusterPlan,
+  type NodePlan,
+  type PlannedFile,
+  type PlannedSecret,
+  scriptPath,
+} from "../../plan/plan.ts";
+import type { Ports } from "../../ports.ts";
+import { assetInventory, fileConcurrency, secretMode } from "../../assets/asset_inventory.ts";
+import { sha256 } from "../../assets/digest.ts";
+import type { RenderPreview } from "../../assets/preview_render.ts";
+import {
+  inspectCertificates,
+  type InspectedCertificate,
+  nodesByAsset,
+} from "./inspect_certificates.ts";
+import { type ScriptStep, scriptSteps } from "./script_code.ts";
+
+/** Everything that `hakube inspect` shows. It contains no secrets. */
+export interface Inspection {
+  readonly plan: ClusterPlan;
+  /** The selected nodes, in the definition's order. */
+  readonly nodes: readonly InspectedNode[];
+  /** Steps that one master runs after all nodes are done. */
+  readonly clusterSteps: readonly InspectedStep[];
+  readonly certificates: readonly InspectedCertificate[];
+  readonly secrets: readonly InspectedSecret[];
+  /** Number of files that the next render would write; 0 if the assets are up to date. */
+  readonly filesToRender: number;
+  /** Paths of the scripts that someone has changed since their render. */
+  readonly editedFiles: readonly string[];
+  readonly directory: string;
+  /** The library and the values for operations, by their path next to the boot scripts. */
+  readonly sharedFiles: ReadonlyMap<string, string>;
+  /** The boot script of any node, as the next render writes it. */
+  script(nodeName: string): Promise<string>;
+}
+
+export interface InspectedNode {
+  readonly node: NodeDefinition;
+  readonly steps: readonly InspectedStep[];
+  readonly script: {
+    /** Relative to the assets directory. */
+    readonly path: string;
+    readonly sha256: string;
+    readonly lines: number;
+    /** Whether the script is up to date; otherwise the next render writes it. */
+    readonly isRendered: boolean;
+  };
+  /** Secrets that are sent in the bundle and deleted after the run. */
+  readonly transientSecrets: readonly PlannedSecret[];
+}
+
+/** A step with its description and the files that it installs. */
+export interface InspectedStep extends ScriptStep, StepDescription {
+  /** For a hook: its name in the definition. */
+  readonly hook: string | undefined;
+  readonly files: readonly PlannedFile[];
+  readonly secrets: readonly PlannedSecret[];
+}
+
+/** A secret in the assets, without its content. */
+export interface InspectedSecret {
+  /** Relative to the assets directory. */
+  readonly path: string;
+  readonly exists: boolean;
+  /** Names of the nodes that get it; empty if it never leaves this machine. */
+  readonly nodes: readonly string[];
+}
+
+/** Collects what an installation will do, from the plan and a preview of the next render. */
+export async function inspectCluster(
+  plan: ClusterPlan,
+  nodes: readonly NodeDefinition[],
+  render: RenderPreview,
+  { files, clock }: Pick<Ports, "files" | "clock">,
+): Promise<Inspection> {
+  const selected = new Set(nodes.map(({ nodeName }) => nodeName));
+  const changes = new Map(render.changes.map((file) => [file.path, file]));
+  const inspected = await mapLimit(
+    plan.nodes.filter(({ node }) => selected.has(node.nodeName)),
+    fileConcurrency,
+    (nodePlan) => inspectNode(plan, nodePlan, render, changes),
+  );
+  const [first] = plan.nodes;
+  const master = first === undefined ? "" : await render.script(first.node.nodeName);
+  const byAsset = nodesByAsset(plan);
+  const isForAll = nodes.length === plan.nodes.length;
+  const isSelected = (file: { readonly nodes: readonly string[] }) =>
+    isForAll || file.nodes.some((name) => selected.has(name));
+  const certificates = await inspectCertificates(plan, render, files, clock.now());
+  return {
+    plan,
+    nodes: inspected,
+    clusterSteps: scriptSteps(master, "cluster")
+      .map((step) => inspectStep(step, undefined, clusterParts)),
+    certificates: certificates.filter(isSelected),
+    secrets: assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) => ({
+      path,
+      exists: changes.get(path)?.change !== "new",
+      nodes: byAsset.get(path) ?? [],
+    })).filter(isSelected),
+    filesToRender: render.changes.length,
+    editedFiles: render.changes.filter(({ isEdited }) => isEdited).map(({ path }) => path),
+    directory: render.report.directory,
+    sharedFiles: render.sharedFiles,
+    script: render.script,
+  };
+}
+
+async function inspectNode(
+  plan: ClusterPlan,
+  nodePlan: NodePlan,
+  render: RenderPreview,
+  changes: ReadonlyMap<string, unknown>,
+): Promise<InspectedNode> {
+  const { node, secrets } = nodePlan;
+  const text = await render.script(node.nodeName);
+  const path = scriptPath(plan.definition, node.nodeName);
+  const { preinstall, postinstall } = plan.definition.hooks;
+  const hooks: Readonly<Record<string, string | undefined>> = {
+    preinstall: preinstall?.reference,
+    postinstall: postinstall?.reference,
+    network: plan.definition.hooks.networkProvider.reference,
+  };
+  return {
+    node,
+    steps: scriptSteps(text, "node").map((step) => ({
+      ...inspectStep(step, nodePlan, partsByRole[node.role]),
+      hook: hooks[step.name],
+    })),
+    script: {
+      path,
+      sha256: sha256(text),
+      lines: text.split("\n").length - 1,
+      isRendered: !changes.has(path),
+    },
+    transientSecrets: secrets.filter(({ installAs }) => installAs === undefined),
+  };
+}
+
+function inspectStep(
+  step: ScriptStep,
+  nodePlan: NodePlan | undefined,
+  parts: readonly NodePart[],
+): InspectedStep {
+  const { does, decides } = parts.find(({ name }) => name === step.name) ?? {};
+  if (does === undefined) throw new Error(`the step "${step.name}" has no description`);
+  return {
+    ...step,
+    does,
+    ...(decides && { decides }),
+    hook: undefined,
+    files: nodePlan?.files.filter((file) => file.step === step.name) ?? [],
+    secrets: nodePlan?.secrets.filter(({ installAs }) => installAs?.step === step.name) ?? [],
+  };
+}

@@ -1,0 +1,88 @@
+import { quote } from "../../text.ts";
+import { definitionDefaults } from "../../definition/definition_defaults.ts";
+import type { JsonPath } from "../../definition/json_path.ts";
+import {
+  type MigrationFinding,
+  nodeAt,
+  nodePaths,
+  type OldDefinition,
+  propertyAt,
+  textAt,
+} from "./old_definition.ts";
+import { removeProperty, replaceNode } from "./text_edits.ts";
+
+/** The first versions of hakube-installer supported only one name for the API server. */
+export function masterFQDNRule(old: OldDefinition): MigrationFinding[] {
+  const path = ["masterFQDN"];
+  const property = propertyAt(old, path);
+  const [key, value] = property?.children ?? [];
+  const others = nodeAt(old, ["masterFQDNs"])?.type ?? "null";
+  const isUnambiguous = others === "null" && value?.type === "string";
+  if (key === undefined || !isUnambiguous) return [];
+  const written = old.text.slice(value.offset, value.offset + value.length);
+  return [{
+    path,
+    what: `replaced by "masterFQDNs": [${quote(textAt(old, path))}]`,
+    why: "there can be several names now",
+    edits: [replaceNode(key, '"masterFQDNs"'), replaceNode(value, `[${written}]`)],
+  }];
+}
+
+/** The first versions of hakube-installer had one key for an address, and one for a name. Only one of them had a value. */
+export function loadBalancerRule(old: OldDefinition): MigrationFinding[] {
+  const current = "masterLoadBalancerAddress";
+  if (propertyAt(old, [current]) !== undefined) return [];
+  const path = oldAddressKeys.map((key) => [key]).find((each) => textAt(old, each) !== undefined);
+  const key = path === undefined ? undefined : propertyAt(old, path)?.children?.[0];
+  if (path === undefined || key === undefined) return [];
+  return [{
+    path,
+    what: `renamed to ${quote(current)}`,
+    why: "one key is for addresses and names now",
+    edits: [replaceNode(key, JSON.stringify(current))],
+  }];
+}
+
+const oldAddressKeys = ["masterLoadBalancerIP", "masterLoadBalancerFQDN"];
+
+/** The default lifetime of the etcd CA in hakube-installer. */
+const oldDefaultExpiry = "175200h";
+
+/** Removes the old default of twenty years. Other values were chosen by the user. */
+export function expiryRule(old: OldDefinition): MigrationFinding[] {
+  const path = ["etcdCACertExpiry"];
+  const property = propertyAt(old, path);
+  if (property === undefined || textAt(old, path) !== oldDefaultExpiry) return [];
+  return [{
+    path,
+    what: `removed, so that the default ${quote(definitionDefaults.etcdCACertExpiry)} applies`,
+    why: "a stolen CA key stays valid as long as the CA: ten years are enough",
+    edits: removeProperty(old.text, property),
+  }];
+}
+
+/** Keys that could be null in hakube-installer. */
+const clusterKeys = [
+  ...["masterFQDN", "masterFQDNs", "sshLoginUser", "sshLoginKey", "workers"],
+  ...oldAddressKeys,
+];
+const nodeKeys = ["publicIP", "sshLoginUser", "sshLoginKey"];
+
+/** In hakube-installer, null had the same meaning as a missing key. */
+export function nullRule(old: OldDefinition): MigrationFinding[] {
+  const paths: JsonPath[] = [
+    ...clusterKeys.map((key) => [key]),
+    ...nodePaths(old).flatMap((node) => nodeKeys.map((key) => [...node, key])),
+  ];
+  return paths.flatMap((path) => {
+    const property = propertyAt(old, path);
+    if (property === undefined || nodeAt(old, path)?.type !== "null") return [];
+    const edits = removeProperty(old.text, property);
+    return [{
+      path,
+      what: "removed",
+      why: "it was null: keys without a value must be left out",
+      edits,
+    }];
+  });
+}

@@ -1,0 +1,149 @@
+/**
+ * This folder converts a definition of hakube-installer. It edits the text, so that the comments and the layout stay.
+ */
+
+import { applyEdits, type Edit } from "jsonc-parser";
+import { DefinitionError } from "../../errors.ts";
+import type { DefinitionFacts } from "../../definition/definition_facts.ts";
+import { hasYamlName } from "../../definition/file_format.ts";
+import { hashCommentsToJsonc } from "../../definition/hash_comments.ts";
+import { pathLabel, toPointer } from "../../definition/json_path.ts";
+import { parseDefinition } from "../../definition/parse_definition.ts";
+import {
+  cloudConfigRule,
+  cloudProviderRule,
+  hookNameRule,
+  networkDefaultRule,
+  userHookRule,
+  weaveRule,
+} from "./hook_rules.ts";
+import { expiryRule, loadBalancerRule, masterFQDNRule, nullRule } from "./key_rules.ts";
+import type { MigrationFinding, MigrationRule, OldDefinition } from "./old_definition.ts";
+import {
+  dockerVersionRule,
+  etcdVersionRule,
+  kubernetesVersionRule,
+  missingVersionRule,
+} from "./version_rules.ts";
+import { parseJsonSyntax } from "../../formats/read_json.ts";
+
+/** A change of the text, or a note about a value that means something else now. */
+export interface MigrationEdit {
+  /** `changed`: the text was edited; `note`: it was not. */
+  readonly kind: "changed" | "note";
+  /** JSON Pointer into the old text; empty for the whole definition. */
+  readonly path: string;
+  /** Readable name of the value, for example `kubernetesVersion`. */
+  readonly subject: string;
+  readonly what: string;
+  readonly why: string;
+}
+
+/** A converted definition. */
+export interface Migration {
+  readonly text: string;
+  /** Most important first; empty if the definition was up to date. */
+  readonly changes: readonly MigrationEdit[];
+}
+
+/** Most important first. */
+const rules: readonly MigrationRule[] = [
+  kubernetesVersionRule,
+  cloudProviderRule,
+  weaveRule,
+  networkDefaultRule,
+  userHookRule,
+  cloudConfigRule,
+  etcdVersionRule,
+  loadBalancerRule,
+  masterFQDNRule,
+  hookNameRule,
+  dockerVersionRule,
+  expiryRule,
+  nullRule,
+];
+
+/**
+ * Converts a definition of hakube-installer to the current format. Comments, layout and the order of keys stay.
+ * An up-to-date definition does not change at all.
+ * @param file name of the source, for messages
+ * @throws DefinitionError if the text is not JSON, apart from `#` comments
+ */
+export function migrateDefinition(
+  text: string,
+  file: string,
+  facts: Pick<DefinitionFacts, "releases" | "bundledHooks">,
+): Migration {
+  // hakube-installer did not read YAML.
+  if (hasYamlName(file)) return { text, changes: [] };
+  const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
+  const comments = hashCommentsToJsonc(text.slice(mark.length));
+  const { problems } = parseDefinition(comments.text, file, "json");
+  if (problems.length > 0) throw new DefinitionError(file, problems);
+  const { root } = parseJsonSyntax(comments.text);
+  if (root?.type !== "object") return { text, changes: [] };
+  const findings = rules.flatMap((rule) => rule({ text: comments.text, root, facts }));
+  const edits = mergeEdits(findings.flatMap((finding) => finding.edits));
+  const converted = applyEdits(comments.text, edits);
+  // An up-to-date definition may belong to a running cluster with another version.
+  const added = edits.length === 0 ? [] : addedVersion(converted, facts);
+  const changes = [...[...findings, ...added].map(toChange), ...commentChanges(comments.count)];
+  return {
+    text: mark + applyEdits(converted, added.flatMap((finding) => finding.edits)),
+    changes: [...clusterNote(changes), ...changes],
+  };
+}
+
+/** Comes after the other rules, which may remove properties. */
+function addedVersion(text: string, facts: OldDefinition["facts"]): MigrationFinding[] {
+  const { root } = parseJsonSyntax(text);
+  return root === undefined ? [] : missingVersionRule({ text, root, facts });
+}
+
+/** Merges overlapping edits: two neighboring properties may both remove the comma or space between them. */
+function mergeEdits(edits: readonly Edit[]): Edit[] {
+  const disjoint: Edit[] = [];
+  for (const edit of edits.toSorted((a, b) => a.offset - b.offset || b.length - a.length)) {
+    const last = disjoint.at(-1);
+    const overlap = last === undefined ? 0 : last.offset + last.length - edit.offset;
+    if (last === undefined || overlap <= 0) disjoint.push({ ...edit });
+    else last.length += Math.max(0, edit.length - overlap);
+  }
+  return disjoint;
+}
+
+function toChange({ path, what, why, edits }: MigrationFinding): MigrationEdit {
+  const kind = edits.length > 0 ? "changed" : "note";
+  return { kind, path: toPointer(path), subject: formatSubject(path), what, why };
+}
+
+function formatSubject(path: MigrationFinding["path"]): string {
+  const [role, index] = path;
+  const isNode = typeof index === "number" && path.length > 2;
+  return isNode ? `${role}[${index}].${pathLabel(path)}` : path.join(".");
+}
+
+function commentChanges(count: number): MigrationEdit[] {
+  if (count === 0) return [];
+  return [{
+    kind: "changed",
+    path: "",
+    subject: "comments",
+    what: `changed ${count} from # to //`,
+    why: "JSON with comments only supports //",
+  }];
+}
+
+/** Warns those who still run a cluster of hakube-installer. */
+function clusterNote(changes: readonly MigrationEdit[]): MigrationEdit[] {
+  if (!changes.some(({ kind, path }) => kind === "changed" && path !== "")) return [];
+  return [{
+    kind: "note",
+    path: "",
+    subject: "the cluster",
+    what: "must be installed from scratch",
+    why:
+      "hakube cannot take over a cluster or assets of hakube-installer: use new machines and an " +
+      "empty assets directory",
+  }];
+}

@@ -1,0 +1,89 @@
+import { OverlayFiles } from "../../../assets/overlay_files.ts";
+import { areAssetsLost, writeRecoveredAssets } from "../write_assets.ts";
+import { type MasterReport, readMasters } from "../read_masters.ts";
+import { rebuildAssets } from "../rebuild_assets.ts";
+import { recoverAssets } from "../recover_assets.ts";
+import type { ClusterPlan } from "../../../plan/plan.ts";
+import { planCluster } from "../../../plan/plan_cluster.ts";
+import type { Files } from "../../../ports.ts";
+import { runnerFromEnvironment } from "../../../runs/launcher.ts";
+import { writeApprovals } from "../../../workspace/inputs/approved_files.ts";
+import { needs } from "../../../workspace/needs.ts";
+import type { CommandContext } from "../../../cli/cli_context.ts";
+import { checkDefinitionText, readDefinitionText } from "../../../workspace/load_definition.ts";
+import { openFiles } from "../../../cli/session/open_files.ts";
+import { confirmOutsideFiles } from "../../../cli/session/outside_files.ts";
+import { type PrepareLogin, shareLogins } from "../../../cli/session/prepare_login.ts";
+import { type ChangeOptions, runChange } from "../../../cli/session/run_change.ts";
+
+/**
+ * `hakube assets recover`: builds the assets in memory, and plans with them. The first stage writes them.
+ * @returns the exit code
+ */
+export async function runRecover(
+  path: string,
+  options: ChangeOptions & { readonly keysOnly?: true | undefined },
+  commandContext: CommandContext,
+): Promise<number> {
+  const { assetsDir: directory, keysOnly = false, allowTwoMasters = false } = options;
+  const { ports } = commandContext;
+  const text = await readDefinitionText(path, ports.files, commandContext.readInput);
+  // Standard input can be read only once.
+  const context = {
+    ...commandContext,
+    readInput: () => Promise.resolve(new TextEncoder().encode(text.text)),
+  };
+  const planWith = async (files: Files): Promise<ClusterPlan> => {
+    const how = { allowTwoMasters, assets: { directory, rendersAgain: true } };
+    return planCluster((await checkDefinitionText(text, { ...ports, files }, how)).definition);
+  };
+  const plan = await planWith(ports.files);
+  if (!await areAssetsLost(plan, directory, ports.files)) {
+    return await runChange(path, recoverAssets(undefined, keysOnly), options, context);
+  }
+  const workspace = await openFiles(path, { ...options, quiet: true }, context, needs.look);
+  const outsideFiles = await confirmOutsideFiles(
+    workspace,
+    options.allowOutsideFiles ?? false,
+    context,
+  );
+  const logins = await shareLogins(options, context);
+  const masters = await logInAndRead(plan, logins, context);
+  const request = { plan, directory, planWith, startedBy: context.startedBy(), ports };
+  const recovered = await rebuildAssets(masters, request);
+
+  let files: Files = new OverlayFiles(ports.files);
+  const staged = { ...ports, files: forwardTo(() => files) };
+  const copy = await writeRecoveredAssets(recovered, directory, staged);
+  const write = async (): Promise<void> => {
+    files = ports.files;
+    await writeRecoveredAssets(recovered, directory, ports);
+    await writeApprovals(files, directory, outsideFiles);
+  };
+  const pending = { sources: masters.map(({ node }) => node.nodeName), copy, write };
+  const operation = recoverAssets(pending, keysOnly);
+  return await runChange(path, operation, options, { ...context, ports: staged }, { logins });
+}
+
+async function logInAndRead(
+  plan: ClusterPlan,
+  logins: PrepareLogin,
+  { ports: { files }, environment }: CommandContext,
+): Promise<MasterReport[]> {
+  await using connector = await logins({ plan, assets: undefined }, plan.definition.masters);
+  return await readMasters(plan.definition, {
+    connect: (master) => connector.connect(master),
+    runner: runnerFromEnvironment(environment),
+    files,
+  });
+}
+
+/** A file system that passes each call on to the one that is current by then. */
+function forwardTo(current: () => Files): Files {
+  return new Proxy(current(), {
+    get(_target, name): unknown {
+      const value: unknown = Reflect.get(current(), name);
+      return typeof value === "function" ? value.bind(current()) : value;
+    },
+  });
+}

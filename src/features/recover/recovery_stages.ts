@@ -1,0 +1,114 @@
+import { amendRecord, type RecoveryStep, recoverySteps } from "../../assets/cluster_record.ts";
+import { NewSecrets } from "../../assets/new_secrets.ts";
+import { CAAssets } from "../../assets/rotate_cas.ts";
+import { SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
+import { assetPaths, sshKeyPath } from "../../plan/plan.ts";
+import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
+import type { Stage } from "../../operations/change.ts";
+import { scriptsOf } from "../../operations/planned_scripts.ts";
+import type { OperationSequence } from "../../operations/sequence.ts";
+import { oneByOne } from "../../operations/stage_runs.ts";
+
+/**
+ * The stages that bring new assets to the nodes, without those that the record has as done.
+ * @param work has the names of the masters in the cluster
+ */
+export async function recoveryStages(
+  cluster: LiveCluster,
+  work: Work,
+): Promise<Stage[]> {
+  const masters = work.nodes;
+  const next = cluster.assets.clusterRecord?.recovery;
+  const left = next === undefined ? [] : recoverySteps.slice(recoverySteps.indexOf(next));
+  const ifLeft = (step: RecoveryStep, stage: Stage): Stage[] => left.includes(step) ? [stage] : [];
+  const snapshot = newSnapshotPath(cluster);
+  return [
+    ...ifLeft("snapshot", {
+      title: "take a snapshot of etcd",
+      work,
+      details: [snapshot],
+      before: () => saveSnapshot(cluster, snapshot),
+      runs: [],
+      after: () => recordStep(cluster, "trust"),
+    }),
+    ...await sshKeyStages(cluster),
+    ...ifLeft("trust", {
+      title: "make all masters trust new CAs for etcd and the front proxy",
+      work,
+      details: [],
+      runs: oneByOne({ operation: "trust_cas", nodes: masters, isLast: true }),
+      after: () => recordStep(cluster, "certificates"),
+    }),
+    ...ifLeft("certificates", {
+      title: "install certificates from the new CAs",
+      work,
+      details: [],
+      runs: oneByOne({ operation: "use_cas", nodes: masters, isLast: true }),
+      after: () => recordStep(cluster, "old-cas"),
+    }),
+    ...ifLeft("old-cas", removalStage(cluster, work)),
+  ];
+}
+
+function recordStep(
+  { ports, assets }: LiveCluster,
+  recovery: RecoveryStep | undefined,
+): Promise<void> {
+  return amendRecord(ports, assets.directory, () => ({ recovery }));
+}
+
+function removalStage(cluster: LiveCluster, work: Work): Stage {
+  const masters = work.nodes;
+  const { plan, assets, assets: { directory }, ports } = cluster;
+  const cas = plan.cas.filter(({ name }) => name !== "kubernetes");
+  const replaced = new CAAssets({ plan: { ...plan, cas }, directory, ports });
+  return {
+    title: "remove the lost CAs",
+    work,
+    details: [],
+    async before() {
+      if (await replaced.stage() === "used") await assets.change(() => replaced.advance());
+    },
+    runs: [
+      ...oneByOne({ operation: "use_cas", nodes: masters }),
+      { operation: "publish_cas", nodes: masters.slice(0, 1) },
+    ],
+    async after() {
+      // An unfinished `hakube rotate ca` needs the new keys of all three CAs.
+      const newKey = await new NewSecrets(ports.files, directory).read(assetPaths.kubernetesCAKey);
+      if (newKey === undefined) await replaced.finish();
+      await recordStep(cluster, undefined);
+    },
+  };
+}
+
+/**
+ * Whoever finds the lost assets could log in with their keys. Nobody else can use these, so they go at once. A node that
+ * fails does not stop the recovery, and is left for the next run.
+ */
+async function sshKeyStages({ plan, assets, ports }: LiveCluster): Promise<Stage[]> {
+  const keys = new SshKeyAssets(plan, assets.directory, ports);
+  const nodes: string[] = [];
+  for (const { nodeName, privateKey } of await keys.started()) {
+    // Any other new key belongs to `hakube rotate ssh-keys`, which still needs the old one.
+    const current = await assets.readLine(sshKeyPath(plan.definition, nodeName));
+    if (current === privateKey.trimEnd()) nodes.push(nodeName);
+  }
+  const run = async (sequence: OperationSequence): Promise<void> => {
+    const planned = (await keys.started()).filter(({ nodeName }) => nodes.includes(nodeName));
+    await Promise.all(planned.map(async (key) => {
+      const inputs = { publicKey: key.publicLine, removeOld: "yes" };
+      const outcome = await sequence.runs.run(key.nodeName, "ssh_key", inputs);
+      sequence.tolerate(outcome);
+      if (outcome.state === "ok") await keys.finish([key]);
+    }));
+  };
+  return nodes.length === 0 ? [] : [{
+    title: "replace the lost SSH keys",
+    work: { exemptBecause: "it changes only logins, and needs neither etcd nor the API" },
+    details: nodes,
+    runs: { nodes, scripts: scriptsOf(["ssh_key"], { removeOld: true }), run },
+  }];
+}
