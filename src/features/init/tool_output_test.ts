@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runInit, textOf } from "../../../tests/support/fakes/run_init.ts";
+import { runInit, textOf } from "../../../tests/support/in_process/run_init.ts";
 import { terraformFormat } from "./input_limits.ts";
 import { parseToolOutput, readToolOutput } from "./tool_output.ts";
 

@@ -3,7 +3,7 @@ import { repositoryRoot } from "../../../scripts/repository_files.ts";
 
 /** The program inherits the standard output of the tests, so that stream only ends when both have exited. */
 const tests = `
-  import { runChosen } from "../../lab/runner/run_chosen.ts";
+  import { runChosen } from "./tests/lab/runner/run_chosen.ts";
   const args = ["60", "sh", "-c", "echo started; sleep 30; echo survived"];
   const attempt = () => new Deno.Command("timeout", { args }).spawn().status;
   await runChosen([{ name: "faults", tests: [{ id: "slow", what: "waits", attempt }] }], 1, console.log);

@@ -3,8 +3,8 @@ import { outputOf } from "../../support/run_program.ts";
 import { temporaryDirectory } from "../../support/temporary_directory.ts";
 
 const program = `
-  import { runFiles } from "../../../scripts/test_run/run_files.ts";
-  import { summarize } from "../../../scripts/test_run/test_result.ts";
+  import { runFiles } from "./scripts/test_run/run_files.ts";
+  import { summarize } from "./scripts/test_run/test_result.ts";
   const run = await runFiles(...JSON.parse(Deno.args[0]));
   console.log(summarize({ ...run, skipped: new Map() }, true).lines.at(-1));`;
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
-import { runInit, textOf } from "../../../../tests/support/fakes/run_init.ts";
+import { runInit, textOf } from "../../../../tests/support/in_process/run_init.ts";
 import type { Draft } from "../../../definition/edit/new_definition.ts";
 import { importInventory } from "./ansible_inventory.ts";
 

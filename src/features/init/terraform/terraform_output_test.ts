@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
-import { runInit, textOf } from "../../../../tests/support/fakes/run_init.ts";
+import { runInit, textOf } from "../../../../tests/support/in_process/run_init.ts";
 import { typingPrompter } from "../../../../tests/support/fakes/typing_prompter.ts";
 import { addressAfter } from "../../../definition/address.ts";
 import { importTerraformOutput, type TerraformOptions } from "./terraform_output.ts";
