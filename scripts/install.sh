@@ -4,8 +4,9 @@
 # downloaded script does nothing.
 set -eu
 
-# The workflow for releases puts its own repository here.
-default_releases=https://github.com/hakube/hakube/releases
+# A release puts its own address here. Until then there is none, because this script runs what it downloads,
+# and anybody could register an address that it guessed.
+default_releases=
 
 usage() {
   cat <<END
@@ -18,7 +19,7 @@ usage: install.sh [--version VERSION] [--to DIRECTORY] [--from DIRECTORY] [--ver
 
 Set HAKUBE_RELEASES to download from a mirror. It must serve
 latest/download/FILE and download/vVERSION/FILE.
-Default: $default_releases
+Default: ${default_releases:-none, because this script is not from a release}
 END
 }
 
@@ -68,6 +69,18 @@ another_place='set HAKUBE_RELEASES to a mirror that has this file, or use --from
 
 sha256() {
   if has sha256sum; then sha256sum <"$1"; else shasum -a 256 <"$1"; fi | cut -d ' ' -f 1
+}
+
+check_address() {
+  if [ -n "$releases" ]; then return; fi
+  if [ -z "$from" ]; then
+    fail 'this script is not from a release, so it has no address to download from' \
+      'set HAKUBE_RELEASES to the address of the releases, or use --from DIRECTORY' \
+      'to install hakube from a clone, see "Install" in its README.md'
+  elif [ -n "$verify" ]; then
+    fail 'this script is not from a release, so --verify does not know who must have built the binary' \
+      'set HAKUBE_RELEASES to the address of the releases'
+  fi
 }
 
 check_programs() {
@@ -156,6 +169,7 @@ install_manual() {
 
 main() {
   parse "$@"
+  check_address
   check_programs
   target=$(target)
   make_work

@@ -29,9 +29,13 @@ export async function gather({ partial }: { partial: boolean }): Promise<void> {
   const time = Deno.env.get("SOURCE_DATE_EPOCH");
   await Deno.writeTextFile(join(dist, sbom), await sourceSbom(time));
   const script = await Deno.readTextFile(join(repositoryRoot, "scripts/install.sh"));
+  const repository = Deno.env.get("GITHUB_REPOSITORY");
+  if (repository === undefined) {
+    printLine("GITHUB_REPOSITORY is not set, so dist/install.sh has no address to download from");
+  }
   await Deno.writeTextFile(
     join(dist, "install.sh"),
-    forRepository(script, Deno.env.get("GITHUB_REPOSITORY")),
+    forRepository(script, repository),
     { mode: 0o755 },
   );
   const names = [...all.filter((name) => existing.has(name)), sbom, "install.sh"];
@@ -39,12 +43,17 @@ export async function gather({ partial }: { partial: boolean }): Promise<void> {
   printLine(`dist/SHA256SUMS: ${names.join(", ")}`);
 }
 
-/** Lets the install script download from where it is published. @param repository `OWNER/NAME` on GitHub */
+/**
+ * Lets the install script download from where it is published.
+ * @param repository `OWNER/NAME` on GitHub; without one, the script keeps having no address
+ * @throws Error if the repository has no valid name, or the script has no place for the address
+ */
 export function forRepository(script: string, repository: string | undefined): string {
   if (repository === undefined) return script;
   if (!/^[\w.-]+\/[\w.-]+$/.test(repository)) throw new Error(`not a repository: ${repository}`);
-  return script.replace(
-    /(?<=^default_releases=https:\/\/github\.com\/).*(?=\/releases$)/m,
-    repository,
-  );
+  const place = /^default_releases=$/m;
+  if (!place.test(script)) {
+    throw new Error("install.sh has no line with an empty default_releases=");
+  }
+  return script.replace(place, `default_releases=https://github.com/${repository}/releases`);
 }

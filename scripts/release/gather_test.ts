@@ -9,3 +9,8 @@ Deno.test("the install script of a release downloads from its own repository", a
   );
   assert.throws(() => forRepository(script, "team/$(id)"), /not a repository/);
 });
+
+Deno.test("forRepository() fails if it cannot fill in the address", () => {
+  const script = "default_releases=https://example.invalid/releases\n";
+  assert.throws(() => forRepository(script, "team/tool"), /no line with an empty default_releases/);
+});

@@ -1,6 +1,7 @@
 // needs: curl, wget, unshare
 import assert from "node:assert/strict";
-import { outputOf, runProgram } from "../../support/run_program.ts";
+import { forRepository } from "../../../scripts/release/gather.ts";
+import { outputOf, type ProgramResult, runProgram } from "../../support/run_program.ts";
 import { installScript, type ReleaseSite, startReleaseSite } from "./release_site.ts";
 
 /** The version of the installed program. Undefined if none is installed. */
@@ -167,6 +168,45 @@ Deno.test("install.sh --verify checks the attestation, and installs nothing with
   assert.equal(await installedVersion(site), undefined);
   await site.addProgram("gh", "exit 0");
   assert.equal((await site.install("--verify")).code, 0);
+});
+
+/** Runs install.sh without HAKUBE_RELEASES. Its curl only prints the last argument, which is the address. */
+async function installByDefault(site: ReleaseSite, ...args: string[]): Promise<ProgramResult> {
+  await site.addProgram("curl", 'for last; do :; done; echo "curl $last" >&2; exit 1');
+  const withoutAddress = 'unset HAKUBE_RELEASES; . "$0"';
+  return await runProgram(site.command(["-c", withoutAddress, site.script, ...args]));
+}
+
+Deno.test("install.sh in a clone downloads nothing, unless the user names an address", async () => {
+  await using site = await startReleaseSite();
+  const { code, stderr } = await installByDefault(site);
+  assert.equal(code, 1);
+  assert.match(
+    stderr,
+    /^install\.sh: .*no address to download from\n {2}hint: set HAKUBE_RELEASES/,
+  );
+  assert.doesNotMatch(stderr, /curl/);
+  assert.deepEqual(await site.list(""), []);
+  assert.match((await installByDefault(site, "--help")).stdout, /^Default: none/m);
+
+  await site.addProgram("gh", "exit 0");
+  const verified = await installByDefault(site, "--from", site.files, "--verify");
+  assert.match(verified.stderr, /--verify does not know who must have built the binary/);
+  assert.deepEqual(await site.list(""), []);
+  assert.equal((await installByDefault(site, "--from", site.files)).code, 0);
+});
+
+Deno.test("install.sh of a release downloads from the repository of that release", async () => {
+  await using site = await startReleaseSite();
+  const released = forRepository(await Deno.readTextFile(site.script), "team/tool");
+  await Deno.writeTextFile(site.script, released);
+  assert.match(
+    (await installByDefault(site)).stderr,
+    /^curl https:\/\/github\.com\/team\/tool\/releases\/latest\/download\/SHA256SUMS$/m,
+  );
+  await site.addProgram("gh", 'echo "$@" >&2');
+  const verified = await installByDefault(site, "--from", site.files, "--verify");
+  assert.match(verified.stderr, /--repo team\/tool$/m);
 });
 
 Deno.test("install.sh does nothing if it is truncated while it is piped to a shell", async () => {
