@@ -22,7 +22,8 @@ module HakubeVagrant
     "disk" => Setting.new(default: 20, kind: :number, range: 10..2000),
     "network" => Setting.new(default: "10.2.0", kind: :text,
                              format: /\A(10\.\d{1,3}|172\.(1[6-9]|2\d|3[01])|192\.168)\.\d{1,3}\z/),
-    "box" => Setting.new(default: "cloud-image/ubuntu-26.04", kind: :text, format: %r{\A[\w.-]+(/[\w.-]+)?\z}),
+    # The default must be a system on which three masters have run: see docs/test-results.md.
+    "box" => Setting.new(default: "cloud-image/debian-13", kind: :text, format: %r{\A[\w.-]+(/[\w.-]+)?\z}),
     "boxVersion" => Setting.new(default: nil, kind: :text, format: /\A[\w.<>=~, -]{1,100}\z/),
     "loginKey" => Setting.new(default: nil, kind: :text, format: /\A[^[:cntrl:]]{1,1024}\z/),
     "definition" => Setting.new(default: {}.freeze, kind: :keys)

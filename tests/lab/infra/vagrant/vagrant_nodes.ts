@@ -89,7 +89,7 @@ export async function addBox(site: VagrantSite): Promise<void> {
       "box",
       "add",
       "--name",
-      "cloud-image/ubuntu-26.04",
+      "cloud-image/debian-13",
       `${site.home}/empty.box`,
     ]]
   ) {
