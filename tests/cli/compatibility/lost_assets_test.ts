@@ -3,11 +3,11 @@ import { versionsOf } from "../../../src/assets/versions.ts";
 import { componentVersions } from "../../../src/plan/component_versions.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-import { Site } from "./stored_site.ts";
+import { releases, Site } from "./stored_site.ts";
 
 /** Recovers the assets of simulated nodes that have the keys and boot scripts of an earlier release. */
 
-for (const release of ["950bc4c", "efc52e53", "32fa728d", "1ec70985"]) {
+for (const release of releases) {
   Deno.test(`assets recover keeps the versions of a cluster of ${release}`, async () => {
     await using site = await Site.of(release);
     const { plan: { definition, nodes: planned }, assets } = await site.load();

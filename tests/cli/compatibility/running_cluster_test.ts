@@ -8,10 +8,11 @@ type Answer = Record<string, string>;
 
 async function clusterOfRelease(release = "32fa728d"): Promise<SimulatedCluster> {
   await using site = await Site.of(release);
-  const { stored, addons, nodes } = await readJson(site.path("answers.json"));
+  const { stored, addons, nodes, kept = {} } = await readJson(site.path("answers.json"));
   const files = await site.inMemory();
   const cluster = await SimulatedCluster.resume(files, nodes as Record<string, Answer>);
   cluster.answers = { stored: stored as Answer, addons: addons as Answer };
+  for (const [name, facts] of Object.entries(kept as object)) cluster.kept.set(name, facts);
   cluster.machines = { osId: "debian", osVersion: "12" };
   answerAsMirror(cluster, true);
   return cluster;
@@ -100,13 +101,18 @@ Deno.test("apply accepts the pack of 32fa728d, and plans only new boot scripts",
   }
 });
 
-for (const isClone of [false, true]) {
-  Deno.test(`a cluster of 1ec70985 with recipients, host and a chart needs no change${isClone ? ", in a new clone" : ""}`, async () => {
-    const cluster = await clusterOfRelease("1ec70985");
+const teams = ["1ec70985", "5c4b18c6"].flatMap((release) =>
+  [false, true].map((isClone) => ({ release, isClone }))
+);
+
+for (const { release, isClone } of teams) {
+  Deno.test(`a cluster of ${release} with recipients, host and a chart needs no change${isClone ? ", in a new clone" : ""}`, async () => {
+    const cluster = await clusterOfRelease(release);
     const caKey = "/site/assets/pki/kubernetes/ca.key";
     const stored = cluster.files.text(caKey);
     for (const [path, { mode }] of cluster.files.files) {
-      const isLocal = path.includes("/pki/") && mode === 0o600 || path.includes("secrets-seen");
+      const isLocal = path.includes("/pki/") && mode === 0o600 ||
+        /secrets-seen|\/\.local\//.test(path);
       if (isClone && isLocal) cluster.files.files.delete(path);
     }
     for (const line of ["status", "apply --yes", "render", "status"]) {

@@ -5,7 +5,7 @@ import { readSnapshotRecord } from "../../../src/snapshots/snapshot_record.ts";
 import { compareVersions } from "../../../src/definition/version.ts";
 import { hakubeVersion } from "../../../src/version.ts";
 import { runInProcess } from "../../support/fakes/cli_context.ts";
-import { fixtures, readJson, Site } from "./stored_site.ts";
+import { fixtures, readJson, releases, Site } from "./stored_site.ts";
 
 const passphrase = "this protects nothing but a test";
 
@@ -14,7 +14,7 @@ function assertHasFields(actual: object | undefined, stored: Record<string, unkn
   for (const [name, value] of Object.entries(stored)) assert.deepEqual(read.get(name), value, name);
 }
 
-for (const { name: release } of Deno.readDirSync(fixtures)) {
+for (const release of releases) {
   Deno.test(`assets import restores an export of ${release} byte for byte`, async () => {
     await using site = await Site.of(release);
     await Deno.writeTextFile(site.path("passphrase"), passphrase, { mode: 0o600 });
@@ -22,12 +22,15 @@ for (const { name: release } of Deno.readDirSync(fixtures)) {
       ...["assets", "import", join(fixtures, release, "export.age")],
       ...["--assets-dir", site.path("imported"), "--passphrase-file", site.path("passphrase")],
     );
-    const imported = await site.files("imported");
+    const [imported, stored] = [await site.files("imported"), await site.files("assets")];
     // The import adds these, which keep the keys out of Git.
     for (const name of ["etcd", "kubernetes", "ssh", "mirror"]) {
-      imported.delete(`./pki/${name}/.gitignore`);
+      const path = `./pki/${name}/.gitignore`;
+      if (!stored.has(path)) imported.delete(path);
     }
-    assert.deepEqual(imported, await site.files("assets"));
+    // It says what one copy of the assets has seen, so no export has it.
+    stored.delete("./.local/changes.json");
+    assert.deepEqual(imported, stored);
   });
 
   Deno.test(`loadCluster() accepts assets of ${release} without render`, async () => {

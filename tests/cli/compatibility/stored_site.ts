@@ -19,11 +19,17 @@ import { outputOf } from "../../support/run_program.ts";
  *   stand-ins for the downloads. `answers.json` has what the simulated nodes of that release report.
  * - For 1ec70985, the definition has `recipients`, `host` and a chart by name. The archive has the same kinds of files
  *   but no pack, and the identity `age.key`.
+ * - For 5c4b18c6, the definition also has a mount, an `applicationCheck` and a kustomization. The release has applied
+ *   one change, so the assets have all files of `.local`, and `answers.json` has what the launchers keep.
  * - `export.age` is from `hakube assets export` of these assets.
  * - `snapshot.db.json` is the record of a snapshot, in the release's format, with invented numbers.
  */
 
 export const fixtures = fileURLToPath(new URL("../../support/releases/fixtures/", import.meta.url));
+
+/** The commits of all releases. */
+export const releases: readonly string[] = [...Deno.readDirSync(fixtures)].map(({ name }) => name)
+  .sort();
 
 /** A user's directory with the definition of a release. The clock stands at the time of its snapshot. */
 export class Site implements AsyncDisposable {

@@ -82,15 +82,15 @@ export const compatibilityScenarios: readonly Scenario[] = [
     build: [],
     run: updatePackedCluster,
   },
-  {
-    id: "from-1ec70985",
-    title: "Update hakube from 1ec70985",
+  ...["1ec70985", "5c4b18c6"].map((commit): Scenario => ({
+    id: `from-${commit}`,
+    title: `Update hakube from ${commit}`,
     what:
       "This release installs a master with `recipients`, `host` and a chart by name. From what Git has, the " +
       "current code finds the cluster healthy, changes a file of `host`, and restores the snapshot of the release. The chart stays",
     build: [],
-    run: updateTeamCluster,
-  },
+    run: () => updateTeamCluster(commit),
+  })),
 ];
 
 async function lifeCycle(addMetric: AddMetric): Promise<void> {

@@ -10,10 +10,10 @@ import { untilHealthyStatus } from "./running_cluster.ts";
 const template = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: shop } }\n";
 const chartObjects = ["configmaps", "--all-namespaces", "--field-selector=metadata.name=shop"];
 
-/** The current code takes over a cluster of 1ec70985 with `recipients`, `host` and a chart by name. */
-export async function updateTeamCluster(): Promise<void> {
+/** The current code takes over a cluster of a release with `recipients`, `host` and a chart by name. */
+export async function updateTeamCluster(commit: string): Promise<void> {
   await using admin = await Administrator.withFreshMachines(["m0"]);
-  await using release = await ReleasedHakube.fromCommit("1ec70985");
+  await using release = await ReleasedHakube.fromCommit(commit);
   await using files = await AddonFiles.serve(`${admin.directory}/served`);
   await using servers = await ChartServers.start(gateway, [labProgram, "net"]);
   const cwd = admin.directory;

@@ -16,6 +16,7 @@ const releaseNames: Readonly<Record<string, string>> = {
   "efc52e53": "the second build of 0.1.0",
   "32fa728d": "0.2.0",
   "1ec70985": "0.3.0",
+  "5c4b18c6": "0.4.0",
 };
 const releaseCommit = new RegExp(Object.keys(releaseNames).join("|"));
 
