@@ -13,7 +13,7 @@ const harmless = [
 ];
 
 /** Files whose versions are hakube's own, or describe what its releases did. */
-const ownVersions = /^src\/(version\.ts$|assets\/earlier_releases\/)/;
+const ownVersions = /^src\/(version\.ts$|earlier\/)/;
 
 type Located = FoundPin & { readonly line: number };
 

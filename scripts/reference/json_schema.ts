@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { olderNames } from "../../src/cli/output/older_names.ts";
+import { olderNames } from "../../src/earlier/json_names.ts";
 import { allDocuments } from "./json_documents.ts";
 import { olderKindSchema, withDeprecatedNames } from "./older_schemas.ts";
 

@@ -1,4 +1,4 @@
-import { olderNames } from "../../src/cli/output/older_names.ts";
+import { olderNames } from "../../src/earlier/json_names.ts";
 import { joinEqualRows, table } from "./markdown.ts";
 import { olderSetting } from "./older_schemas.ts";
 

@@ -3,7 +3,7 @@ import {
   type OlderNames,
   type Renames,
   splitPath,
-} from "../../src/cli/output/older_names.ts";
+} from "../../src/earlier/json_names.ts";
 import type { JsonSchema } from "./json_schema.ts";
 
 /** Selects the older kinds and values. */

@@ -35,7 +35,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   { catalog: ["src/catalog/"], formats: [parsersHome], git: ["src/git/"] },
   { definition: ["src/definition/"] },
   { plan: ["src/plan/"] },
-  { assets: ["src/assets/"] },
+  { assets: ["src/assets/", "src/earlier/"] },
   {
     kubeconfig: ["src/kubeconfig/"],
     ssh: ["src/ssh/"],
@@ -107,6 +107,8 @@ function isProgram({ path }: SourceFile): boolean {
 
 function roomOf(path: string): Room | undefined {
   if (path.startsWith("src/adapters/")) return adapters;
+  // What earlier releases did in a cluster or with the user's files needs the types of those rooms.
+  if (/^src\/earlier\/\w+\//.test(path)) return roomOf(path.replace("/earlier/", "/"));
   const [, feature, cli] = /^src\/features\/([^/]+)\/(cli\/)?/.exec(path) ?? [];
   if (feature !== undefined) return featureRoom(feature, cli !== undefined);
   return floors.flatMap((rooms, floor) =>

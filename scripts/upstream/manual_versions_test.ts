@@ -1,6 +1,5 @@
 // needs: git
 import assert from "node:assert/strict";
-import * as earlierDefaults from "../../src/catalog/earlier_defaults.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";
 import { podNetworks } from "../../src/catalog/pod_networks.ts";
@@ -11,7 +10,7 @@ import { manualVersions } from "./manual_versions.ts";
 Deno.test("releases.ts looks for a newer release of every version in the catalog", async () => {
   const patched = [releases, podNetworks.flannel];
   // These record what earlier releases of hakube did, and never change.
-  const history = [earlierDefaults, earlierHelms];
+  const history = [earlierHelms];
   const followed = pinsIn([patched, history, manualVersions.map(({ part }) => part)]);
   const versioned = (await catalogPins()).filter((pin) => /\d\.\d/.test(pin));
   assert.ok(versioned.length > 50);

@@ -240,19 +240,6 @@ export async function recordSettings(
   await amendRecord(ports, directory, (record) => record.settings ? undefined : { settings });
 }
 
-/** From now on, a setting that a person changes in a cluster of hakube 0.1.0 counts as in any other cluster. */
-export async function endInheritedSettings(
-  ports: Pick<Ports, "files" | "clock">,
-  directory: string,
-): Promise<void> {
-  await amendRecord(
-    ports,
-    directory,
-    ({ inherited }) =>
-      inherited?.settings ? { inherited: { ...inherited, settings: false } } : undefined,
-  );
-}
-
 /** Records the versions that the nodes have. */
 export async function recordVersions(
   ports: Pick<Ports, "files" | "clock">,

@@ -13,7 +13,7 @@ import { writtenDefinition } from "../definition/written_definition.ts";
 import { isObject } from "../json.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
 import { jsonDigest, sha256 } from "./digest.ts";
-import { isEarlierDigest } from "./earlier_releases/digests.ts";
+import { isEarlierDigest } from "../earlier/digests.ts";
 import type { Manifest } from "./manifest.ts";
 import { versionsOf } from "./versions.ts";
 

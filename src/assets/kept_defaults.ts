@@ -7,8 +7,8 @@ import { catalogForCopies, releaseCatalog } from "../plan/release_catalog.ts";
 import type { Files } from "../ports.ts";
 import type { AssetsState } from "./assets_state.ts";
 import { readClusterRecord, replaceRecord } from "./cluster_record.ts";
-import { componentsOfEarlierRelease } from "./earlier_releases/components.ts";
-import { versionsInScript } from "./earlier_releases/scripts.ts";
+import { componentsOfEarlierRelease } from "../earlier/components.ts";
+import { versionsInScript } from "../earlier/scripts.ts";
 import { type Manifest, readManifest } from "./manifest.ts";
 
 /** Assets that may have been rendered with other default versions. */

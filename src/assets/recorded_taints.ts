@@ -10,7 +10,7 @@ import {
   readClusterRecord,
   replaceRecord,
 } from "./cluster_record.ts";
-import { findInherited, type Inherited, inheritedTaints } from "./earlier_releases/inherited.ts";
+import { findInherited, type Inherited, inheritedTaints } from "../earlier/inherited.ts";
 import type { Manifest } from "./manifest.ts";
 
 type TaintsByNode = NonNullable<ClusterRecord["taints"]>;

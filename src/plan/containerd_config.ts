@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { parse, stringify } from "smol-toml";
+import { stringify } from "smol-toml";
 import { kubernetesRegistry, type Release } from "../catalog/kubernetes.ts";
 import type {
   ClusterDefinition,
@@ -11,7 +11,7 @@ import type { PlannedFile } from "./plan.ts";
 import type { Credentials } from "./site/mirror_access.ts";
 import { proxyEnvironment } from "./site/proxy.ts";
 
-const writtenByHakube = "# Written by hakube.\n";
+export const writtenByHakube = "# Written by hakube.\n";
 
 /**
  * containerd's `config.toml`, with only the settings that differ from its defaults. It replaces the package's file,
@@ -92,21 +92,6 @@ function hostEntry(registry: string, mirror: Mirror, credentials: Credentials | 
   return {
     [mirror.url]: { capabilities: ["pull", "resolve"], ...accessTo(registry, mirror, credentials) },
   };
-}
-
-/** Turns a `hosts.toml` into that of hakube 0.3.0, which has the login in the fallback. Nodes with it have the right login too. */
-export function withLoginInFallback(text: string): string {
-  const { host, ...fallback } = parse(text);
-  const { [`${fallback["server"]}`]: own, ...masters } = host as Record<
-    string,
-    { readonly header?: object }
-  >;
-  return writtenByHakube +
-    stringify({
-      ...fallback,
-      header: own?.header,
-      host: Object.keys(masters).length > 0 ? masters : host,
-    });
 }
 
 /**

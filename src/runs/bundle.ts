@@ -3,7 +3,7 @@ import { pack } from "tar-stream";
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import { encryptsSecrets } from "../assets/cluster_record.ts";
 import { sha256 } from "../assets/digest.ts";
-import { earlierRelease } from "../assets/earlier_releases/scripts.ts";
+import { earlierRelease } from "../earlier/scripts.ts";
 import { parseEncryptionKeys } from "../assets/encryption_keys.ts";
 import { issueNodeCertificate } from "../assets/kubernetes_ca.ts";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";

@@ -6,7 +6,7 @@ import { documentSchemas, jsonSchemaText } from "../../scripts/reference/json_sc
 import { withDeprecatedNames } from "../../scripts/reference/older_schemas.ts";
 import { JsonLogView } from "../../src/cli/commands/logs/run_logs.ts";
 import { withOlderNames } from "../../src/cli/output/json_names.ts";
-import { olderNames } from "../../src/cli/output/older_names.ts";
+import { olderNames } from "../../src/earlier/json_names.ts";
 import { withJsonNames } from "../../src/cli/output/terminal.ts";
 import { JsonRunView } from "../../src/cli/progress/json_view.ts";
 import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";

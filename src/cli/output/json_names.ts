@@ -7,7 +7,7 @@ import {
   olderNames,
   olderRelease,
   splitPath,
-} from "./older_names.ts";
+} from "../../earlier/json_names.ts";
 
 type Environment = (name: string) => string | undefined;
 type Fields = Readonly<Record<string, unknown>>;

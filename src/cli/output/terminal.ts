@@ -4,7 +4,7 @@ import { AssetsError, type HakubeError } from "../../errors.ts";
 import type { DocumentFields, JsonDocument } from "../../json_document.ts";
 import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
 import { withOlderNames } from "./json_names.ts";
-import type { JsonNames } from "./older_names.ts";
+import type { JsonNames } from "../../earlier/json_names.ts";
 
 /** Standard output and standard error. Data goes to `out`, messages for people to `err`. */
 export interface Terminal {

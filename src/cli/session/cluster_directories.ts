@@ -2,7 +2,7 @@ import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { safe } from "../../safe_text.ts";
 import { defaultDirectory, definitionDirectory } from "../../workspace/context.ts";
 import type { ClusterDirectories, CommandContext } from "../cli_context.ts";
-import type { DirectoryName, EarlierDirectories } from "../../workspace/earlier_directories.ts";
+import type { DirectoryName, EarlierDirectories } from "../../earlier/workspace/directories.ts";
 import { UsageError } from "../../errors.ts";
 import { defaultDefinitionNames, hasDefinitionName } from "../../definition/file_format.ts";
 
@@ -87,7 +87,7 @@ async function findEarlier(
     [directory, "."].map((one) => files.realPath(one).catch(() => undefined)),
   );
   if (own === working) return { names: [] };
-  const { findEarlierDirectories } = await import("../../workspace/earlier_directories.ts");
+  const { findEarlierDirectories } = await import("../../earlier/workspace/directories.ts");
   const request = { path, defaults, createsAssets: createsAssets(command) };
   return await findEarlierDirectories(request, context);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
-import { findInherited } from "../../assets/earlier_releases/inherited.ts";
+import { findInherited } from "../../earlier/inherited.ts";
 import { givenTaints } from "../../assets/recorded_taints.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -20,7 +20,7 @@ import { compareSettings } from "./compare_settings.ts";
 import { compareTaints } from "./compare_taints.ts";
 import { uncomparedSecrets } from "./compare_user_secrets.ts";
 import type { Difference } from "./difference.ts";
-import { keepInherited } from "./keep_inherited.ts";
+import { keepInherited } from "../../earlier/cluster/keep_inherited.ts";
 
 /**
  * Finds what is not as the definition says. Nodes, versions and certificates have their own checks.

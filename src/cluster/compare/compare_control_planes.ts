@@ -1,6 +1,6 @@
 import { type ClusterSettings, settingChanges } from "../../assets/cluster_settings.ts";
 import type { SettingChange } from "../../assets/compare_setting.ts";
-import { earlierFlags } from "../../assets/earlier_releases/defaults.ts";
+import { earlierFlags } from "../../earlier/defaults.ts";
 import { isObject } from "../../json.ts";
 import { knownOr } from "../observation.ts";
 import {

@@ -1,6 +1,6 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
-import { withLoginInFallback } from "../../plan/containerd_config.ts";
+import { withLoginInFallback } from "../../earlier/hosts_toml.ts";
 import type { ClusterPlan, NodePlan, SecretSource } from "../../plan/plan.ts";
 import { loginOf } from "../../plan/site/mirror_access.ts";
 import { mirrorAssets } from "../../plan/site/pack_mirror.ts";

@@ -10,7 +10,7 @@ import {
   oldAddresses,
   settingChanges,
 } from "../../assets/cluster_settings.ts";
-import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import { isNewDefault } from "../../earlier/defaults.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 import { correctedSettings } from "./correct_record.ts";

@@ -1,6 +1,6 @@
 import type { ClusterSettings } from "../../assets/cluster_settings.ts";
 import { formatSetting, type SettingChange } from "../../assets/compare_setting.ts";
-import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import { isNewDefault } from "../../earlier/defaults.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import type { Difference, SettingDifference } from "./difference.ts";

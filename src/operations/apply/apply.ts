@@ -3,11 +3,7 @@
  * of other operations.
  */
 
-import {
-  endInheritedSettings,
-  recordOpenFirewall,
-  replaceSettings,
-} from "../../assets/cluster_record.ts";
+import { recordOpenFirewall, replaceSettings } from "../../assets/cluster_record.ts";
 import type { RecordedSettings } from "../../assets/cluster_settings.ts";
 import { recordTaints } from "../../assets/recorded_taints.ts";
 import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
@@ -24,7 +20,8 @@ import { planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
 import { quickPreflight } from "../install/check_machines.ts";
-import { assertScriptsCanRun } from "../install/earlier_clusters.ts";
+import { endInheritedSettings } from "../../earlier/inherited.ts";
+import { assertScriptsCanRun } from "../../earlier/clusters.ts";
 import { install } from "../install/install.ts";
 import { planForNodes } from "../install/plan_bootstrap.ts";
 import { planPackService } from "../serve_pack.ts";

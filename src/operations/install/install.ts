@@ -24,7 +24,7 @@ import { describeChanges } from "../settings/settings.ts";
 import { hasEtcdSettings } from "../upgrade/installed_versions.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { firewallStage, type PreflightChoices, quickPreflight } from "./check_machines.ts";
-import { assertNoUpdate, assertScriptsCanRun } from "./earlier_clusters.ts";
+import { assertNoUpdate, assertScriptsCanRun, mayHaveOldEtcd } from "../../earlier/clusters.ts";
 import {
   comparisonHint,
   describeScripts,
@@ -216,8 +216,7 @@ async function planInstallation(
   if (namesOf(nodes).some((name) => cluster.runs.nodes.get(name)?.facts.joined)) {
     installation.observed = await observe(cluster, { kubernetesNodes });
   }
-  if (clusterRecord.createdWith !== undefined) return installation;
-  // After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd.
+  if (!mayHaveOldEtcd(clusterRecord)) return installation;
   const masters = cluster.masters.filter(({ node, facts }) =>
     installation.changed.includes(node.nodeName) && facts.etcdData
   );

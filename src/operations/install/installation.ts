@@ -13,7 +13,7 @@ import { getNodePlan } from "../../plan/plan.ts";
 import type { BootInputs } from "../../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
-import { assertNoUpdate, hasUnknownSettings } from "./earlier_clusters.ts";
+import { assertNoUpdate, hasUnknownSettings } from "../../earlier/clusters.ts";
 import { FirstTrials } from "./first_trials.ts";
 import { type BootstrapPlan, type BootstrapRequest, planForNodes } from "./plan_bootstrap.ts";
 import { findSettledNodes } from "./settled_nodes.ts";

@@ -15,7 +15,7 @@ import {
   settingChanges,
 } from "../../assets/cluster_settings.ts";
 import { formatSetting, isSameSetting, type SettingChange } from "../../assets/compare_setting.ts";
-import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
+import { isNewDefault } from "../../earlier/defaults.ts";
 import { parseEncryptionKeys } from "../../assets/encryption_keys.ts";
 import {
   type ComparedCluster,

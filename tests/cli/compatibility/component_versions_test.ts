@@ -3,7 +3,7 @@ import {
   earlierCalico,
   earlierComponents,
   firstFlannel,
-} from "../../../src/catalog/earlier_defaults.ts";
+} from "../../../src/earlier/default_versions.ts";
 import { earlierHelms, helm } from "../../../src/catalog/helm.ts";
 import { allReleases, networkProviders } from "../../../src/plan/network/network_providers.ts";
 import { ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";

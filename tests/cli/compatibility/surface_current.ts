@@ -3,7 +3,7 @@ import { type JsonSchema, publishedSchemas } from "../../../scripts/reference/js
 import { repositoryFiles } from "../../../scripts/repository_files.ts";
 import { isTest, type SourceFile } from "../../../scripts/source_file.ts";
 import { bundledHooks } from "../../../src/assets/templates.ts";
-import { olderNames } from "../../../src/cli/output/older_names.ts";
+import { olderNames } from "../../../src/earlier/json_names.ts";
 import { buildProgram } from "../../../src/cli/program.ts";
 import { definitionJsonSchema } from "../../../src/cli/reference/definition_json_schema.ts";
 import { helpTopics } from "../../../src/cli/reference/help_topics.ts";

@@ -2,7 +2,7 @@ import { deepEqual, ok } from "node:assert/strict";
 import { Command, Option } from "@commander-js/extra-typings";
 import type { JsonSchema } from "../../../scripts/reference/json_schema.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { olderNames, olderRelease } from "../../../src/cli/output/older_names.ts";
+import { olderNames, olderRelease } from "../../../src/earlier/json_names.ts";
 import {
   createSurface,
   type Entry,

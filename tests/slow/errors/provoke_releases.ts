@@ -1,7 +1,4 @@
-import {
-  assertNoUpdate,
-  assertScriptsCanRun,
-} from "../../../src/operations/install/earlier_clusters.ts";
+import { assertNoUpdate, assertScriptsCanRun } from "../../../src/earlier/clusters.ts";
 import { assertSeparateSigningCA } from "../../../src/operations/rotate/rotate_ca.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { assertNoNewerMaster } from "../../../src/runs/newer_nodes.ts";

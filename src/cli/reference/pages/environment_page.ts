@@ -1,5 +1,5 @@
 import { configurableOptions, variableFor } from "../../options.ts";
-import { jsonNamesVariable } from "../../output/older_names.ts";
+import { jsonNamesVariable } from "../../../earlier/json_names.ts";
 import type { ReferencePage } from "../reference_page.ts";
 
 const otherVariables = [

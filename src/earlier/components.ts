@@ -3,11 +3,11 @@ import {
   earlierCalico,
   earlierComponents,
   firstFlannel,
-} from "../../catalog/earlier_defaults.ts";
-import type { ComponentVersions } from "../../definition/known_releases.ts";
-import { compareVersions, minorVersion } from "../../definition/version.ts";
-import type { ClusterRecord } from "../cluster_record.ts";
-import type { Manifest } from "../manifest.ts";
+} from "./default_versions.ts";
+import type { ComponentVersions } from "../definition/known_releases.ts";
+import { compareVersions, minorVersion } from "../definition/version.ts";
+import type { ClusterRecord } from "../assets/cluster_record.ts";
+import type { Manifest } from "../assets/manifest.ts";
 
 /** The versions of the components for assets that do not record them, by the release that installed the cluster. */
 export function componentsOfEarlierRelease(

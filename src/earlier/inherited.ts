@@ -9,7 +9,7 @@ import {
   allNodes,
   type ClusterDefinition,
   type NodeDefinition,
-} from "../../definition/cluster_definition.ts";
+} from "../definition/cluster_definition.ts";
 import {
   controlPlaneTaint,
   formatTaint,
@@ -18,11 +18,12 @@ import {
   type Registration,
   registrations,
   removalOf,
-} from "../../plan/taints.ts";
-import type { ClusterRecord } from "../cluster_record.ts";
-import { isRenderedFrom } from "../definition_digest.ts";
-import { isInside, type Manifest, sharedScripts } from "../manifest.ts";
-import { readYaml } from "../../formats/read_yaml.ts";
+} from "../plan/taints.ts";
+import type { Ports } from "../ports.ts";
+import { amendRecord, type ClusterRecord } from "../assets/cluster_record.ts";
+import { isRenderedFrom } from "../assets/definition_digest.ts";
+import { isInside, type Manifest, sharedScripts } from "../assets/manifest.ts";
+import { readYaml } from "../formats/read_yaml.ts";
 
 /** What hakube 0.1.0 has set only once in a cluster, and what the user has not changed in the definition since. */
 export type Inherited = NonNullable<ClusterRecord["inherited"]>;
@@ -100,4 +101,17 @@ function taintsInScript(script: string, name: Registration): string[] | undefine
     .exec(script) ?? [];
   return registration.safeParse(readYaml(text).documents?.[0]).data?.nodeRegistration.taints
     .map(formatTaint);
+}
+
+/** From now on, a setting that a person changes in a cluster of hakube 0.1.0 counts as in any other cluster. */
+export async function endInheritedSettings(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+): Promise<void> {
+  await amendRecord(
+    ports,
+    directory,
+    ({ inherited }) =>
+      inherited?.settings ? { inherited: { ...inherited, settings: false } } : undefined,
+  );
 }

@@ -1,13 +1,19 @@
+/** This folder knows where earlier releases have kept the user's files, and what they have allowed. */
+
 import { join } from "node:path";
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import { defaultDefinitionNames } from "../definition/file_format.ts";
-import { AssetsError, HakubeError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
-import type { Files } from "../ports.ts";
-import { quoteForShell } from "../quote_for_shell.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { defaultDefinitionNames } from "../../definition/file_format.ts";
+import { AssetsError, HakubeError } from "../../errors.ts";
+import { assetPaths } from "../../plan/plan.ts";
+import type { Files } from "../../ports.ts";
+import { quoteForShell } from "../../quote_for_shell.ts";
 import { type AssetsOwner, findAssetsOwner } from "./assets_owner.ts";
-import { defaultDirectory, definitionDirectory, type WorkspaceContext } from "./context.ts";
-import { loadDefinition } from "./load_definition.ts";
+import {
+  defaultDirectory,
+  definitionDirectory,
+  type WorkspaceContext,
+} from "../../workspace/context.ts";
+import { loadDefinition } from "../../workspace/load_definition.ts";
 
 /** These are next to the definition, but hakube 0.1.0 has left them in the working directory. */
 export type DirectoryName = "assets" | "logs" | "snapshots";

@@ -1,9 +1,9 @@
-import type { CheckedAssets } from "../../assets/check_assets.ts";
-import type { ClusterRecord } from "../../assets/cluster_record.ts";
-import { earlierRelease } from "../../assets/earlier_releases/scripts.ts";
-import { quoteAll } from "../../text.ts";
-import { AssetsError, PreconditionError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { CheckedAssets } from "../assets/check_assets.ts";
+import type { ClusterRecord } from "../assets/cluster_record.ts";
+import { earlierRelease } from "./scripts.ts";
+import { quoteAll } from "../text.ts";
+import { AssetsError, PreconditionError } from "../errors.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
 
 /** @throws AssetsError if the boot scripts need a bundle that this hakube does not make */
 export async function assertScriptsCanRun(
@@ -21,6 +21,11 @@ export async function assertScriptsCanRun(
 /** Whether hakube 0.1.0 created the cluster, and has not recorded its settings. */
 export function hasUnknownSettings(record: ClusterRecord | undefined): boolean {
   return record !== undefined && record.createdWith === undefined && record.settings === undefined;
+}
+
+/** After an unfinished `apply`, a cluster of hakube 0.1.0 has recorded settings, but may still have its old etcd. */
+export function mayHaveOldEtcd(record: ClusterRecord): boolean {
+  return record.createdWith === undefined;
 }
 
 /**

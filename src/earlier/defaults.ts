@@ -1,6 +1,6 @@
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { clusterSettings, settingChanges } from "../cluster_settings.ts";
-import type { SettingChange } from "../compare_setting.ts";
+import type { ClusterPlan } from "../plan/plan.ts";
+import { clusterSettings, settingChanges } from "../assets/cluster_settings.ts";
+import type { SettingChange } from "../assets/compare_setting.ts";
 
 /**
  * The settings for which an earlier release had another default, with that value. If you change a default, add it

@@ -1,4 +1,4 @@
-import type { Versions } from "../../definition/cluster_definition.ts";
+import type { Versions } from "../definition/cluster_definition.ts";
 
 /** The versions in a master's boot script. Manifests of hakube 0.1.0 do not have them. */
 export function versionsInScript(script: string): Versions | undefined {

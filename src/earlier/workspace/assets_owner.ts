@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import { formatEndpoint, urlHost } from "../definition/endpoint.ts";
-import { valueAt } from "../definition/json_path.ts";
-import { isObject } from "../json.ts";
-import { parseJson } from "../formats/read_json.ts";
-import { assetPaths, scriptPath } from "../plan/plan.ts";
-import type { Files } from "../ports.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { formatEndpoint, urlHost } from "../../definition/endpoint.ts";
+import { valueAt } from "../../definition/json_path.ts";
+import { isObject } from "../../json.ts";
+import { parseJson } from "../../formats/read_json.ts";
+import { assetPaths, scriptPath } from "../../plan/plan.ts";
+import type { Files } from "../../ports.ts";
 
 /**
  * Whose assets a directory has.

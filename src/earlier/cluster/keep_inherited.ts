@@ -1,13 +1,15 @@
+/** This folder knows how a running cluster of an earlier release differs from a new one. */
+
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { compareSetting } from "../../assets/compare_setting.ts";
-import { isNewDefault } from "../../assets/earlier_releases/defaults.ts";
-import { type Inherited, inheritedTaints } from "../../assets/earlier_releases/inherited.ts";
+import { isNewDefault } from "../defaults.ts";
+import { type Inherited, inheritedTaints } from "../inherited.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { isRemoval } from "../../plan/taints.ts";
-import type { ObservedState } from "../facts/facts.ts";
-import type { Difference, SettingDifference } from "./difference.ts";
-import { earlierSettings } from "./given_settings.ts";
+import type { ObservedState } from "../../cluster/facts/facts.ts";
+import type { Difference, SettingDifference } from "../../cluster/compare/difference.ts";
+import { earlierSettings } from "../../cluster/compare/given_settings.ts";
 
 export interface Origin {
   readonly plan: ClusterPlan;

@@ -1,6 +1,6 @@
-import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import type { NodeInput } from "../../definition/definition_schema.ts";
-import { jsonDigest } from "../digest.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import type { NodeInput } from "../definition/definition_schema.ts";
+import { jsonDigest } from "../assets/digest.ts";
 
 const earlierKeys = `clusterName masterFQDNs masterLoadBalancerAddress kubernetesVersion etcdVersion
   containerdVersion etcdPKIDir sshKeysDir scriptsDir etcdCACommonName etcdClientCommonName
