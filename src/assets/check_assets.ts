@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
+import { convertAssets } from "../earlier/convert_assets.ts";
 import { AssetsError, hintsForMode } from "../errors.ts";
 import { type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
@@ -79,10 +80,11 @@ export async function checkAssets(
   }
   const reader = new AssetReader(files, directory, manifest, plan, options);
   const edited = await reader.checkAll();
+  const { cluster } = await convertAssets(state, directory, files, plan.definition);
   return {
     directory,
     manifest,
-    clusterRecord: state.cluster,
+    clusterRecord: cluster,
     edited,
     read: (path) => reader.read(path),
     readLine: async (path) => decode(await reader.read(path)).trimEnd(),
@@ -265,9 +267,10 @@ export async function readAssetsUnverified(
   files: Files,
 ): Promise<UnverifiedAssets | undefined> {
   const state = await readAssetsState(files, directory);
-  const { manifest, cluster } = state;
+  const { manifest } = state;
   if (manifest === undefined) return undefined;
   assertSameCluster(state, plan, directory);
+  const { cluster } = await convertAssets(state, directory, files, plan.definition);
   return {
     directory,
     manifest,

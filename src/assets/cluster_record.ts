@@ -47,7 +47,7 @@ const lastUpgradeSchema = z.looseObject({
 export type LastUpgrade = Readonly<z.infer<typeof lastUpgradeSchema>>;
 
 const clusterRecordSchema = z.looseObject({
-  /** The hakube that created or adopted the cluster. Absent if that was 0.1.0. */
+  /** The hakube that created or adopted the cluster. Only `src/earlier/` reads it. */
   createdWith: z.string().optional(),
   clusterName: z.string(),
   clusterId: z.string(),
@@ -56,7 +56,7 @@ const clusterRecordSchema = z.looseObject({
   initialisedBy: z.string(),
   /** etcd's revision after the last restore. On masters without data, the next restore starts above it. */
   etcdRevision: revision.optional(),
-  /** Written by hakube 0.1.0: the revision that an interrupted restore has reached. */
+  /** The revision that an interrupted restore has reached. `convertAssets()` takes it into `etcdRevision`. */
   unfinishedRestore: z.looseObject({ etcdRevision: revision }).optional(),
   /** What was installed, or the target of the last upgrade that all masters have. These are the defaults for the definition. */
   versions: versionsSchema.optional(),
@@ -72,7 +72,7 @@ const clusterRecordSchema = z.looseObject({
   encryption: z.enum(["accepted", "used"]).optional(),
   /** The taints that definitions have given to each node. `hakube apply` removes no others. */
   taints: z.record(z.string(), z.array(z.string())).optional(),
-  /** What hakube 0.1.0 has set only once, and what therefore stays as it is in the cluster. */
+  /** What an earlier release has set only once, and what therefore stays as it is in the cluster. */
   inherited: z.looseObject({
     /** By node: the taints of the definition that the user has not changed since, as arguments of `kubectl taint`. */
     taints: z.record(z.string(), z.array(z.string())),
@@ -321,14 +321,6 @@ export async function recordTrustedCAs(
     directory,
     (record) => hasUntrustedCAs(record) ? { recovery: "certificates" } : undefined,
   );
-}
-
-/** The highest revision of etcd that a restore has reached; undefined if there was none. */
-export function restoredRevision(
-  { etcdRevision, unfinishedRestore }: ClusterRecord,
-): string | undefined {
-  const interrupted = unfinishedRestore?.etcdRevision;
-  return BigInt(interrupted ?? 0) > BigInt(etcdRevision ?? 0) ? interrupted : etcdRevision;
 }
 
 /**

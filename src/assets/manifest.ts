@@ -16,16 +16,16 @@ const manifestSchema = z.looseObject({
   clusterName: z.string(),
   clusterId: z.string(),
   definitionSha256: z.string(),
-  /** Those in the boot scripts. Absent if hakube 0.1.0 rendered them. */
+  /** Those in the boot scripts. `convertAssets()` also finds them if this is absent. */
   versions: versionsSchema.optional(),
-  /** See `componentVersions()`. Absent if hakube 0.2.0 or an earlier one rendered the scripts. */
+  /** See `componentVersions()`. `convertAssets()` also finds them if this is absent. */
   components: z.record(z.string(), z.string().regex(/^\w[\w.+-]*$/)).optional(),
   files: z.record(z.string(), z.string()),
   certificates: z.record(z.string(), z.string()),
   nodes: z.record(z.string(), z.string()).default({}),
   /** With these copies, a restore does not depend on the user's files. */
   settingTexts: z.record(z.string(), z.string()).optional(),
-  /** The files outside the definition's directory that hakube 0.3.0 has allowed. A render removes the list. */
+  /** The files outside the definition's directory that an earlier release has allowed. A render removes the list. */
   outsideFiles: z.array(z.string()).optional(),
   /** What `render --no-overwrite-scripts` has kept, although the definition needs other scripts. */
   outdatedScripts: z.array(z.string()).optional(),

@@ -1,21 +1,14 @@
-import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
-import { controlPlaneTaint, formatTaint, lastingTaints, taintIdentity } from "../plan/taints.ts";
-import type { Files, Ports } from "../ports.ts";
+import { controlPlaneTaint, formatTaint, taintIdentity } from "../plan/taints.ts";
+import type { Ports } from "../ports.ts";
 import type { CheckedAssets } from "./check_assets.ts";
-import {
-  amendRecord,
-  type ClusterRecord,
-  readClusterRecord,
-  replaceRecord,
-} from "./cluster_record.ts";
-import { findInherited, type Inherited, inheritedTaints } from "../earlier/inherited.ts";
-import type { Manifest } from "./manifest.ts";
+import { amendRecord, type ClusterRecord } from "./cluster_record.ts";
+import { type Inherited, stillInherited } from "../earlier/inherited.ts";
 
 type TaintsByNode = NonNullable<ClusterRecord["taints"]>;
 
-/** The taints that the key `taints` of any definition has given to each node, also with hakube 0.1.0. */
+/** The taints that the key `taints` of any definition has given to each node, including the inherited ones. */
 export function givenTaints(
   recorded: TaintsByNode | undefined,
   inherited: Inherited | undefined,
@@ -41,9 +34,8 @@ export async function recordTaints(
   definition: ClusterDefinition,
   areInEffect = false,
 ): Promise<void> {
-  const found = await findInherited(definition, assets);
   await amendRecord(ports, assets.directory, (record) => {
-    const before = record.inherited ?? found;
+    const before = record.inherited ?? assets.clusterRecord?.inherited;
     const earlier = new Map(areInEffect ? [] : Object.entries(givenTaints(record.taints, before)));
     const given = allNodes(definition).map((node): [string, string[]] => {
       const atJoin = node.taints.filter(({ onlyAtJoin }) => onlyAtJoin).map(formatTaint);
@@ -55,36 +47,4 @@ export async function recordTaints(
     const isSame = isDeepStrictEqual([taints, inherited], [record.taints ?? {}, record.inherited]);
     return isSame ? undefined : { taints, inherited };
   });
-}
-
-function stillInherited(inherited: Inherited, definition: ClusterDefinition): Inherited {
-  const taints = allNodes(definition).map((node) => {
-    const before = inheritedTaints(inherited, node.nodeName);
-    return [node.nodeName, lastingTaints(definition, node).filter((one) => before.includes(one))];
-  });
-  return { ...inherited, taints: Object.fromEntries(taints) };
-}
-
-/** Records what a cluster of hakube 0.1.0 inherits, before a render replaces its scripts. The caller must hold the lock. */
-export async function keepInheritedTaints(
-  manifest: Manifest | undefined,
-  definition: ClusterDefinition,
-  directory: string,
-  files: Files,
-): Promise<void> {
-  const clusterRecord = await readClusterRecord(files, directory);
-  if (clusterRecord?.inherited !== undefined) return;
-  const read = (path: string) => files.read(join(directory, path));
-  const inherited = await findInherited(definition, { manifest, clusterRecord, read });
-  if (inherited) await replaceRecord(files, directory, { ...clusterRecord, inherited });
-}
-
-/** Whether hakube 0.2.0 has created the cluster. It gave masters their taint despite `taints: []`. */
-export async function ignoresEmptyTaints(
-  directory: string,
-  files: Pick<Files, "read">,
-): Promise<boolean> {
-  // The command itself reports a record that it cannot read.
-  const record = await readClusterRecord(files, directory).catch(() => undefined);
-  return record?.createdWith === "0.2.0";
 }

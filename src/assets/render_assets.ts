@@ -5,6 +5,7 @@
 
 import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
+import { storeConvertedRecord } from "../earlier/convert_assets.ts";
 import { componentVersions } from "../plan/component_versions.ts";
 import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Files, Ports, Random } from "../ports.ts";
@@ -32,7 +33,6 @@ import { ensureCAs, ensureLeafCertificates, type StoredCAs } from "./certificate
 import { timeForName } from "./cluster_record.ts";
 import { assertFixedSettings } from "./cluster_settings.ts";
 import { definitionDigest } from "./definition_digest.ts";
-import { keepVersions } from "./kept_defaults.ts";
 import { manifestFormat, manifestText } from "./manifest.ts";
 import { ensureMirrorSecrets } from "./mirror_secrets.ts";
 import { assertNotRenamed, nodeAddresses } from "./node_addresses.ts";
@@ -43,7 +43,6 @@ import {
   removeLeftovers,
   removeSecrets,
 } from "./orphans.ts";
-import { keepInheritedTaints } from "./recorded_taints.ts";
 import type { ScriptRenderer } from "./render_script.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { SecretStore } from "./secret_store.ts";
@@ -118,8 +117,7 @@ export async function renderAssets(
   const { result: permanent, release } = await writer.hold(() =>
     ensurePermanentSecrets(plan, secrets, ports)
   );
-  await keepVersions(replaced.state, plan.definition, directory, files);
-  await keepInheritedTaints(replaced.state.manifest, plan.definition, directory, files);
+  await storeConvertedRecord(replaced.state, directory, files, plan.definition);
   const restricted = await restrictPermissions(files, directory, inventory);
   await removeConflicts(writer, before.manifest, sharedPaths(plan, renderer));
   await removeLeftovers(files, directory, inventory);

@@ -4,6 +4,7 @@ import {
   earlierComponents,
   firstFlannel,
 } from "./default_versions.ts";
+import type { Versions } from "../definition/cluster_definition.ts";
 import type { ComponentVersions } from "../definition/known_releases.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import type { ClusterRecord } from "../assets/cluster_record.ts";
@@ -13,13 +14,14 @@ import type { Manifest } from "../assets/manifest.ts";
 export function componentsOfEarlierRelease(
   manifest: Manifest | undefined,
   record: ClusterRecord | undefined,
-  kubernetesVersion: string,
+  versions: Versions | undefined,
 ): ComponentVersions {
+  if (versions === undefined) return {};
   // Then the manifest was deleted.
   if (manifest === undefined && compareVersions(record?.createdWith ?? "0", "0.2.0") > 0) return {};
   const isRecordOf010 = record !== undefined && record.createdWith === undefined;
   const isRenderOf010 = manifest !== undefined && manifest.versions === undefined;
-  const minor = minorVersion(kubernetesVersion);
+  const minor = minorVersion(versions.kubernetesVersion);
   const aws =
     earlierAwsReleases[minor === "1.37" && (isRecordOf010 || isRenderOf010) ? "1.36" : minor];
   return {

@@ -1,8 +1,3 @@
-/**
- * This folder knows what earlier releases of hakube have written and set. With it, their assets and clusters keep
- * working.
- */
-
 import { posix } from "node:path";
 import { z } from "zod";
 import {
@@ -19,21 +14,16 @@ import {
   registrations,
   removalOf,
 } from "../plan/taints.ts";
+import type { AssetsState } from "../assets/assets_state.ts";
 import type { Ports } from "../ports.ts";
 import { amendRecord, type ClusterRecord } from "../assets/cluster_record.ts";
 import { isRenderedFrom } from "../assets/definition_digest.ts";
-import { isInside, type Manifest, sharedScripts } from "../assets/manifest.ts";
+import { isInside, sharedScripts } from "../assets/manifest.ts";
 import { readYaml } from "../formats/read_yaml.ts";
+import type { ReadScript } from "./scripts.ts";
 
 /** What hakube 0.1.0 has set only once in a cluster, and what the user has not changed in the definition since. */
 export type Inherited = NonNullable<ClusterRecord["inherited"]>;
-
-/** Assets that may be incomplete, or come from another definition. */
-export interface InheritedAssets {
-  readonly manifest: Manifest | undefined;
-  readonly clusterRecord: ClusterRecord | undefined;
-  read(path: string): Promise<Uint8Array | undefined>;
-}
 
 /**
  * Until the record has it, only the last render shows what the definition said. So record it before the next one.
@@ -41,9 +31,9 @@ export interface InheritedAssets {
  */
 export async function findInherited(
   definition: ClusterDefinition,
-  assets: InheritedAssets,
+  { manifest, cluster: record }: AssetsState,
+  read: ReadScript,
 ): Promise<Inherited | undefined> {
-  const { manifest, clusterRecord: record } = assets;
   if (record === undefined || record.createdWith !== undefined) return undefined;
   if (record.inherited !== undefined) return record.inherited;
   const hasChanged = manifest !== undefined && !isRenderedFrom(manifest, definition);
@@ -54,7 +44,7 @@ export async function findInherited(
   for (const node of allNodes(definition)) {
     const path = scripts.get(`${node.nodeName}.sh`);
     if (hasChanged && path === undefined) continue;
-    const script = hasChanged && path ? new TextDecoder().decode(await assets.read(path)) : "";
+    const script = hasChanged && path ? await read(path) : "";
     // In doubt, a taint counts as inherited, because then hakube changes nothing.
     const rendered = renderedTaints(script, definition, node) ?? lastingTaints(definition, node);
     taints.push([node.nodeName, rendered]);
@@ -70,6 +60,15 @@ export function inheritedTaints({ taints }: Inherited, nodeName: string): string
   return Object.hasOwn(taints, nodeName)
     ? taints[nodeName] ?? []
     : [...new Set(Object.values(taints).flat())];
+}
+
+/** Leaves out the taints that the user has changed in the definition. */
+export function stillInherited(inherited: Inherited, definition: ClusterDefinition): Inherited {
+  const taints = allNodes(definition).map((node) => {
+    const before = inheritedTaints(inherited, node.nodeName);
+    return [node.nodeName, lastingTaints(definition, node).filter((one) => before.includes(one))];
+  });
+  return { ...inherited, taints: Object.fromEntries(taints) };
 }
 
 /** What `lastingTaints()` was for the definition of a boot script. @returns undefined if the script does not show it */

@@ -1,6 +1,5 @@
 import { join, resolve } from "node:path";
-import { catalogFor, type ExistingAssets } from "../assets/kept_defaults.ts";
-import { ignoresEmptyTaints } from "../assets/recorded_taints.ts";
+import { type ExistingAssets, readKeptDefaults } from "../assets/kept_defaults.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { checkDefinition, type CheckedDefinition } from "../definition/check_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
@@ -124,10 +123,10 @@ export async function checkDefinitionText(
     files,
   );
   const name = valueAt(parsed.value, ["clusterName"]) ?? definitionDefaults.clusterName;
-  const kept = options.assets && await catalogFor(options.assets, name, files);
+  const kept = options.assets && await readKeptDefaults(options.assets, name, files);
   const isCopied = options.writesPack || usesCopiedPackages(parsed.value);
   const checked = checkDefinition(copies ? withoutMissingSettings(parsed, named.texts) : parsed, {
-    releases: kept ?? (isCopied ? catalogForCopies : releaseCatalog),
+    releases: kept?.releases ?? (isCopied ? catalogForCopies : releaseCatalog),
     today: clock.now().toISOString().slice(0, 10),
     allowTwoMasters: options.allowTwoMasters,
     changesSettings: options.changesSettings ?? false,
@@ -142,12 +141,11 @@ export async function checkDefinitionText(
     localPath: (reference) =>
       reference.startsWith("~/") ? reference : resolve(directory, reference),
   });
-  const isIgnored = options.assets && await ignoresEmptyTaints(options.assets.directory, files);
   const inputs = inputFiles(parsed.value, references, named);
   const definition = {
     ...checked.definition,
     ...settingTextsOf(inputs),
-    ...isIgnored && { ignoresEmptyTaints: isIgnored },
+    ...kept?.ignoresEmptyTaints && { ignoresEmptyTaints: kept.ignoresEmptyTaints },
   };
   return { ...checked, definition, inputs };
 }

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import {
-  parseClusterRecord,
-  recordVersions,
-  restoredRevision,
-} from "../../src/assets/cluster_record.ts";
+import { dirname } from "node:path";
+import { readAssetsState } from "../../src/assets/assets_state.ts";
+import { convertAssets } from "../../src/earlier/convert_assets.ts";
+import { recordVersions } from "../../src/assets/cluster_record.ts";
 import { defaultKubernetes } from "../../src/catalog/kubernetes.ts";
 import { hakubeVersion } from "../../src/version.ts";
 import { definitionPath, installedSite } from "../support/fakes/installed_site.ts";
@@ -116,7 +115,8 @@ Deno.test("a restore stays above the revision of one that the first release did 
   const unfinishedRestore = { token: "t", revisionFloor: "5", etcdRevision: "1000" };
   const revisionWith = async (etcdRevision: string | undefined) => {
     await change(files, record, { unfinishedRestore, etcdRevision });
-    return restoredRevision(parseClusterRecord(await files.read(record) ?? assert.fail(), record));
+    const stored = await readAssetsState(files, dirname(record));
+    return (await convertAssets(stored, dirname(record), files)).cluster?.etcdRevision;
   };
   assert.deepEqual(
     [await revisionWith(undefined), await revisionWith("999"), await revisionWith("2000")],

@@ -4,7 +4,6 @@
  */
 
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
-import { findInherited } from "../../earlier/inherited.ts";
 import { givenTaints } from "../../assets/recorded_taints.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
@@ -42,7 +41,7 @@ export async function compareCluster(
       onNodes.push(...await compareNode(plan, nodePlan, found, assets, userSecrets));
     }
   }
-  const inherited = assets && await findInherited(plan.definition, assets);
+  const inherited = assets?.clusterRecord?.inherited;
   const differences = [
     ...compareSettings(plan, { ...observed, nodes }, assets?.clusterRecord ?? {}),
     ...compareNetwork(plan.definition, knownOr(observed.network, undefined)),

@@ -1,9 +1,5 @@
 import { z } from "zod";
-import {
-  recordEtcdRevision,
-  replaceEtcdCluster,
-  restoredRevision,
-} from "../../assets/cluster_record.ts";
+import { recordEtcdRevision, replaceEtcdCluster } from "../../assets/cluster_record.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import type { OperationSequence } from "../sequence.ts";
@@ -26,7 +22,7 @@ export async function planClaims(
     operation,
     startedBy,
     takeOver,
-    recordedRevision: restoredRevision(assertClusterInstalled(cluster)),
+    recordedRevision: assertClusterInstalled(cluster).etcdRevision,
     ports,
     program: await cluster.runs.scripts.program("snapshot"),
   });
