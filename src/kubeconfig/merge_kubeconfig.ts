@@ -3,8 +3,10 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { isMap, isScalar, isSeq } from "yaml";
-import type { KubeconfigDocument } from "../assets/kubeconfig.ts";
+import { isMap, stringify } from "yaml";
+import { type KubeconfigDocument, kubeconfigFormat } from "../assets/kubeconfig.ts";
+import { type TextEdit, TextEditor, type ValueStyle } from "../formats/editor/text_editor.ts";
+import { writtenYaml } from "../formats/editor/written_value.ts";
 import { quote } from "../text.ts";
 import { UsageError } from "../errors.ts";
 import {
@@ -17,7 +19,6 @@ import {
   type ParsedKubeconfig,
   parseKubeconfig,
 } from "./parse_kubeconfig.ts";
-import { YamlEdits } from "./yaml_edits.ts";
 
 /** Other ways to trust a server or to log in. kubectl refuses most of them next to the keys that hakube writes. */
 const excludedKeys: Readonly<Record<ListName, readonly string[]>> = {
@@ -110,30 +111,29 @@ function findClusterOfLogin(
   return typeof cluster === "string" ? findEntry(files, "clusters", cluster) : undefined;
 }
 
+const kubectlStyle: ValueStyle = {
+  yaml: (value) =>
+    stringify(value, { ...kubeconfigFormat, aliasDuplicateObjects: false, blockQuote: false }),
+  json: (value, indent, unit) => JSON.stringify(value, null, unit).replaceAll("\n", `\n${indent}`),
+};
+
 /** Writes only the keys and the entries that differ. */
 function editText({ text, document, data }: ParsedKubeconfig, wanted: KubeconfigData): string {
-  const edits = new YamlEdits(text);
-  const root = document?.contents;
-  if (!isMap(root)) {
-    edits.fill(root, wanted);
-    return edits.apply();
-  }
+  const editor = new TextEditor(text, writtenYaml(text, document?.contents), kubectlStyle);
+  if (!isMap(document?.contents)) return editor.apply(editor.set([], wanted));
+  const edits: TextEdit[] = [];
   const missing: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(wanted)) {
     const old = data[key];
     if (isDeepStrictEqual(old, value)) continue;
-    const pair = root.items.findLast((pair) => isScalar(pair.key) && pair.key.value === key);
-    const list = pair?.value;
-    if (pair === undefined) missing[key] = value;
-    else if (isSeq(list) && list.items.length > 0 && Array.isArray(value) && Array.isArray(old)) {
+    if (!editor.has([key])) missing[key] = value;
+    else if (editor.has([key, 0]) && Array.isArray(value) && Array.isArray(old)) {
       const index = value.findIndex((entry, index) => entry !== old[index]);
-      const item = list.items[index];
-      if (item === undefined) edits.append(list, value[index]);
-      else edits.replace(list, item, value[index]);
-    } else edits.replace(root, pair, { [key]: value });
+      edits.push(...editor.set([key, index], value[index]));
+    } else edits.push(...editor.set([key], value));
   }
-  if (Object.keys(missing).length > 0) edits.append(root, missing);
-  return edits.apply();
+  if (Object.keys(missing).length > 0) edits.push(...editor.insert([], missing));
+  return editor.apply(edits);
 }
 
 /** With anchors, a change in one place can change other places too. */

@@ -3,7 +3,7 @@ import type { Addon, ClusterDefinition } from "../../definition/cluster_definiti
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { UsageError } from "../../errors.ts";
-import { type NewValue, setValues } from "../../definition/edit/set_values.ts";
+import { type NewValue, setValues } from "../../definition/edit/edit_definition.ts";
 import { safeDocument, safeLines } from "../../safe_text.ts";
 import { quote } from "../../text.ts";
 import type { CommandContext } from "../cli_context.ts";

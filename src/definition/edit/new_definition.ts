@@ -144,14 +144,18 @@ function formatValue(value: unknown): string {
   return JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
 }
 
-/** Formats JSON with each part on one line if it fits. @param indent of the line on which the value starts */
-export function formatNested(value: unknown, indent: string): string {
+/**
+ * Formats JSON with each value on one line if it fits.
+ * @param indent of the line on which the value starts
+ * @param unit what each level adds to it
+ */
+export function formatNested(value: unknown, indent: string, unit = "  "): string {
   const line = formatLine(value);
   if (line.length + indent.length <= 80 || typeof value !== "object" || value === null) return line;
-  const inner = `${indent}  `;
+  const inner = indent + unit;
   const isList = Array.isArray(value);
   const parts = Object.entries(value).map(([key, part]) =>
-    `${inner}${isList ? "" : `${JSON.stringify(key)}: `}${formatNested(part, inner)}`
+    `${inner}${isList ? "" : `${JSON.stringify(key)}: `}${formatNested(part, inner, unit)}`
   );
   return `${isList ? "[" : "{"}\n${parts.join(",\n")}\n${indent}${isList ? "]" : "}"}`;
 }

@@ -1,19 +1,12 @@
-import type { Edit } from "jsonc-parser";
 import { builtInProviders } from "../../definition/checks/check_cloud.ts";
 import {
   bundledHookName,
   defaultNetworkProvider,
   isHookPath,
 } from "../../definition/hook_references.ts";
+import type { TextEdit } from "../../formats/editor/text_editor.ts";
 import { quote } from "../../text.ts";
-import {
-  type MigrationFinding,
-  nodeAt,
-  type OldDefinition,
-  propertyAt,
-  textAt,
-} from "./old_definition.ts";
-import { replaceAndInsert, replaceNode } from "./text_edits.ts";
+import { type MigrationFinding, nodeAt, type OldDefinition, textAt } from "./old_definition.ts";
 
 const providerPath = ["hooks", "cloudProvider"];
 const managerPath = ["hooks", "cloudControllerManager"];
@@ -26,38 +19,30 @@ export function cloudProviderRule(old: OldDefinition): MigrationFinding[] {
   if (provider === undefined || !builtInProviders.includes(provider)) return [];
   const isBundled = old.facts.bundledHooks.cloudControllerManager.includes(provider);
   const what = `changed from ${quote(provider)} to "external"`;
+  const edits = old.editor.set(providerPath, "external");
   const reason = "Kubernetes has no built-in cloud providers since 1.31";
   if (textAt(old, managerPath) !== undefined) {
-    return [{
-      path: providerPath,
-      what,
-      why: reason,
-      edits: setText(old, providerPath, "external"),
-    }];
+    return [{ path: providerPath, what, why: reason, edits }];
   }
   if (!isBundled) {
     const why = `${reason}. Set "cloudControllerManager" to the path of a script that installs ` +
       `the cloud-controller-manager of ${provider}: pods cannot start before it runs`;
-    return [{ path: providerPath, what, why, edits: setText(old, providerPath, "external") }];
+    return [{ path: providerPath, what, why, edits }];
   }
   return [{
     path: providerPath,
     what: `${what}, and added "cloudControllerManager": ${quote(provider)}`,
     why: `${reason}: a cloud-controller-manager in the cluster replaces them`,
-    edits: addManager(old, provider),
+    edits: [...edits, ...addManager(old, provider)],
   }];
 }
 
-function addManager(old: OldDefinition, provider: string): Edit[] {
-  const property = propertyAt(old, providerPath);
-  if (property === undefined) return [];
-  const manager = JSON.stringify(provider);
+function addManager(old: OldDefinition, provider: string): TextEdit[] {
   // The key exists, but is null.
-  if (propertyAt(old, managerPath) !== undefined) {
-    return [...setText(old, providerPath, "external"), ...setText(old, managerPath, provider)];
-  }
-  const next = `"cloudControllerManager": ${manager}`;
-  return replaceAndInsert(old.text, property, '"external"', next);
+  if (old.editor.has(managerPath)) return old.editor.set(managerPath, provider);
+  const property = nodeAt(old, providerPath)?.parent;
+  const position = (property?.parent?.children?.indexOf(property) ?? 0) + 1;
+  return old.editor.insert(["hooks"], { cloudControllerManager: provider }, position);
 }
 
 /** hakube-installer read the cloud configuration from its own template directory. */
@@ -70,7 +55,7 @@ export function cloudConfigRule(old: OldDefinition): MigrationFinding[] {
     what: `changed from ${quote(config)} to ${quote(file)}`,
     why: `it is a path next to the definition now: move templates/hooks/cloudconfig/${config} ` +
       "there, with mode 0600",
-    edits: setText(old, configPath, file),
+    edits: old.editor.set(configPath, file),
   }];
 }
 
@@ -84,7 +69,7 @@ export function userHookRule(old: OldDefinition): MigrationFinding[] {
       why:
         "this hook does not come with hakube. If it is your own, put it next to the definition " +
         "and replace its {{ }} templates, which are no longer supported",
-      edits: setText(old, path, file),
+      edits: old.editor.set(path, file),
     };
   });
 }
@@ -95,7 +80,7 @@ export function hookNameRule(old: OldDefinition): MigrationFinding[] {
     path,
     what: `changed from ${quote(written)} to ${quote(name)}`,
     why: "bundled hooks no longer have a file extension",
-    edits: setText(old, path, name),
+    edits: old.editor.set(path, name),
   }));
 }
 
@@ -108,7 +93,7 @@ export function weaveRule(old: OldDefinition): MigrationFinding[] {
     what: `changed from ${quote(written)} to ${quote(defaultNetworkProvider)}`,
     why: "Weave was discontinued in 2024. If you use network policies, write " +
       '"calico" or "cilium" instead, because flannel ignores them',
-    edits: setText(old, networkPath, defaultNetworkProvider),
+    edits: old.editor.set(networkPath, defaultNetworkProvider),
   }];
 }
 
@@ -118,7 +103,7 @@ const oldSampleKeys = ["preinstall", "cloudProvider", "cloudProviderConfig"];
 /** Reports that the default network has changed, if the definition looks like one of hakube-installer. */
 export function networkDefaultRule(old: OldDefinition): MigrationFinding[] {
   const isNull = (key: string) => nodeAt(old, ["hooks", key])?.type === "null";
-  if (propertyAt(old, networkPath) !== undefined || !oldSampleKeys.some(isNull)) return [];
+  if (old.editor.has(networkPath) || !oldSampleKeys.some(isNull)) return [];
   return [{
     path: ["hooks"],
     what: `not changed, but the default networkProvider is ${quote(defaultNetworkProvider)} now`,
@@ -146,9 +131,4 @@ function oldHooks(old: OldDefinition): OldHook[] {
     if (kind === "networkProvider" && name === "weave") return [];
     return name === written ? [] : [{ path, written, name, isBundled }];
   });
-}
-
-function setText(old: OldDefinition, path: readonly string[], text: string): Edit[] {
-  const value = nodeAt(old, path);
-  return value === undefined ? [] : [replaceNode(value, JSON.stringify(text))];
 }

@@ -6,40 +6,34 @@ import {
   nodeAt,
   nodePaths,
   type OldDefinition,
-  propertyAt,
   textAt,
 } from "./old_definition.ts";
-import { removeProperty, replaceNode } from "./text_edits.ts";
 
 /** The first versions of hakube-installer supported only one name for the API server. */
 export function masterFQDNRule(old: OldDefinition): MigrationFinding[] {
   const path = ["masterFQDN"];
-  const property = propertyAt(old, path);
-  const [key, value] = property?.children ?? [];
+  const name = textAt(old, path);
   const others = nodeAt(old, ["masterFQDNs"])?.type ?? "null";
-  const isUnambiguous = others === "null" && value?.type === "string";
-  if (key === undefined || !isUnambiguous) return [];
-  const written = old.text.slice(value.offset, value.offset + value.length);
+  if (name === undefined || others !== "null") return [];
   return [{
     path,
-    what: `replaced by "masterFQDNs": [${quote(textAt(old, path))}]`,
+    what: `replaced by "masterFQDNs": [${quote(name)}]`,
     why: "there can be several names now",
-    edits: [replaceNode(key, '"masterFQDNs"'), replaceNode(value, `[${written}]`)],
+    edits: [...old.editor.rename(path, "masterFQDNs"), ...old.editor.set(path, [name])],
   }];
 }
 
 /** The first versions of hakube-installer had one key for an address, and one for a name. Only one of them had a value. */
 export function loadBalancerRule(old: OldDefinition): MigrationFinding[] {
   const current = "masterLoadBalancerAddress";
-  if (propertyAt(old, [current]) !== undefined) return [];
+  if (old.editor.has([current])) return [];
   const path = oldAddressKeys.map((key) => [key]).find((each) => textAt(old, each) !== undefined);
-  const key = path === undefined ? undefined : propertyAt(old, path)?.children?.[0];
-  if (path === undefined || key === undefined) return [];
+  if (path === undefined) return [];
   return [{
     path,
     what: `renamed to ${quote(current)}`,
     why: "one key is for addresses and names now",
-    edits: [replaceNode(key, JSON.stringify(current))],
+    edits: old.editor.rename(path, current),
   }];
 }
 
@@ -51,13 +45,12 @@ const oldDefaultExpiry = "175200h";
 /** Removes the old default of twenty years. Other values were chosen by the user. */
 export function expiryRule(old: OldDefinition): MigrationFinding[] {
   const path = ["etcdCACertExpiry"];
-  const property = propertyAt(old, path);
-  if (property === undefined || textAt(old, path) !== oldDefaultExpiry) return [];
+  if (textAt(old, path) !== oldDefaultExpiry) return [];
   return [{
     path,
     what: `removed, so that the default ${quote(definitionDefaults.etcdCACertExpiry)} applies`,
     why: "a stolen CA key stays valid as long as the CA: ten years are enough",
-    edits: removeProperty(old.text, property),
+    edits: old.editor.remove(path),
   }];
 }
 
@@ -75,9 +68,8 @@ export function nullRule(old: OldDefinition): MigrationFinding[] {
     ...nodePaths(old).flatMap((node) => nodeKeys.map((key) => [...node, key])),
   ];
   return paths.flatMap((path) => {
-    const property = propertyAt(old, path);
-    if (property === undefined || nodeAt(old, path)?.type !== "null") return [];
-    const edits = removeProperty(old.text, property);
+    if (nodeAt(old, path)?.type !== "null") return [];
+    const edits = old.editor.remove(path);
     return [{
       path,
       what: "removed",

@@ -2,9 +2,9 @@
  * This folder converts a definition of hakube-installer. It edits the text, so that the comments and the layout stay.
  */
 
-import { applyEdits, type Edit } from "jsonc-parser";
 import { DefinitionError } from "../../errors.ts";
 import type { DefinitionFacts } from "../../definition/definition_facts.ts";
+import { definitionEditor } from "../../definition/edit/edit_definition.ts";
 import { hasYamlName } from "../../definition/file_format.ts";
 import { hashCommentsToJsonc } from "../../definition/hash_comments.ts";
 import { pathLabel, toPointer } from "../../definition/json_path.ts";
@@ -80,36 +80,28 @@ export function migrateDefinition(
   const comments = hashCommentsToJsonc(text.slice(mark.length));
   const { problems } = parseDefinition(comments.text, file, "json");
   if (problems.length > 0) throw new DefinitionError(file, problems);
-  const { root } = parseJsonSyntax(comments.text);
-  if (root?.type !== "object") return { text, changes: [] };
-  const findings = rules.flatMap((rule) => rule({ text: comments.text, root, facts }));
-  const edits = mergeEdits(findings.flatMap((finding) => finding.edits));
-  const converted = applyEdits(comments.text, edits);
+  const converted = applyRules(comments.text, rules, facts);
+  if (converted === undefined) return { text, changes: [] };
   // An up-to-date definition may belong to a running cluster with another version.
-  const added = edits.length === 0 ? [] : addedVersion(converted, facts);
-  const changes = [...[...findings, ...added].map(toChange), ...commentChanges(comments.count)];
-  return {
-    text: mark + applyEdits(converted, added.flatMap((finding) => finding.edits)),
-    changes: [...clusterNote(changes), ...changes],
-  };
+  const isOld = converted.findings.some(({ edits }) => edits.length > 0);
+  // This rule comes after the others, which may remove the first key.
+  const added = isOld ? applyRules(converted.text, [missingVersionRule], facts) : undefined;
+  const findings = [...converted.findings, ...added?.findings ?? []];
+  const changes = [...findings.map(toChange), ...commentChanges(comments.count)];
+  return { text: mark + (added ?? converted).text, changes: [...clusterNote(changes), ...changes] };
 }
 
-/** Comes after the other rules, which may remove properties. */
-function addedVersion(text: string, facts: OldDefinition["facts"]): MigrationFinding[] {
+/** @returns undefined if the text is not an object */
+function applyRules(
+  text: string,
+  chosen: readonly MigrationRule[],
+  facts: OldDefinition["facts"],
+): { readonly text: string; readonly findings: readonly MigrationFinding[] } | undefined {
   const { root } = parseJsonSyntax(text);
-  return root === undefined ? [] : missingVersionRule({ text, root, facts });
-}
-
-/** Merges overlapping edits: two neighboring properties may both remove the comma or space between them. */
-function mergeEdits(edits: readonly Edit[]): Edit[] {
-  const disjoint: Edit[] = [];
-  for (const edit of edits.toSorted((a, b) => a.offset - b.offset || b.length - a.length)) {
-    const last = disjoint.at(-1);
-    const overlap = last === undefined ? 0 : last.offset + last.length - edit.offset;
-    if (last === undefined || overlap <= 0) disjoint.push({ ...edit });
-    else last.length += Math.max(0, edit.length - overlap);
-  }
-  return disjoint;
+  if (root?.type !== "object") return undefined;
+  const editor = definitionEditor(text, "json");
+  const findings = chosen.flatMap((rule) => rule({ editor, root, facts }));
+  return { text: editor.apply(findings.flatMap(({ edits }) => edits)), findings };
 }
 
 function toChange({ path, what, why, edits }: MigrationFinding): MigrationEdit {

@@ -139,7 +139,7 @@ Deno.test("migrateDefinition() sets a cloud-controller-manager that is null", ()
   const { text } = migrate('{"hooks": {"cloudProvider": "aws", "cloudControllerManager": null}}');
   equal(
     text,
-    '{"kubernetesVersion": "1.37.2","hooks": {"cloudProvider": "external", "cloudControllerManager": "aws"}}',
+    '{"kubernetesVersion": "1.37.2", "hooks": {"cloudProvider": "external", "cloudControllerManager": "aws"}}',
   );
 });
 

@@ -1,10 +1,11 @@
-import { type Edit, findNodeAtLocation, type Node } from "jsonc-parser";
+import { findNodeAtLocation, type Node } from "jsonc-parser";
 import type { DefinitionFacts } from "../../definition/definition_facts.ts";
 import type { JsonPath } from "../../definition/json_path.ts";
+import type { TextEdit, TextEditor } from "../../formats/editor/text_editor.ts";
 
 /** The input of the migration rules. */
 export interface OldDefinition {
-  readonly text: string;
+  readonly editor: TextEditor;
   readonly root: Node;
   readonly facts: Pick<DefinitionFacts, "releases" | "bundledHooks">;
 }
@@ -15,7 +16,7 @@ export interface MigrationFinding {
   /** What was changed. */
   readonly what: string;
   readonly why: string;
-  readonly edits: readonly Edit[];
+  readonly edits: readonly TextEdit[];
 }
 
 /** Finds one kind of outdated setting. */
@@ -24,11 +25,6 @@ export type MigrationRule = (old: OldDefinition) => readonly MigrationFinding[];
 /** Returns the value at a path, or undefined if there is none. */
 export function nodeAt({ root }: OldDefinition, path: JsonPath): Node | undefined {
   return findNodeAtLocation(root, [...path]);
-}
-
-/** Returns the property at a path, or undefined if there is none. */
-export function propertyAt(old: OldDefinition, path: JsonPath): Node | undefined {
-  return nodeAt(old, path)?.parent;
 }
 
 /** Returns the string at a path, or undefined if there is none. */

@@ -1,14 +1,7 @@
 import { oldestEtcd, tooOldReason } from "../../definition/checks/check_versions.ts";
 import { quote } from "../../text.ts";
 import { compareVersions } from "../../definition/version.ts";
-import {
-  type MigrationFinding,
-  nodeAt,
-  type OldDefinition,
-  propertyAt,
-  textAt,
-} from "./old_definition.ts";
-import { removeProperty, replaceNode } from "./text_edits.ts";
+import { type MigrationFinding, type OldDefinition, textAt } from "./old_definition.ts";
 
 /** Replaces a Kubernetes version that can no longer be installed with the recommended one. */
 export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
@@ -22,16 +15,13 @@ export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
 /** Writes the default version into a converted definition, because the next hakube has another default. */
 export function missingVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["kubernetesVersion"];
-  const [first] = old.root.children ?? [];
-  if (first === undefined || propertyAt(old, path) !== undefined) return [];
-  const version = quote(old.facts.releases.recommended);
-  const space = /\r?\n[ \t]*$/.exec(old.text.slice(0, first.offset))?.[0] ?? "";
-  const content = `${space}"kubernetesVersion": ${version},`;
+  if (!old.root.children?.length || old.editor.has(path)) return [];
+  const kubernetesVersion = old.facts.releases.recommended;
   return [{
     path,
-    what: `added ${version}`,
+    what: `added ${quote(kubernetesVersion)}`,
     why: "otherwise the version would depend on the hakube that installs the cluster",
-    edits: [{ offset: old.root.offset + 1, length: 0, content }],
+    edits: old.editor.insert([], { kubernetesVersion }, 0),
   }];
 }
 
@@ -39,27 +29,25 @@ export function missingVersionRule(old: OldDefinition): MigrationFinding[] {
 export function etcdVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["etcdVersion"];
   const version = versionAt(old, path);
-  const property = propertyAt(old, path);
-  if (version === undefined || property === undefined) return [];
+  if (version === undefined) return [];
   if (compareVersions(version, oldestEtcd) >= 0) return [];
   return [{
     path,
     what: "removed",
     why: `kubeadm needs ${oldestEtcd} or newer, and hakube chooses the version`,
-    edits: removeProperty(old.text, property),
+    edits: old.editor.remove(path),
   }];
 }
 
 /** Removes the version of Docker, which Kubernetes no longer uses. */
 export function dockerVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["dockerVersion"];
-  const property = propertyAt(old, path);
-  if (property === undefined) return [];
+  if (!old.editor.has(path)) return [];
   return [{
     path,
     what: "removed",
     why: "Kubernetes uses containerd since 1.24, and hakube chooses its version",
-    edits: removeProperty(old.text, property),
+    edits: old.editor.remove(path),
   }];
 }
 
@@ -78,11 +66,10 @@ function changeVersion(
   version: string,
   why: string,
 ): MigrationFinding {
-  const value = nodeAt(old, path);
   return {
     path,
     what: `changed from ${quote(textAt(old, path))} to ${quote(version)}`,
     why,
-    edits: value === undefined ? [] : [replaceNode(value, JSON.stringify(version))],
+    edits: old.editor.set(path, version),
   };
 }

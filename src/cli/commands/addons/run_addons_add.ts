@@ -1,9 +1,8 @@
 import { z } from "zod";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
-import { parseDefinition } from "../../../definition/parse_definition.ts";
 import { UsageError } from "../../../errors.ts";
-import { insertAddons } from "../../../definition/edit/insert_addons.ts";
+import { insertAddons } from "../../../definition/edit/edit_definition.ts";
 import { parsePoolAddresses } from "../../../definition/presets/pool_addresses.ts";
 import {
   hasEntry,
@@ -72,7 +71,7 @@ function withEntries(
   position: number,
 ): string {
   if (entries.length === 0) return text;
-  const result = insertAddons(text, parseDefinition(text, file).format, entries, position);
+  const result = insertAddons(text, file, entries, position);
   if (result !== undefined) return result;
   throw new UsageError(
     `the add-ons of ${file} are a YAML alias (*name), so hakube cannot add one`,

@@ -7,7 +7,7 @@ import {
   type FoundImages,
   updatedImages,
 } from "../../../definition/addons/found_images.ts";
-import type { NewValue } from "../../../definition/edit/set_values.ts";
+import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";

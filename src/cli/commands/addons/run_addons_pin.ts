@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { noChecksum } from "../../../definition/addons/unpinned.ts";
-import type { NewValue } from "../../../definition/edit/set_values.ts";
+import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";

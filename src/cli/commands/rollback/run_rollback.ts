@@ -1,7 +1,7 @@
 import { type LastUpgrade, readClusterRecord } from "../../../assets/cluster_record.ts";
 import { versionKeys } from "../../../assets/versions.ts";
 import { UsageError } from "../../../errors.ts";
-import type { NewValue } from "../../../definition/edit/set_values.ts";
+import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { rollbackVersions } from "../../../operations/rollback/plan_rollback.ts";
 import { rollback } from "../../../operations/rollback/rollback.ts";
 import { isPartial } from "../../../operations/rollout/choose_nodes.ts";
