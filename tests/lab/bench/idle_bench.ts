@@ -21,7 +21,7 @@ export async function benchIdle(): Promise<Samples> {
 export async function measureIdle(nodes: number, runs: number): Promise<Samples> {
   await using site = await InstallSite.make({ masters: 3, workers: nodes - 3 });
   await pretendInstalled(site);
-  const { directory, environment, hakube } = site;
+  const { directory, environment, command: hakube } = site;
   const status = [...hakube, "status", "cluster.json"];
   const apply = [...hakube, "apply", "cluster.json"];
   await measure([...status, "--accept-new-host-keys"], directory, environment, withoutFindings);

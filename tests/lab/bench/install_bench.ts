@@ -29,7 +29,7 @@ export async function benchInstall(): Promise<Samples> {
 
 /** Runs all tools in turn, because the speed of the machine may change over time. */
 async function compare(site: InstallSite, runs: number, ansibleRuns: number): Promise<Samples> {
-  const { nodes, directory, environment, hakube } = site;
+  const { nodes, directory, environment, command: hakube } = site;
   // The first run is not measured. It sets up the nodes and accepts their host keys.
   const first = [...hakube, "install", "--yes", "--accept-new-host-keys", "cluster.json"];
   await new Sampler(directory, environment).take("first", first);

@@ -4,17 +4,11 @@ import { documentIn } from "../../support/json_documents.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
 
 const install = ["install", "--yes", "--accept-new-host-keys", "--verbose", "cluster.json"];
 
-function atTerminal(site: InstallSite, ...words: string[]): TerminalProcess {
-  const options = { cwd: site.directory, env: site.environment };
-  return TerminalProcess.start([...site.hakube, ...words], options);
-}
-
 async function states(site: InstallSite, ...words: string[]): Promise<string[]> {
-  const { stdout } = await site.run("cancel", "--json", ...words);
+  const { stdout } = await site.hakube("cancel", "--json", ...words);
   assert.equal(documentIn(stdout).kind, "Cancellation");
   const { nodes }: { nodes: Record<string, string>[] } = JSON.parse(stdout);
   return nodes.map(({ node, state, message }) => `${node} ${state}: ${message}`);
@@ -25,20 +19,20 @@ sshTest("cancel leaves a safe wait, finishes any other step, and install continu
   const [master, worker] = [site.node("m0"), site.node("w0")];
   await master.shell(`echo "wait_for 300 dpkg test -e /run/go" >/run/behavior-first`);
   await worker.shell(`echo "may_stop=yes wait_for 300 masters test -e /run/go" >/run/behavior`);
-  await using installer = atTerminal(site, ...install);
+  await using installer = site.atTerminal(install);
   await installer.until("waiting for masters");
 
   const [first, second] = await states(site, "--dry-run");
   assert.match(`${first}`, /^m0 running: runs node, step first; started by \S+ at 2/);
   assert.match(`${second}`, /^w0 running: runs node, step second;/);
-  await using declined = atTerminal(site, "cancel");
+  await using declined = site.atTerminal(["cancel"]);
   await declined.until("Stop 2 scripts?");
   await declined.type("n\r");
   assert.equal((await declined.end()).code, 130);
   assert.deepEqual(await states(site, "--node", "w0"), ["w0 stopped: stopped before step second"]);
   assert.equal((await master.shell("test -e /run/hakube/stop")).code, 1, "m0 was not asked");
 
-  const canceled = site.run("cancel", "--yes");
+  const canceled = site.hakube("cancel", "--yes");
   await master.shell("timeout 60 bash -c 'until [ -e /run/hakube/stop ]; do sleep 0.1; done'");
   // The wait sees the request in its next round, and has to continue.
   await master.shell("sleep 1.5; touch /run/go");
@@ -57,9 +51,9 @@ sshTest("cancel leaves a safe wait, finishes any other step, and install continu
 
   // A request that arrives after the end of a run must not stop the next one.
   await worker.shell("touch /run/go /run/hakube/stop");
-  assert.equal((await site.run(...install)).code, 0);
+  assert.equal((await site.hakube(...install)).code, 0);
   await Deno.writeTextFile(`${site.directory}/enter/${site.nodes[1]?.address}`, "exit 1\n");
-  const unreachable = await site.run("cancel");
+  const unreachable = await site.hakube("cancel");
   assert.equal(unreachable.code, 5);
   assert.match(unreachable.stderr, /^w0: .*\n$/);
 });

@@ -11,13 +11,13 @@ const diff = ["diff", "--against", "nodes", "--exit-code"];
 
 sshTest("diff --against nodes shows the differences from the scripts that last ran", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
-  const before = await site.run(...diff, "--accept-new-host-keys", "cluster.json", "w0");
+  const before = await site.hakube(...diff, "--accept-new-host-keys", "cluster.json", "w0");
   assert.equal(before.code, 9, before.stderr);
   assert.match(before.stdout, /^scripts\/w0\.sh: has not run yet, \d+ lines\n$/);
 
   // The site has small test scripts, while `render` would write the real ones.
-  assert.equal((await site.run("install", ...options)).code, 0);
-  const changed = await site.run(...diff, "cluster.json");
+  assert.equal((await site.hakube("install", ...options)).code, 0);
+  const changed = await site.hakube(...diff, "cluster.json");
   assert.equal(changed.code, 9, changed.stderr);
   assert.match(
     changed.stdout,
@@ -25,8 +25,8 @@ sshTest("diff --against nodes shows the differences from the scripts that last r
   );
   assert.match(changed.stdout, /^--- a\/scripts\/w0\.sh\n\+\+\+ b\/scripts\/w0\.sh\n@@ /m);
 
-  assert.equal((await site.run("render", "--quiet", "cluster.json")).code, 0);
-  const dryRun = await site.run(
+  assert.equal((await site.hakube("render", "--quiet", "cluster.json")).code, 0);
+  const dryRun = await site.hakube(
     "install",
     "--dry-run",
     "--ignore-preflight",
@@ -40,14 +40,14 @@ sshTest(
   "diff --against nodes reports that nothing differs, and which nodes are unreachable",
   async () => {
     await using site = await InstallSite.make({ masters: 1, workers: 1 });
-    assert.equal((await site.run("render", "--quiet", "cluster.json")).code, 0);
+    assert.equal((await site.hakube("render", "--quiet", "cluster.json")).code, 0);
     for (const name of ["m0", "w0"]) {
       // Simulate a run of the script.
       const script = await Deno.readTextFile(`${site.directory}/assets/scripts/${name}.sh`);
       await Deno.mkdir(`${site.node(name).directory}/var/lib/hakube`, { recursive: true });
       await Deno.writeTextFile(`${site.node(name).directory}/var/lib/hakube/script.sh`, script);
     }
-    const unchanged = await site.run(...diff, "--accept-new-host-keys", "cluster.json");
+    const unchanged = await site.hakube(...diff, "--accept-new-host-keys", "cluster.json");
     assert.deepEqual([unchanged.code, unchanged.stdout], [0, ""], unchanged.stderr);
     assert.match(
       unchanged.stderr,
@@ -64,7 +64,7 @@ sshTest(
       JSON.stringify({ ...rest, masters: [unreachable] }),
     );
     const args = [...diff, "--accept-new-host-keys", "--json", "cluster.json"];
-    const partial = await site.run(...args);
+    const partial = await site.hakube(...args);
     assert.equal(partial.code, 5, partial.stderr);
     const { files, unreachable: unreachableNodes } = JSON.parse(partial.stdout);
     assert.deepEqual(files.map(({ path }: { path: string }) => path), ["scripts/w0.sh"]);

@@ -8,7 +8,7 @@ import { sshTest } from "../../support/ssh/sshd.ts";
 const caPath = "/etc/kubernetes/pki/ca.crt";
 
 async function hakube(site: InstallSite, ...args: string[]): Promise<ProgramResult> {
-  return await site.run(...args, "cluster.json");
+  return await site.hakube(...args, "cluster.json");
 }
 
 /** Makes a node look like a member of another cluster. @returns the path of its CA certificate */
@@ -60,7 +60,7 @@ sshTest(
     assert.equal((await hakube(site, "render", "--quiet")).code, 0);
     await moveToOtherCluster(site, "w0");
     const reset = (name: string) =>
-      site.run(
+      site.hakube(
         ...["reset", "--other-cluster", "--dry-run", "--accept-new-host-keys"],
         ...["cluster.json", name],
       );

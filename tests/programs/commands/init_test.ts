@@ -1,11 +1,10 @@
 // needs: node namespaces, sshd, ssh, openssl, script, sudo, tcsh
 import assert from "node:assert/strict";
-import { cleanEnvironment, hakubeCommand } from "../../../scripts/hakube_command.ts";
-import type { ProgramResult } from "../../support/run_program.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { type LoginNode, makeLoginNode } from "../../support/ssh/login_node.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import type { TerminalProcess } from "../../support/terminal_process.ts";
+import { ProcessRig } from "../../support/process_rig.ts";
 
 /** Runs `hakube init` at a terminal. The machine accepts only password logins so far. */
 
@@ -13,8 +12,10 @@ const password = "correct horse";
 const ctrlC = "\x03";
 
 /** A machine, and the empty working directory of a user who has only a password. */
-class NewSite implements AsyncDisposable {
-  private constructor(readonly node: LoginNode, readonly directory: string) {}
+class NewSite extends ProcessRig implements AsyncDisposable {
+  private constructor(readonly node: LoginNode, readonly root: string) {
+    super(`${root}/site`, `${root}/home`);
+  }
 
   static async make(): Promise<NewSite> {
     const node = await makeLoginNode({
@@ -33,19 +34,13 @@ class NewSite implements AsyncDisposable {
   }
 
   init(...args: string[]): TerminalProcess {
-    const command = [...hakubeCommand(), "init", ...args];
-    return TerminalProcess.start(command, { cwd: `${this.directory}/site`, env: this.#env });
-  }
-
-  async run(...args: string[]): Promise<ProgramResult> {
-    const settings = { cwd: `${this.directory}/site`, env: this.#env };
-    return await runProgram([...hakubeCommand(), ...args], settings);
+    return this.atTerminal(["init", ...args]);
   }
 
   /** All files in the home and working directories, except those of the test terminal. */
   async files(): Promise<string[]> {
     const command = "find home site ! -name 'terminal-*' | sort";
-    const { stdout } = await runProgram(["sh", "-c", command], { cwd: this.directory });
+    const { stdout } = await runProgram(["sh", "-c", command], { cwd: this.root });
     return stdout.trim().split("\n");
   }
 
@@ -57,16 +52,11 @@ class NewSite implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.node[Symbol.asyncDispose]();
-    await Deno.remove(this.directory, { recursive: true });
+    await Deno.remove(this.root, { recursive: true });
   }
 
-  get #env(): Record<string, string> {
-    return {
-      ...cleanEnvironment(`${this.directory}/home`),
-      SSH_AUTH_SOCK: "",
-      NO_COLOR: "1",
-      TERM: "xterm",
-    };
+  override get environment(): Record<string, string> {
+    return { ...super.environment, SSH_AUTH_SOCK: "" };
   }
 }
 
@@ -110,7 +100,7 @@ sshTest(
       last,
       /created .*demo_ed25519 and copied it to 1 node\nadded .*\.gitignore\nwrote cluster\.yaml/,
     );
-    const text = await Deno.readTextFile(`${site.directory}/site/cluster.yaml`);
+    const text = await Deno.readTextFile(`${site.root}/site/cluster.yaml`);
     assert.ok(output.includes(text), "the file is shown before it is written");
     assert.deepEqual(await site.files(), [
       "home",
@@ -126,12 +116,12 @@ sshTest(
       "site/cluster.yaml",
       "site/hakube.schema.json",
     ]);
-    const { mode } = await Deno.stat(`${site.directory}/home/.ssh/demo_ed25519`);
+    const { mode } = await Deno.stat(`${site.root}/home/.ssh/demo_ed25519`);
     assert.equal((mode ?? 0) & 0o777, 0o600);
-    const rendered = await site.run("render", "cluster.yaml");
+    const rendered = await site.hakube("render", "cluster.yaml");
     assert.equal(rendered.code, 0, rendered.stderr);
     // hakube must not ask for the password or the host key again.
-    const { stdout, stderr } = await site.run("ssh", "cluster.yaml", "m0", "--", "id -un");
+    const { stdout, stderr } = await site.hakube("ssh", "cluster.yaml", "m0", "--", "id -un");
     assert.equal(stdout, "ann\n", stderr);
   },
 );
@@ -154,7 +144,7 @@ sshTest("init only keeps your answers when you press Ctrl-C at any question", as
     assert.deepEqual(files.filter((path) => path !== answers), before, last);
     assert.equal(files.includes(answers), index > 0, last);
   }
-  const saved = await Deno.readTextFile(`${site.directory}/${answers}`);
+  const saved = await Deno.readTextFile(`${site.root}/${answers}`);
   assert.ok(saved.includes('"demo"') && !saved.includes(password), saved);
   assert.equal(await site.authorizedKeys(), "");
 });
@@ -165,37 +155,37 @@ sshTest(
   "init also creates and installs a key without a terminal, and tests the login",
   async () => {
     await using site = await NewSite.make();
-    const path = `${site.directory}/password`;
+    const path = `${site.root}/password`;
     const make = ["--make-login-key", "--login-key", "~/.ssh/new", "--ssh-password-file", path];
     await Deno.writeTextFile(path, "wrong\n", { mode: 0o600 });
     const before = await site.files();
-    const wrong = await site.run("init", ...options, ...make);
+    const wrong = await site.hakube("init", ...options, ...make);
     assert.equal(wrong.code, 5, wrong.stderr);
     assert.deepEqual(await site.files(), before);
 
-    const without = await site.run("init", ...options, "--try-login");
+    const without = await site.hakube("init", ...options, "--try-login");
     assert.equal(without.code, 5, without.stderr);
     assert.match(without.stderr, /hint: or add the key to your SSH agent/);
     assert.deepEqual(await site.files(), before);
 
     await Deno.writeTextFile(path, `${password}\n`);
-    const made = await site.run("init", ...options, ...make);
+    const made = await site.hakube("init", ...options, ...make);
     assert.equal(made.code, 0, made.stderr);
-    const key = await Deno.readTextFile(`${site.directory}/home/.ssh/new.pub`);
+    const key = await Deno.readTextFile(`${site.root}/home/.ssh/new.pub`);
     assert.equal(await site.authorizedKeys(), key);
 
-    const again = await site.run("init", ...options, ...make, "again.json");
+    const again = await site.hakube("init", ...options, ...make, "again.json");
     assert.equal(again.code, 2);
     assert.match(again.stderr, /new" exists, and hakube never overwrites a key/);
     const login = ["--login-key", "~/.ssh/new", "--try-login", "again.json"];
-    const tried = await site.run("init", ...options, ...login, "--assets-dir", "other");
+    const tried = await site.hakube("init", ...options, ...login, "--assets-dir", "other");
     assert.equal(tried.code, 0, tried.stderr);
     assert.match(tried.stderr, /^ {2}m0 {2}ok {2}logged in as ann\n/);
     assert.match(tried.stderr, /\nNext: hakube render again\.json --assets-dir other\n$/);
     assert.ok((await site.files()).includes("site/other/known_hosts"));
 
     // master0 is a default name, which the machine's own hostname can replace.
-    const config = `${site.directory}/home/.ssh/config`;
+    const config = `${site.root}/home/.ssh/config`;
     await Deno.writeTextFile(
       config,
       (await Deno.readTextFile(config)).replace("Host m0", "Host master0"),
@@ -217,7 +207,7 @@ sshTest(
       await asked.type(keys);
     }
     assert.equal((await asked.end()).code, 0, output);
-    const text = await Deno.readTextFile(`${site.directory}/site/named.json`);
+    const text = await Deno.readTextFile(`${site.root}/site/named.json`);
     assert.ok(text.includes(`{ "nodeName": "${name}", "privateIP": "10.88.0.1"`), text);
   },
 );

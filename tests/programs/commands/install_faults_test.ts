@@ -50,13 +50,13 @@ sshTest("install continues when the disk for its logs is full", async () => {
 
 sshTest("an installed cluster refuses settings that cannot change", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 0 });
-  const installed = await site.run("install", "cluster.json", "--yes", "--accept-new-host-keys");
+  const installed = await site.hakube("install", "cluster.json", "--yes", "--accept-new-host-keys");
   assert.equal(installed.code, 0, installed.stderr);
   const definition = `${site.directory}/cluster.json`;
   const other = { ...JSON.parse(await Deno.readTextFile(definition)), encryptionAtRest: false };
   await Deno.writeTextFile(definition, JSON.stringify(other));
   for (const command of ["render", "install"]) {
-    const { code, stderr } = await site.run(command, "cluster.json");
+    const { code, stderr } = await site.hakube(command, "cluster.json");
     assert.equal(code, 4, stderr);
     assert.match(stderr, /encryptionAtRest: the cluster has true, the definition has false/);
   }

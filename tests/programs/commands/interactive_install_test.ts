@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { InstallSite, type SiteOptions } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import type { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** Runs `hakube install` at a terminal, with questions and Ctrl-C. */
 
@@ -14,10 +14,7 @@ const ctrlC = "\x03";
 const arrowDown = "\x1b[B";
 
 function install(site: InstallSite, ...options: string[]): TerminalProcess {
-  return TerminalProcess.start([...site.hakube, "install", ...options, "cluster.json"], {
-    cwd: site.directory,
-    env: site.environment,
-  });
+  return site.atTerminal(["install", ...options, "cluster.json"]);
 }
 
 /** Starts an installation in which one node waits in its second step. Returns when all nodes are in that step. */
@@ -87,7 +84,7 @@ sshTest("install asks nothing without a terminal, or with --no-input", async () 
   await using site = await InstallSite.make({ ...nodes, passphrase });
   const error = `error: the SSH key ${site.directory}/login is encrypted\n` +
     "  hint: run the command in a terminal to enter its passphrase\n";
-  const { code, stderr } = await site.run("install", "--interactive", "cluster.json");
+  const { code, stderr } = await site.hakube("install", "--interactive", "cluster.json");
   assert.deepEqual([code, stderr.includes(error)], [5, true], stderr);
   await using hakube = install(site, "--no-input");
   const { code: silentCode, output } = await hakube.end();
@@ -96,7 +93,7 @@ sshTest("install asks nothing without a terminal, or with --no-input", async () 
 
 sshTest("install without a terminal refuses unknown host keys", async () => {
   await using site = await InstallSite.make(nodes);
-  const { code, stderr } = await site.run("install", "cluster.json");
+  const { code, stderr } = await site.hakube("install", "cluster.json");
   assert.equal(code, 5, stderr);
   assert.match(
     stderr,

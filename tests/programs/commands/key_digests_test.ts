@@ -4,17 +4,13 @@ import { generateKeyPairSync } from "node:crypto";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { markInstalled } from "../../support/in_process/installed_assets.ts";
-import { runProgram } from "../../support/run_program.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
 
 sshTest("an empty master gets no keys that the other masters have replaced", async () => {
   await using site = await InstallSite.make({ masters: 3, workers: 0 });
   const hakube = (command: string, ...words: string[]) =>
-    runProgram([...site.hakube, command, "cluster.json", "--accept-new-host-keys", ...words], {
-      cwd: site.directory,
-      env: site.environment,
-    });
+    site.hakube(command, "cluster.json", "--accept-new-host-keys", ...words);
   await markInstalled({ files: denoFiles, clock: denoClock }, `${site.directory}/assets`);
   const own = await Deno.readTextFile(`${site.directory}/assets/pki/kubernetes/sa.pub`);
   const other = generateKeyPairSync("ec", { namedCurve: "P-256" }).publicKey

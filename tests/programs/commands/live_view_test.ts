@@ -4,7 +4,7 @@ import { EmulatedTerminal } from "../../support/fakes/emulated_terminal.ts";
 import type { WindowSize } from "../../../src/cli/output/terminal.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import type { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** Runs `hakube install` at a terminal that can redraw, and checks its live view. */
 
@@ -20,9 +20,9 @@ async function startInstall(site: InstallSite, window: WindowSize): Promise<Term
     "printf 'waiting\\t\\033[2J日本語 for a word that is too long for any line of a small window\\n'; " +
       "read -r _ <>/run/go\n",
   );
-  const command = [...site.hakube, "install", "--yes", "--accept-new-host-keys", "cluster.json"];
-  const { directory: cwd, environment: env } = site;
-  return TerminalProcess.start(command, { cwd, env, window });
+  return site.atTerminal(["install", "--yes", "--accept-new-host-keys", "cluster.json"], {
+    window,
+  });
 }
 
 /** The final content of a window of this size. */

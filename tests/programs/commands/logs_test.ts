@@ -4,12 +4,12 @@ import { documentIn, documentsIn } from "../../support/json_documents.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { InstallSite, type SiteNode } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import type { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** Tests `hakube logs`, which shows the last run as stored on the node. */
 
 async function install(site: InstallSite): Promise<ProgramResult> {
-  return await site.run("install", "--yes", "--accept-new-host-keys", "cluster.json");
+  return await site.hakube("install", "--yes", "--accept-new-host-keys", "cluster.json");
 }
 
 /** Sets additional bash commands for a node's second step. */
@@ -31,14 +31,12 @@ async function follow(site: InstallSite): Promise<TerminalProcess> {
     "w0",
     "echo waiting; read -r _ <>/run/go; echo resumed; [ ! -e /run/fail ]",
   );
-  const options = { cwd: site.directory, env: site.environment };
   const words = ["install", "--yes", "--accept-new-host-keys", "--verbose", "cluster.json"];
-  await using installer = TerminalProcess.start([...site.hakube, ...words], options);
+  await using installer = site.atTerminal(words);
   await installer.until("  waiting\n");
   await installer.signal("SIGTERM");
   assert.equal((await installer.end()).code, 8);
-  const command = [...site.hakube, "logs", "--follow", "cluster.json", "w0"];
-  const viewer = TerminalProcess.start(command, options);
+  const viewer = site.atTerminal(["logs", "--follow", "cluster.json", "w0"]);
   await viewer.until("==> [2/2] second\nwaiting\n");
   return viewer;
 }
@@ -46,7 +44,7 @@ async function follow(site: InstallSite): Promise<TerminalProcess> {
 sshTest("logs shows the same text as install's own log", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   assert.equal((await install(site)).code, 0);
-  const { code, stdout, stderr } = await site.run("logs", "cluster.json", "w0");
+  const { code, stdout, stderr } = await site.hakube("logs", "cluster.json", "w0");
   assert.deepEqual([code, stdout], [0, await Deno.readTextFile(`${site.directory}/logs/w0.log`)]);
   assert.match(stdout, /^=== 2 steps\n==> \[1\/2\] first\nw0 out 1\n/);
   assert.match(stdout, /\n=== finished: success\n$/);
@@ -57,7 +55,7 @@ sshTest("logs --json prints one document per event, with the node's time", async
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   await setBehavior(site, "w0", "exit 3");
   assert.equal((await install(site)).code, 6);
-  const { code, stdout } = await site.run("logs", "--json", "cluster.json", "w0");
+  const { code, stdout } = await site.hakube("logs", "--json", "cluster.json", "w0");
   assert.equal(code, 0, "the log was read");
   documentsIn(stdout);
   const documents = stdout.trimEnd().split("\n").map((line) => JSON.parse(line));
@@ -71,7 +69,7 @@ sshTest("logs --json prints one document per event, with the node's time", async
   assert.deepEqual(events, ["run-started", ...steps, "run-ended"]);
   const { result, exitCode } = documents.at(-2);
   assert.deepEqual([result, exitCode], ["failed", 3]);
-  const followed = await site.run("logs", "--follow", "cluster.json", "w0");
+  const followed = await site.hakube("logs", "--follow", "cluster.json", "w0");
   assert.equal(followed.code, 6);
 });
 
@@ -80,13 +78,13 @@ sshTest("logs hides the secrets in the assets, and works without assets", async 
   await setBehavior(site, "m1", "cat /run/hakube/bundle/secrets/etc/kubernetes/pki/sa.key");
   assert.equal((await install(site)).code, 0);
   const key = await Deno.readTextFile(`${site.directory}/assets/pki/kubernetes/sa.key`);
-  const { stdout } = await site.run("logs", "cluster.json", "m1");
+  const { stdout } = await site.hakube("logs", "cluster.json", "m1");
   assert.ok(stdout.includes("[secret]"), stdout);
   assert.ok(!stdout.includes(key.split("\n")[1] ?? ""), stdout);
   // The host keys are also known without the assets.
   await Deno.mkdir(`${site.directory}/.ssh`, { recursive: true });
   await Deno.rename(`${site.directory}/assets/known_hosts`, `${site.directory}/.ssh/known_hosts`);
-  const bare = await site.run("logs", "--assets-dir", "nowhere", "cluster.json", "m1");
+  const bare = await site.hakube("logs", "--assets-dir", "nowhere", "cluster.json", "m1");
   assert.equal(bare.code, 0, bare.stderr);
   assert.match(bare.stdout, /\n=== finished: success\n$/);
 });
@@ -94,7 +92,7 @@ sshTest("logs hides the secrets in the assets, and works without assets", async 
 sshTest("logs reports that nothing has run on the node yet", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   const words = ["--accept-new-host-keys", "cluster.json", "w0"];
-  const { code, stdout, stderr } = await site.run("logs", ...words);
+  const { code, stdout, stderr } = await site.hakube("logs", ...words);
   assert.deepEqual([code, stdout], [7, ""]);
   assert.match(
     stderr,
@@ -119,10 +117,10 @@ sshTest("Ctrl-C stops logs --follow, but not the run", async () => {
   await using viewer = await follow(site);
   await viewer.type("\x03");
   assert.equal((await viewer.end()).code, 130);
-  const { stdout } = await site.run("logs", "cluster.json", "w0");
+  const { stdout } = await site.hakube("logs", "cluster.json", "w0");
   assert.match(stdout, /waiting\n$/);
   await site.resume("w0");
-  const { code } = await site.run("logs", "--follow", "cluster.json", "w0");
+  const { code } = await site.hakube("logs", "--follow", "cluster.json", "w0");
   assert.equal(code, 0);
 });
 
@@ -132,7 +130,7 @@ sshTest("logs --timeline draws the steps of all nodes and of the cluster phase",
   assert.equal((await install(site)).code, 6);
   await setBehavior(site, "w1", "true");
   assert.equal((await install(site)).code, 0);
-  const { code, stdout, stderr } = await site.run("logs", "--timeline", "cluster.json");
+  const { code, stdout, stderr } = await site.hakube("logs", "--timeline", "cluster.json");
   assert.equal(code, 0, stderr);
   const labels = stdout.split("\n").map((line) => line.slice(0, 13).trim());
   const node = (name: string) => [name, "first", "second"];
@@ -152,7 +150,7 @@ sshTest("logs --timeline --json has the start and end of every step, in local ti
   const before = Date.now();
   assert.equal((await install(site)).code, 6);
   const after = Date.now();
-  const { code, stdout } = await site.run("logs", "--timeline", "--json", "cluster.json", "w0");
+  const { code, stdout } = await site.hakube("logs", "--timeline", "--json", "cluster.json", "w0");
   assert.equal(code, 0);
   assert.equal(documentIn(stdout).kind, "Timeline");
   const { apiVersion, kind, runs, skipped } = JSON.parse(stdout);
@@ -173,14 +171,14 @@ sshTest("logs --timeline --json has the start and end of every step, in local ti
 sshTest("logs --timeline lists nodes without a log, and draws the others", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 2 });
   const words = ["install", "--yes", "--accept-new-host-keys", "cluster.json", "m0", "w0"];
-  assert.equal((await site.run(...words)).code, 0);
+  assert.equal((await site.hakube(...words)).code, 0);
   const timeline = ["logs", "--timeline", "--accept-new-host-keys", "cluster.json"];
-  const { code, stdout, stderr } = await site.run(...timeline);
+  const { code, stdout, stderr } = await site.hakube(...timeline);
   assert.equal(code, 7, stderr);
   assert.match(stderr, /^warning: w1: no runs yet$/m);
   assert.match(stdout, /^w0 .*─/m);
   await Deno.writeTextFile(`${site.directory}/enter/${nodeOf(site, "w0").address}`, "exit 1\n");
-  const unreachable = await site.run(...timeline, "--json");
+  const unreachable = await site.hakube(...timeline, "--json");
   assert.equal(unreachable.code, 5, unreachable.stderr);
   const document = JSON.parse(unreachable.stdout);
   const names = document.skipped.map(({ node }: { node: string }) => node);
@@ -190,10 +188,10 @@ sshTest("logs --timeline lists nodes without a log, and draws the others", async
 sshTest("logs accepts only one node, unless --timeline is given", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   for (const names of [[], ["m0", "w0"]]) {
-    const { code, stderr } = await site.run("logs", "cluster.json", ...names);
+    const { code, stderr } = await site.hakube("logs", "cluster.json", ...names);
     assert.equal(code, 2);
     assert.match(stderr, /error: logs needs the name of exactly one node\n {2}hint: .*--timeline/);
   }
-  const both = await site.run("logs", "--timeline", "--follow", "cluster.json", "w0");
+  const both = await site.hakube("logs", "--timeline", "--follow", "cluster.json", "w0");
   assert.equal(both.code, 2);
 });

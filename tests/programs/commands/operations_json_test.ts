@@ -63,7 +63,7 @@ sshTest("only commands that need an unreachable worker exit with 5", async () =>
 
 /** Runs hakube with `--json`. @returns the kind of the last document, and the exit code */
 async function run(site: InstallSite, words: readonly string[]): Promise<[unknown, number]> {
-  const { code, stdout, stderr } = await site.run(...words, "--accept-new-host-keys", "--json");
+  const { code, stdout, stderr } = await site.hakube(...words, "--accept-new-host-keys", "--json");
   assert.equal(stderr, "", words.join(" "));
   return [documentsIn(stdout).at(-1)?.kind, code];
 }

@@ -34,7 +34,7 @@ sshTest("preflight checks all nodes without assets, and reports an unreachable o
   await Deno.remove(`${site.directory}/assets`, { recursive: true });
   // The login to this node prints something else than preflight's output.
   await Deno.writeTextFile(`${site.directory}/enter/${site.nodes[2]?.address}`, "echo hello\n");
-  const { code, stdout, stderr } = await site.run(...[
+  const { code, stdout, stderr } = await site.hakube(...[
     "preflight",
     "--accept-new-host-keys",
     "--json",
@@ -60,7 +60,7 @@ sshTest("preflight accepts --ignore-preflight and names of nodes", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   await enableChecks(site, "private-ip");
   const options = ["--accept-new-host-keys", "cluster.json", "w0"];
-  const failed = await site.run("preflight", ...options);
+  const failed = await site.hakube("preflight", ...options);
   assert.equal(failed.code, 7, failed.stderr);
   assert.match(
     failed.stderr,
@@ -69,10 +69,10 @@ sshTest("preflight accepts --ignore-preflight and names of nodes", async () => {
   assert.match(failed.stderr, /\n1 node: failed, 1 error, /);
   assert.ok(!failed.stderr.includes("m0"), failed.stderr);
   assert.equal(failed.stdout, "");
-  const passed = await site.run("preflight", "--ignore-preflight", "private-ip", ...options);
+  const passed = await site.hakube("preflight", "--ignore-preflight", "private-ip", ...options);
   assert.equal(passed.code, 0, passed.stderr);
   assert.match(passed.stderr, /^ignored: w0: no interface has 10\.88\.0\.1;/m);
-  const wrong = await site.run("preflight", "--ignore-preflight", "privat-ip", ...options);
+  const wrong = await site.hakube("preflight", "--ignore-preflight", "privat-ip", ...options);
   assert.equal(wrong.code, 2);
   assert.match(
     wrong.stderr,
@@ -86,12 +86,12 @@ sshTest(
     await using site = await InstallSite.make({ masters: 1, workers: 1 });
     await enableChecks(site, "private-ip");
     const options = ["--accept-new-host-keys", "--yes", "cluster.json"];
-    const refused = await site.run("install", ...options);
+    const refused = await site.hakube("install", ...options);
     assert.equal(refused.code, 7, refused.stderr);
     assert.match(refused.stderr, /^error: m0: no interface has 10\.88\.0\.0; /m);
     assert.match(refused.stderr, /^error: preflight checks failed: private-ip$/m);
     assert.deepEqual(await site.runCounts(), [0, 0]);
-    const accepted = await site.run("install", "--ignore-preflight", "private-ip", ...options);
+    const accepted = await site.hakube("install", "--ignore-preflight", "private-ip", ...options);
     assert.equal(accepted.code, 0, accepted.stderr);
     // The master also runs the cluster phase.
     assert.deepEqual(await site.runCounts(), [2, 1]);

@@ -6,7 +6,7 @@ import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import type { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** Runs that a killed command started continue on the master. The next command must wait for them. */
 
@@ -47,8 +47,5 @@ for (const { words, result } of table) {
 }
 
 function hakube(site: InstallSite, ...words: string[]): TerminalProcess {
-  return TerminalProcess.start([...site.hakube, ...words, "--accept-new-host-keys"], {
-    cwd: site.directory,
-    env: site.environment,
-  });
+  return site.atTerminal([...words, "--accept-new-host-keys"]);
 }

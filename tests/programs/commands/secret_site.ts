@@ -1,11 +1,11 @@
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
-import { cleanEnvironment, hakubeCommand } from "../../../scripts/hakube_command.ts";
+import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { secretPieces, walk } from "../../support/secret_search.ts";
 import { outputOf, runProgram } from "../../support/run_program.ts";
 import { renderTestAssets } from "../../support/ssh/install_site.ts";
 import { type LoginNode, makeLoginNode } from "../../support/ssh/login_node.ts";
 import { makeKey } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
+import { ProcessRig } from "../../support/process_rig.ts";
 
 /** All secrets that a user gives to hakube. Each of them is unique. */
 export const userSecrets = {
@@ -32,13 +32,14 @@ export interface HakubeOutput {
  * A node whose user has a password for the login and another one for sudo, and a definition with one secret of each
  * kind. All programs that hakube and sshd start are recorded.
  */
-export class SecretSite implements AsyncDisposable {
+export class SecretSite extends ProcessRig implements AsyncDisposable {
   /** Directory of the recorded program starts. */
   readonly #traces: string;
   readonly #loginNode: LoginNode;
   #runs = 0;
 
   private constructor(loginNode: LoginNode, traces: string) {
+    super(loginNode.sshd.directory);
     this.#loginNode = loginNode;
     this.#traces = traces;
   }
@@ -68,10 +69,6 @@ export class SecretSite implements AsyncDisposable {
     }
   }
 
-  get directory(): string {
-    return this.#loginNode.sshd.directory;
-  }
-
   /** The user's known_hosts file, with the node's host key. */
   get knownHosts(): string {
     return `${this.directory}/.ssh/known_hosts`;
@@ -81,16 +78,22 @@ export class SecretSite implements AsyncDisposable {
     return this.#loginNode.node;
   }
 
-  /** Runs hakube. @param command the start of a command line that runs it */
-  async run(args: readonly string[], command = hakubeCommand()): Promise<HakubeOutput> {
-    const settings = { ...this.#options, clearEnv: true };
-    const { code, stdout, stderr } = await runProgram(this.#command(args, command), settings);
-    return { code, text: stdout + stderr };
+  override get command(): string[] {
+    return this.#traced(super.command);
   }
 
-  /** Runs hakube at a terminal. */
-  type(args: readonly string[]): TerminalProcess {
-    return TerminalProcess.start(this.#command(args, hakubeCommand()), this.#options);
+  override get environment(): Record<string, string> {
+    return { ...super.environment, TMPDIR: `${this.directory}/tmp` };
+  }
+
+  /** Runs hakube, and joins both of its outputs. @param command the start of a command line that runs it */
+  async run(args: readonly string[], command = hakubeCommand()): Promise<HakubeOutput> {
+    const settings = { cwd: this.directory, env: this.environment, clearEnv: true };
+    const { code, stdout, stderr } = await runProgram(
+      [...this.#traced(command), ...args],
+      settings,
+    );
+    return { code, text: stdout + stderr };
   }
 
   /** All secrets of the site in the forms in which they could leak: raw and in base64. */
@@ -131,19 +134,9 @@ export class SecretSite implements AsyncDisposable {
     await Deno.remove(this.#traces, { recursive: true });
   }
 
-  #command(args: readonly string[], command: readonly string[]): string[] {
-    return [...traced(`${this.#traces}/hakube-${++this.#runs}`), ...command, ...args];
-  }
-
-  get #options(): { readonly cwd: string; readonly env: Record<string, string> } {
-    const env = {
-      ...cleanEnvironment(this.directory),
-      TMPDIR: `${this.directory}/tmp`,
-      HAKUBE_TEST_RUNNER: "setsid",
-      NO_COLOR: "1",
-      TERM: "xterm",
-    };
-    return { cwd: this.directory, env };
+  /** Each run gets a file of its own for the programs that it starts. */
+  #traced(command: readonly string[]): string[] {
+    return [...traced(`${this.#traces}/hakube-${++this.#runs}`), ...command];
   }
 
   async #prepare(key: string): Promise<void> {

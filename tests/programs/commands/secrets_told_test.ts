@@ -167,7 +167,7 @@ sshTest("hakube prints no secret when it crashes", async () => {
 sshTest("hakube does not display secrets that you type", async () => {
   await using site = await SecretSite.make("locked");
   const args = ["install", "--dry-run", "cluster.json", "--verbose"];
-  await using hakube = site.type(args);
+  await using hakube = site.atTerminal(args);
   for (
     const [question, answer] of [
       ["Passphrase", userSecrets.passphrase],

@@ -40,7 +40,7 @@ for (const folder of [`etcd-${olderEtcd}/`, ""]) {
       const verify = (file: string, ...words: string[]) =>
         runProgram(
           [
-            ...site.hakube,
+            ...site.command,
             "etcd",
             "verify",
             "cluster.json",

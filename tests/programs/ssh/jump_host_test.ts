@@ -89,7 +89,7 @@ sshTest("install uses a jump host from ~/.ssh/config", async () => {
     { mode: 0o600 },
   );
   const args = ["install", "cluster.json", "--yes", "--accept-new-host-keys"];
-  const { code, stderr } = await site.run(...args);
+  const { code, stderr } = await site.hakube(...args);
   assert.equal(code, 0, stderr);
   const known = await Deno.readTextFile(`${site.directory}/assets/known_hosts`);
   const [, blob] = [...jump.hostKeys][0] ?? [];

@@ -1,7 +1,7 @@
-import { cleanEnvironment, hakubeCommand } from "../../../scripts/hakube_command.ts";
-import { outputOf, type ProgramResult, runProgram } from "../../support/run_program.ts";
+import { outputOf } from "../../support/run_program.ts";
 import { makeNamespace, type NetworkNamespace } from "../../support/node/node_network.ts";
 import { makeKey, startSshd, type TestSshd } from "../../support/ssh/sshd.ts";
+import { ProcessRig } from "../../support/process_rig.ts";
 
 /** A chain of hosts. Each one reaches only its neighbors. */
 const names = ["admin", "bastion", "inner", "target"] as const;
@@ -11,10 +11,9 @@ type Name = (typeof names)[number];
  * An admin machine, a node that it cannot reach directly, and two jump hosts between them, each in its own network
  * namespace. `cluster.json` and `.ssh` are in the home directory on the admin machine.
  */
-export class JumpSite implements AsyncDisposable {
+export class JumpSite extends ProcessRig implements AsyncDisposable {
   readonly sshds: ReadonlyMap<Name, TestSshd>;
   readonly #admin: NetworkNamespace;
-  readonly #home: string;
   readonly #resources: AsyncDisposableStack;
 
   private constructor(
@@ -23,9 +22,9 @@ export class JumpSite implements AsyncDisposable {
     home: string,
     resources: AsyncDisposableStack,
   ) {
+    super(home);
     this.#admin = admin;
     this.sshds = sshds;
-    this.#home = home;
     this.#resources = resources;
   }
 
@@ -83,12 +82,12 @@ export class JumpSite implements AsyncDisposable {
 
   /** Writes a file in the home directory. */
   async write(path: string, text: string): Promise<void> {
-    await Deno.writeTextFile(`${this.#home}/${path}`, text, { mode: 0o600 });
+    await Deno.writeTextFile(`${this.home}/${path}`, text, { mode: 0o600 });
   }
 
   /** Reads a file in the home directory. */
   async read(path: string): Promise<string> {
-    return await Deno.readTextFile(`${this.#home}/${path}`);
+    return await Deno.readTextFile(`${this.home}/${path}`);
   }
 
   /** Writes a definition with one node. @param node additional keys of the node */
@@ -101,17 +100,13 @@ export class JumpSite implements AsyncDisposable {
     await this.write("cluster.json", JSON.stringify(definition));
   }
 
-  /** Runs hakube on the admin machine, in the home directory. */
-  async hakube(...words: string[]): Promise<ProgramResult> {
-    return await runProgram([...this.#admin.enter, ...hakubeCommand(), ...words], {
-      cwd: this.#home,
-      clearEnv: true,
-      env: {
-        ...cleanEnvironment(this.#home),
-        USER: "user",
-        NO_COLOR: "1",
-      },
-    });
+  /** hakube runs on the admin machine. */
+  override get command(): string[] {
+    return [...this.#admin.enter, ...super.command];
+  }
+
+  override get environment(): Record<string, string> {
+    return { ...super.environment, USER: "user" };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

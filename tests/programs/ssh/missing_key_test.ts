@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { runProgram } from "../../support/run_program.ts";
 import { InstallSite, renderTestAssets } from "../../support/ssh/install_site.ts";
 import { makeKey, sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** The question for a missing SSH key is a requirement of hakube. Never remove it, or these tests. */
 
@@ -27,11 +26,7 @@ async function siteWith(sshLoginKey?: string) {
 for (const transport of ["ssh2", "openssh"]) {
   const words = [...install, "--ssh-transport", transport];
   const start = (site: InstallSite) =>
-    TerminalProcess.start([...site.hakube, ...words, "--interactive"], {
-      cwd: site.directory,
-      env: site.environment,
-      window: { columns: 500, rows: 50 },
-    });
+    site.atTerminal([...words, "--interactive"], { window: { columns: 500, rows: 50 } });
 
   const cases = {
     "does not exist": "~/.ssh/id_rsa",
@@ -84,14 +79,14 @@ for (const transport of ["ssh2", "openssh"]) {
 
   sshTest(`${transport}: without a terminal, an option or a variable names the key`, async () => {
     await using site = await siteWith("~/.ssh/id_rsa");
-    const missing = await site.run(...words);
+    const missing = await site.hakube(...words);
     assert.equal(missing.code, 5);
     assert.match(missing.stderr, /--ssh-login-key FILE/);
-    const named = await site.run(...words, "--ssh-login-key", ".ssh/cloud.pem");
+    const named = await site.hakube(...words, "--ssh-login-key", ".ssh/cloud.pem");
     assert.equal(named.code, 0, named.stderr);
 
     const withVariable = (HAKUBE_SSH_LOGIN_KEY: string) =>
-      runProgram([...site.hakube, ...words], {
+      runProgram([...site.command, ...words], {
         cwd: site.directory,
         env: { ...site.environment, HAKUBE_SSH_LOGIN_KEY },
         clearEnv: true,

@@ -5,7 +5,6 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { type ProgramResult, runProgram } from "../../support/run_program.ts";
 import { InstallSite, type SiteOptions } from "../../support/ssh/install_site.ts";
 import { sshTest } from "../../support/ssh/sshd.ts";
-import { TerminalProcess } from "../../support/terminal_process.ts";
 
 /** Tests `hakube install --ssh-transport openssh`, which supports everything that `ssh` supports. */
 
@@ -33,7 +32,7 @@ async function hakubeAtHome(site: InstallSite): Promise<string[]> {
   const passwd = `${site.directory}/passwd`;
   await Deno.writeTextFile(passwd, users.join("\n"));
   const bind = `mount --bind ${passwd} /etc/passwd; exec "$@"`;
-  return ["unshare", "--mount", "--", "/bin/bash", "-c", bind, "home", ...site.hakube];
+  return ["unshare", "--mount", "--", "/bin/bash", "-c", bind, "home", ...site.command];
 }
 
 async function configure(site: InstallSite, ...lines: string[]): Promise<void> {
@@ -99,9 +98,7 @@ sshTest("install follows its runs to the end after Ctrl-C, which does not reach 
     "echo waiting; read -r _ <>/run/go; echo resumed\n",
   );
   const options = ["--yes", "--accept-new-host-keys", "--verbose", ...openssh];
-  const command = [...site.hakube, "install", ...options, "cluster.json"];
-  const terminal = { cwd: site.directory, env: site.environment };
-  await using hakube = TerminalProcess.start(command, terminal);
+  await using hakube = site.atTerminal(["install", ...options, "cluster.json"]);
   await hakube.until("waiting\n");
   await hakube.type("\x03");
   await hakube.until("stop each node after its current step");
@@ -116,8 +113,7 @@ sshTest("hakube ssh gives the command a terminal, and returns its exit code", as
   await using site = await InstallSite.make({ masters: 1, workers: 0 });
   const options = ["--accept-new-host-keys", ...openssh];
   const command = ["ssh", ...options, "cluster.json", "m0", "--", "echo", "here;", "exit", "7"];
-  const terminal = { cwd: site.directory, env: site.environment };
-  await using hakube = TerminalProcess.start([...site.hakube, ...command], terminal);
+  await using hakube = site.atTerminal(command);
   await hakube.until("here\n");
   assert.equal((await hakube.end()).code, 7);
 });
@@ -134,9 +130,9 @@ sshTest(
     assert.equal(code, 0, stderr);
 
     // From now on hakube logs in with the cluster's SSH keys.
-    const command = [...site.hakube, "ssh", ...openssh, "cluster.json", "m0", "--", "cat"];
+    const command = ["ssh", ...openssh, "cluster.json", "m0", "--", "cat"];
     const env = { ...site.environment, ...environment };
-    await using hakube = TerminalProcess.start(command, { cwd: site.directory, env });
+    await using hakube = site.atTerminal(command, { env });
     await hakube.type("hello\r");
     await hakube.until("hello\n");
     await hakube.until("hello\n");
@@ -157,7 +153,7 @@ sshTest(
 
 sshTest("install without ssh names the package to install", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 0 });
-  const command = [...site.hakube, "install", ...openssh, "cluster.json"];
+  const command = [...site.command, "install", ...openssh, "cluster.json"];
   const { code, stderr } = await runProgram(command, {
     cwd: site.directory,
     env: { ...site.environment, PATH: site.directory },

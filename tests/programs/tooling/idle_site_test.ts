@@ -9,13 +9,13 @@ import { sshTest } from "../../support/ssh/sshd.ts";
 sshTest("the nodes of the benchmark match the definition until a file changes", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   await pretendInstalled(site);
-  const apply = await site.run("apply", "--accept-new-host-keys", "cluster.json");
+  const apply = await site.hakube("apply", "--accept-new-host-keys", "cluster.json");
   assert.match(apply.stderr, idleCommands.apply);
-  const healthy = await site.run("status", "cluster.json");
+  const healthy = await site.hakube("status", "cluster.json");
   assert.match(healthy.stdout, idleCommands.status);
 
   await site.node("w0").shell(`echo >>${nodePaths.containerdConfig}`);
-  const { stdout } = await site.run("status", "cluster.json");
+  const { stdout } = await site.hakube("status", "cluster.json");
   assert.match(stdout, /^problem: w0: .*\/etc\/containerd\/config\.toml was changed$/m);
   assert.doesNotMatch(stdout, idleCommands.status);
 });

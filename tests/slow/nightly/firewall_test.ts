@@ -176,7 +176,11 @@ sshTest(
     const definition = JSON.parse(await Deno.readTextFile(path));
     const ignorePreflight = checkIds.filter((id) => id !== "firewall");
     await Deno.writeTextFile(path, JSON.stringify({ ...definition, ignorePreflight }));
-    const { code, stderr } = await site.run("preflight", "cluster.json", "--accept-new-host-keys");
+    const { code, stderr } = await site.hakube(
+      "preflight",
+      "cluster.json",
+      "--accept-new-host-keys",
+    );
     assert.equal(code, 7, stderr);
     assert.match(stderr, /^error: m0: ufw lacks 6 rules; needed: .* \[firewall\]$/m);
     assert.match(
@@ -185,13 +189,13 @@ sshTest(
     );
 
     const install = ["install", "cluster.json", "--accept-new-host-keys", "--open-firewall"];
-    const first = await site.run(...install);
+    const first = await site.hakube(...install);
     assert.equal(first.code, 0, first.stderr);
     assert.match(first.stderr, /^m0: added 6 rules to ufw$[^]*^\[1\/2\]/m);
     assert.match(first.stderr, /^w0: added 5 rules to ufw$/m);
     const { stdout } = await site.node("w0").shell("ufw show added");
     assert.match(stdout, /^ufw allow from 10\.88\.0\.0 to any port 10250 proto tcp$/m);
-    const second = await site.run(...install);
+    const second = await site.hakube(...install);
     assert.equal(second.code, 0, second.stderr);
     assert.doesNotMatch(second.stderr, /added/);
   },

@@ -1,5 +1,4 @@
 import { userInfo } from "node:os";
-import { cleanEnvironment, hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
@@ -10,10 +9,10 @@ import { checkIds } from "../../../src/preflight/preflight_checks.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { type ProgramResult, runProgram } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../node/node_namespace.ts";
 import { makeKey, startSshd, type TestSshd } from "./sshd.ts";
 import { testTemplates } from "./test_templates.ts";
+import { ProcessRig } from "../process_rig.ts";
 
 const ports = { files: denoFiles, clock: denoClock, random: denoRandom };
 
@@ -35,7 +34,7 @@ export interface SiteOptions {
  * Everything that `hakube install` needs, in {@link directory}: `cluster.json`, `assets/` with a small boot script, one
  * SSH key (`login`) for all nodes, and the nodes, each at its own address.
  */
-export class InstallSite implements AsyncDisposable {
+export class InstallSite extends ProcessRig implements AsyncDisposable {
   readonly nodes: readonly SiteNode[];
   readonly plan: ClusterPlan;
   readonly #sshd: TestSshd;
@@ -48,6 +47,7 @@ export class InstallSite implements AsyncDisposable {
     sshd: TestSshd,
     resources: AsyncDisposableStack,
   ) {
+    super(sshd.directory);
     this.nodes = nodes;
     this.plan = plan;
     this.#sshd = sshd;
@@ -73,11 +73,6 @@ export class InstallSite implements AsyncDisposable {
     return new InstallSite(nodes, plan, sshd, resources.move());
   }
 
-  /** The working directory of the user. */
-  get directory(): string {
-    return this.#sshd.directory;
-  }
-
   get port(): number {
     return this.#sshd.port;
   }
@@ -94,30 +89,6 @@ export class InstallSite implements AsyncDisposable {
       `${this.node(name).directory}/var/lib/hakube/journal.jsonl`,
     );
     return new TextDecoder().decode(journal).split('"event":"run"').length - 1;
-  }
-
-  /** The start of a command line that runs hakube. */
-  get hakube(): string[] {
-    return hakubeCommand();
-  }
-
-  /** The environment for hakube, without the keys, known hosts and settings of the user who runs the test. */
-  get environment(): Record<string, string> {
-    return {
-      ...cleanEnvironment(this.directory),
-      HAKUBE_TEST_RUNNER: "setsid",
-      NO_COLOR: "1",
-      TERM: "xterm",
-    };
-  }
-
-  /** Runs hakube in the site's directory, without a terminal. */
-  async run(...args: readonly string[]): Promise<ProgramResult> {
-    return await runProgram([...this.hakube, ...args], {
-      cwd: this.directory,
-      env: this.environment,
-      clearEnv: true,
-    });
   }
 
   /** The number of runs on each node. */
