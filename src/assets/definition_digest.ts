@@ -1,19 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  type AddonSource,
-  allNodes,
-  type ClusterDefinition,
-  type NodeDefinition,
-} from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { completeDefinition } from "../definition/complete_definition.ts";
 import type { DefinitionInput, NodeInput } from "../definition/definition_schema.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { hookKinds } from "../definition/hook_references.ts";
 import { writtenDefinition } from "../definition/written_definition.ts";
 import { isObject } from "../json.ts";
 import { releaseCatalog } from "../plan/release_catalog.ts";
 import { jsonDigest, sha256 } from "./digest.ts";
 import { isEarlierDigest } from "../earlier/digests.ts";
+import { isReleasedFileKey, releasedFileTexts } from "../earlier/file_digests.ts";
 import type { Manifest } from "./manifest.ts";
 import { versionsOf } from "./versions.ts";
 
@@ -28,7 +23,7 @@ export function isRenderedFrom(
 }
 
 /**
- * SHA-256 of what the user wrote: the values that are not defaults, and the content of hooks, CAs and add-ons. So a hakube with
+ * SHA-256 of what the user wrote: the values that are not defaults, and the content of the files that it names. So a hakube with
  * more keys or other default versions has the same digest. Comments, spaces and the order of keys make no difference.
  *
  * The manifest has the versions in their own field. `ignorePreflight` does not affect the assets.
@@ -47,7 +42,7 @@ export function definitionDigest(definition: ClusterDefinition): string {
   return jsonDigest({
     required,
     others: difference(written, writtenDefinition(defaults)),
-    files: fileTexts(definition),
+    files: fileContents(definition),
   });
 }
 
@@ -63,7 +58,7 @@ export function partDigests(definition: ClusterDefinition): Record<string, strin
   const parts = [
     ...Object.entries(keys).filter(([key]) => !personalKey.test(key)),
     ...(addons ?? []).map((addon) => [`addons.${addon.name}`, addon] as const),
-    ...Object.entries(fileTexts(definition)),
+    ...Object.entries(fileContents(definition)),
   ].filter(([, value]) => value !== undefined);
   const byPart = Map.groupBy(parts, ([key]) => /^addons\.[^.]+|^[^.]+/.exec(key)?.[0] ?? key);
   return Object.fromEntries(
@@ -96,31 +91,14 @@ function difference(value: unknown, standard: unknown): unknown {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-function fileTexts(definition: ClusterDefinition): object {
-  const { hooks, trustedCAs, mirrors, snapshots, addons, apiServerFiles } = definition;
-  const { manifests, images, ...single } = mirrors;
-  const mirrorCAs = [single, manifests, images].flatMap((group) => Object.entries(group))
-    .map(([name, mirror]) => [`mirrors.${name}`, mirror?.ca]);
-  return Object.fromEntries([
-    ...hookKinds.map((kind) => [`hooks.${kind}`, hooks[kind]?.text || undefined]),
-    ...trustedCAs.map(({ pem }, index) => [`trustedCAs.${index}`, pem]),
-    ...mirrorCAs,
-    ...apiServerFiles.map(({ flag, text }) => [`apiServerFiles.${flag}`, text]),
-    ...allNodes(definition).flatMap(({ host }) => host?.files ?? []).map((
-      { reference, text },
-    ) => [`host.${reference}`, text]),
-    ["applicationCheck", definition.applicationCheck?.text],
-    ["snapshots", snapshots?.s3.ca],
-    ...addons.flatMap(({ name, source, access, valuesFiles }) => [
-      [`addons.${name}`, localContent(source)],
-      [`addons.${name}.ca`, access?.ca],
-      ...valuesFiles.map(({ text }, index) => [`addons.${name}.values.${index}`, text]),
-    ]),
-  ]);
-}
-
-function localContent(source: AddonSource): unknown {
-  if (source.from === "manifest-file") return source.text;
-  if (!("files" in source)) return undefined;
-  return [...source.files].map(([path, bytes]) => [path, sha256(bytes)]);
+/** The content of the files that a definition names, by names that start with their key at its top. */
+function fileContents(definition: ClusterDefinition): object {
+  const { copiedFiles = [], addons } = definition;
+  const others = copiedFiles.filter(({ path }) => !isReleasedFileKey(path)).map(
+    ({ path: [top, inner, ...rest], reference, copy }) => {
+      const place = top === "addons" ? addons[Number(inner)]?.name : inner;
+      return [[top, place, ...rest, reference].join("."), sha256(copy)];
+    },
+  );
+  return { ...releasedFileTexts(definition), ...Object.fromEntries(others) };
 }

@@ -23,7 +23,9 @@ const manifestSchema = z.looseObject({
   files: z.record(z.string(), z.string()),
   certificates: z.record(z.string(), z.string()),
   nodes: z.record(z.string(), z.string()).default({}),
-  /** With these copies, a restore does not depend on the user's files. */
+  /** See `inputTexts()`. With these copies, a restore does not depend on the user's files. */
+  inputs: z.record(z.string(), z.string()).optional(),
+  /** The part of `inputs` that an earlier release has stored. A render removes it. */
   settingTexts: z.record(z.string(), z.string()).optional(),
   /** The files outside the definition's directory that an earlier release has allowed. A render removes the list. */
   outsideFiles: z.array(z.string()).optional(),

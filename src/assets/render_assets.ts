@@ -44,6 +44,7 @@ import {
   removeSecrets,
 } from "./orphans.ts";
 import type { ScriptRenderer } from "./render_script.ts";
+import { inputTexts } from "./rendered_inputs.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { SecretStore } from "./secret_store.ts";
 import { ensureSharedSecrets, ensureSshKey } from "./shared_secrets.ts";
@@ -233,7 +234,8 @@ async function writeManifest(
     certificates: Object.fromEntries(requestDigests),
     nodes: nodeAddresses(plan.definition),
     outsideFiles: undefined,
-    settingTexts: plan.definition.settingTexts,
+    settingTexts: undefined,
+    inputs: inputTexts(plan.definition),
     outdatedScripts: outdated.length === 0 ? undefined : [...outdated],
   });
   // The manifest marks the render as complete, so all other files must be on disk first.

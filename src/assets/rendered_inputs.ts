@@ -1,20 +1,46 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
-import { archivePath, type ManifestFiles } from "../definition/cluster_definition.ts";
+import {
+  allNodes,
+  archivePath,
+  type ClusterDefinition,
+  type ManifestFiles,
+} from "../definition/cluster_definition.ts";
 import type { LocalChart } from "../definition/definition_facts.ts";
+import { recoverInputs } from "../earlier/inputs.ts";
 import type { Files } from "../ports.ts";
-import { isInside, type Manifest, readManifest, sharedScripts } from "./manifest.ts";
+import { type Manifest, readManifest, sharedScripts } from "./manifest.ts";
 import { addonFileNames } from "./scripts/addon_files.ts";
 
+/** Add-ons have their values in files of their own. A file of `host` counts as the nodes get it, or not at all. */
+const storedOtherwise = /^(addons\.\d+\.values|(\w+\.\d+\.)?host\.files)\b/;
+
+/** The texts that a render copies into scripts, by their path as the definition has it. The manifest stores them. */
+export function inputTexts(definition: ClusterDefinition): Record<string, string> {
+  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  const textsOf = (...kinds: string[]): [string, string][] =>
+    (definition.copiedFiles ?? [])
+      .filter(({ kind, path }) => kinds.includes(kind) && !storedOtherwise.test(path.join(".")))
+      .map(({ reference, copy }) => [reference, decoder.decode(copy)]);
+  const onNodes = allNodes(definition).flatMap(({ host }) => host?.files ?? [])
+    .flatMap(({ reference, text }) => reference ? [[reference, text]] : []);
+  // If two keys name one file, its most complete form counts.
+  return Object.fromEntries([
+    ...textsOf("certificates"),
+    ...onNodes,
+    ...textsOf("text", "hook", "setting"),
+  ]);
+}
+
 /**
- * The assets have a copy of each hook, add-on and file of `host`. With these copies, a backup or a login does not depend on
+ * The assets have a copy of each file that a definition names, except for secrets. With these copies, a backup or a login does not depend on
  * the user's own files, which other people edit.
  */
 export class RenderedInputs {
   private constructor(
     private readonly files: Pick<Files, "read">,
     private readonly directory: string,
-    private readonly manifest: Manifest | undefined,
+    readonly manifest: Manifest | undefined,
   ) {}
 
   /** Without assets, it has no copies. @throws AssetsError if their manifest is damaged */
@@ -22,21 +48,13 @@ export class RenderedInputs {
     return new RenderedInputs(files, directory, await readManifest(files, directory));
   }
 
-  /** The CAs and the files of the API servers, by their path in the definition. */
-  settingTexts(): Map<string, string> {
-    return new Map(Object.entries(this.manifest?.settingTexts ?? {}));
-  }
-
-  /** Finds a hook or a file of `host` in the boot scripts, which add a missing line feed at its end. */
-  async copyOf(reference: string): Promise<string | undefined> {
-    const shared = new Set(sharedScripts(this.manifest ?? { files: {} }));
-    const scripts = Object.keys(this.manifest?.files ?? {})
-      .filter((path) => path.endsWith(".sh") && !shared.has(path) && isInside(path));
-    for (const path of scripts) {
-      const text = findCopy(await this.#text(path) ?? "", reference);
-      if (text !== undefined) return text;
-    }
-    return undefined;
+  /** What `inputTexts()` was for the last render. */
+  async texts(): Promise<Map<string, string>> {
+    const { manifest, directory, files } = this;
+    if (manifest === undefined) return new Map();
+    return new Map(
+      Object.entries(manifest.inputs ?? await recoverInputs(manifest, directory, files)),
+    );
   }
 
   async textOf(addon: string, file: string): Promise<string | undefined> {
@@ -87,12 +105,4 @@ export class RenderedInputs {
     const bytes = await this.files.read(join(this.directory, path));
     return bytes && new TextDecoder().decode(bytes);
   }
-}
-
-/** See `templates/script/body.sh.eta`. */
-function findCopy(script: string, reference: string): string | undefined {
-  const copies = script.matchAll(
-    /^ *# (.*)\n(?:\w+\(\) \(\n {2}run_hook| {2}with_file .*) <<'(\w+)'\n([^]*?)^\2\n/gm,
-  );
-  return copies.find(([, written]) => written === reference)?.[3];
 }

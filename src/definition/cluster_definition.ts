@@ -1,5 +1,6 @@
 import type { PlainKeys } from "./definition_defaults.ts";
 import type { DefinitionInput } from "./definition_schema.ts";
+import type { FileReference } from "./file_references.ts";
 import type { HostSettings } from "./host_settings.ts";
 import type { ComponentVersions } from "./known_releases.ts";
 
@@ -69,8 +70,8 @@ interface CompletedKeys {
   } | undefined;
   /** Preflight checks whose problems are ignored. */
   readonly ignorePreflight: readonly string[];
-  /** The texts of its CAs and of the files of the API servers, by their path as it is written. */
-  readonly settingTexts?: Readonly<Record<string, string>>;
+  /** The files that it names, and that a render copies. A chart has many. */
+  readonly copiedFiles?: readonly (FileReference & { readonly copy: Uint8Array })[];
   /** The definition as it was written, but with the names of all nodes. */
   readonly input: DefinitionInput;
 }

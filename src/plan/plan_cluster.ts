@@ -57,7 +57,7 @@ export function planNewWorker(definition: ClusterDefinition): NodePlan {
 }
 
 /** A pack has each file under the URL of its project, wherever it came from. */
-function withNodeMirrors(definition: ClusterDefinition): ClusterDefinition {
+export function withNodeMirrors(definition: ClusterDefinition): ClusterDefinition {
   if (definition.pack === undefined) return definition;
   const { images } = definition.mirrors;
   return { ...definition, mirrors: { ...originalMirrors(definition), images } };

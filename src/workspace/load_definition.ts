@@ -1,8 +1,8 @@
 import { join, resolve } from "node:path";
 import { type ExistingAssets, readKeptDefaults } from "../assets/kept_defaults.ts";
+import { RenderedInputs } from "../assets/rendered_inputs.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { checkDefinition, type CheckedDefinition } from "../definition/check_definition.ts";
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { definitionDefaults } from "../definition/definition_defaults.ts";
 import type { DefinitionFacts } from "../definition/definition_facts.ts";
 import { defaultDefinitionNames } from "../definition/file_format.ts";
@@ -11,6 +11,7 @@ import { valueAt } from "../definition/json_path.ts";
 import { maxFileSize } from "../definition/limits.ts";
 import { parseDefinition } from "../definition/parse_definition.ts";
 import { tooLarge } from "../definition/syntax_tree.ts";
+import { withExactHooks } from "../earlier/inputs.ts";
 import { AssetsError, DefinitionError, UsageError } from "../errors.ts";
 import { checkMergedSettings } from "../plan/check_merged_settings.ts";
 import { knownNetworks } from "../plan/network/network_providers.ts";
@@ -112,7 +113,8 @@ export async function checkDefinitionText(
   const written = parseDefinition(text, file);
   const parsed = options.allowsUnpinned ? withPlaceholderChecksums(written) : written;
   const references = fileReferences(parsed.value);
-  const copies = options.fallback && await readFallbackFiles(parsed, options.fallback, files);
+  const rendered = options.fallback && await RenderedInputs.open(files, options.fallback.assetsDir);
+  const copies = rendered && await readFallbackFiles(parsed, rendered);
   const named = await readNamedFiles(references, directory, files, copies);
   // These commands render, or show what a render would do.
   const examinesAddons = Boolean(options.changesSettings || options.assets?.rendersAgain);
@@ -144,10 +146,10 @@ export async function checkDefinitionText(
   const inputs = inputFiles(parsed.value, references, named);
   const definition = {
     ...checked.definition,
-    ...settingTextsOf(inputs),
+    copiedFiles: inputs.flatMap(({ copy, ...file }) => copy ? [{ ...file, copy }] : []),
     ...kept?.ignoresEmptyTaints && { ignoresEmptyTaints: kept.ignoresEmptyTaints },
   };
-  return { ...checked, definition, inputs };
+  return { ...checked, definition: withExactHooks(definition, rendered?.manifest), inputs };
 }
 
 function lookUpIn(
@@ -163,15 +165,6 @@ function lookUpIn(
     manifestDirectory: (reference) => directories.get(reference),
     isTooLarge: (reference) => texts.has(reference) && texts.get(reference) === undefined,
   };
-}
-
-function settingTextsOf(inputs: readonly InputFile[]): Pick<ClusterDefinition, "settingTexts"> {
-  // If two keys name one file, the whole text counts.
-  const texts = ["certificates", "setting"].flatMap((wanted) =>
-    inputs.filter(({ kind }) => kind === wanted)
-  )
-    .map(({ reference, copy }) => [reference, new TextDecoder().decode(copy)]);
-  return texts.length === 0 ? {} : { settingTexts: Object.fromEntries(texts) };
 }
 
 async function readFile(files: ReadableFiles, path: string): Promise<Uint8Array> {

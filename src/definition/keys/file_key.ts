@@ -6,7 +6,7 @@ export interface FileUse {
   /**
    * These become part of the assets, which are not secret:
    * - `text`, `hook`, `chart` and `manifest`
-   * - `setting`: a text of which the manifest has a copy too, because a restore needs it
+   * - `setting`: a text that nothing can stand in for. Without the file and its copy, the key is left out
    * - `certificates`: the same, but hakube takes only the certificates from the file
    *
    * These never do:
@@ -24,7 +24,7 @@ export interface FileUse {
     | "secret"
     | "login-key"
     | "pack";
-  /** Definitions of hakube 0.3.0 could name any path here without an approval. */
+  /** Definitions of an earlier release could name any path here without an approval. */
   readonly wasUnguarded?: boolean;
 }
 

@@ -1,26 +1,19 @@
-import { RenderedInputs } from "../../assets/rendered_inputs.ts";
+import type { RenderedInputs } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
 import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
-import { fileReferences, pathsOfKind } from "../../definition/file_references.ts";
-import { hookKinds, hookReferences, isHookPath } from "../../definition/hook_references.ts";
+import { fileReferences } from "../../definition/file_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";
-import type { Files } from "../../ports.ts";
 import { addonFileNames } from "../../assets/scripts/addon_files.ts";
 
 /** Takes the hooks and add-ons of a definition from the assets, instead of from the user's files. */
 export interface Fallback {
   readonly assetsDir: string;
-  /** A boot script does not show whether a hook had a line feed at its end. Each bit says that one had none. */
-  readonly trimmedHooks: number;
 }
 
-/** The ways to read the copies, starting with the usual one. The digest of the definition shows which one is right. */
+/** The ways to read the copies. */
 export function fallbacks(assetsDir: string): Fallback[] {
-  return Array.from(
-    { length: 2 ** hookKinds.length },
-    (_, trimmedHooks) => ({ assetsDir, trimmedHooks }),
-  );
+  return [{ assetsDir }];
 }
 
 /** The content of the files that a definition names, by their path as it is written there. */
@@ -38,22 +31,16 @@ const unknownChart: LocalChart = { files: new Map([[archivePath, Uint8Array.of(0
 /** Reads the rendered copies of all hooks, files for nodes, manifests and charts that a definition names by their path. */
 export async function readFallbackFiles(
   parsed: ParsedDefinition,
-  { assetsDir, trimmedHooks }: Fallback,
-  files: Pick<Files, "read">,
+  rendered: RenderedInputs,
 ): Promise<FallbackFiles> {
-  const rendered = await RenderedInputs.open(files, assetsDir);
   const found: FallbackFiles = {
-    texts: rendered.settingTexts(),
+    texts: await rendered.texts(),
     charts: new Map(),
     directories: new Map(),
   };
-  for (const reference of pathsOfKind(fileReferences(parsed.value), "text")) {
-    found.texts.set(reference, await rendered.copyOf(reference) ?? "");
-  }
-  const hooks = hookReferences(parsed).filter(({ reference }) => isHookPath(reference));
-  for (const [index, { reference }] of hooks.entries()) {
-    const text = await rendered.copyOf(reference) ?? unknownHook;
-    found.texts.set(reference, trimmedHooks >> index & 1 ? text.slice(0, -1) : text);
+  for (const { kind, reference } of fileReferences(parsed.value)) {
+    if (kind !== "hook" && kind !== "text" || found.texts.has(reference)) continue;
+    found.texts.set(reference, kind === "hook" ? unknownHook : "");
   }
   const addons = valueAt(parsed.value, ["addons"]);
   for (const addon of Array.isArray(addons) ? addons : []) await addAddon(addon, rendered, found);
@@ -75,7 +62,9 @@ async function addAddon(
     if (text !== undefined) found.texts.set(reference, text);
   };
   await addText(manifest, addonFileNames.manifest, unknownManifest);
-  await addText(valueAt(chart ?? manifest, ["ca"]), addonFileNames.ca);
+  const ca = valueAt(chart ?? manifest, ["ca"]);
+  // Another key may need more of this file than its certificates.
+  if (!found.texts.has(`${ca}`)) await addText(ca, addonFileNames.ca);
   for (const [index, reference] of [values].flat().entries()) {
     await addText(reference, addonFileNames.values(index), "");
   }
@@ -87,7 +76,7 @@ async function addAddon(
 }
 
 /**
- * Leaves out the keys whose file is neither there nor in the manifest, as with the assets of hakube 0.3.0. The result no
+ * Leaves out the keys whose file is neither there nor in the manifest, as with the assets of an earlier release. The result no
  * longer fits the assets, so only a command that changes no setting accepts it.
  */
 export function withoutMissingSettings(

@@ -5,17 +5,16 @@ import { extractCertificates } from "../../definition/certificates.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import type { FileReference } from "../../definition/file_references.ts";
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
-import type { FileUse } from "../../definition/keys/file_key.ts";
 import { ifReadable } from "../../git/repository.ts";
 import type { WorkspaceContext } from "../context.ts";
 import { relativeToDefinition } from "../secrets/secret_file.ts";
 import type { NamedFiles } from "./named_files.ts";
 
 /** One file that leaves this computer because of a definition. A chart has many. */
-export interface InputFile extends FileUse {
+export interface InputFile extends FileReference {
   /** Who names it, for messages: `hooks.preinstall`, `add-on shop`. */
   readonly key: string;
-  /** Relative to the definition. */
+  /** Relative to the definition. For a file of a directory, this is more than the definition says. */
   readonly reference: string;
   /** The directory or file that the definition names, if the user has to approve that and not this file. */
   readonly approvedAs: string;

@@ -42,6 +42,7 @@ export async function confirmLogins(
     originalDownload(definition, addon, edited)?.mirror?.credentialsFile ?? []
   );
   const inputs = logins.map((reference): InputFile => ({
+    path: [],
     kind: "secret",
     key: "credentialsFile",
     reference,
