@@ -115,7 +115,7 @@ function partsOf(origin: Origin, manifest: Manifest, reference = manifest.digest
 /**
  * The manifests and configurations of the other platforms, without their layers. A mirror may lack them.
  *
- * `ctr` wants them unless it gets `--skip-metadata`. The boot scripts and the user data of the release 32fa728d lack
+ * `ctr` wants them unless it gets `--skip-metadata`. The boot scripts and the user data of an earlier release lack
  * that option, and stop if they cannot pull the image `pause`.
  */
 async function otherPlatforms(

@@ -8,7 +8,7 @@ export const nodePaths = {
   kubeletConfiguration: "/var/lib/kubelet/config.yaml",
   kubeletCertificate: "/var/lib/kubelet/pki/kubelet.crt",
   lastScript: "/var/lib/hakube/script.sh",
-  /** The version of the hakube that started it. hakube 0.1.0 does not write this file. */
+  /** The version of the hakube that started it. The first release does not write this file. */
   lastVersion: "/var/lib/hakube/version",
   coreDNSPatch: "/etc/hakube/coredns-patch.yaml",
   network: "/etc/hakube/network",

@@ -34,7 +34,7 @@ export async function findRuns(
 
 /**
  * Asks the run that was in progress at the login to stop, and waits until it has ended. The script chooses the place,
- * so no program is killed: before its next step, or in a wait. Scripts of hakube 0.1.0 stop only between steps.
+ * so no program is killed: before its next step, or in a wait. Scripts of the first release stop only between steps.
  */
 export function cancelRun(connected: ConnectedNode): Promise<NodeRunState> {
   return readRun(connected, true);

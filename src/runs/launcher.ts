@@ -203,7 +203,7 @@ const nodeFacts = z.object({
   run: currentRun.nullable(),
   /** The latest run with output. If it is neither in progress nor ended, it was interrupted. */
   lastRun: z.object({ runId, ended: z.boolean() }).nullable(),
-  /** The latest run that could change the node; null if a hakube before 0.3.0 started it. */
+  /** The latest run that could change the node; null if an earlier release started it, and did not note that. */
   lastChange: z.object({
     startedAt: z.iso.datetime(),
     startedBy: z.string().regex(/^[A-Za-z0-9@._-]{1,200}$/),
@@ -241,7 +241,7 @@ const nodeFacts = z.object({
   containerdVersion: version,
   /** SHA-256 of the last script that ran, in hex; empty if none has. */
   scriptSha256: z.string().regex(/^([0-9a-f]{64})?$/),
-  /** The hakube that started the last boot script; empty if there was none, or if that was 0.1.0. */
+  /** The hakube that started the last boot script; empty if there was none, or if that was the first release. */
   hakubeVersion: version.default(""),
   /** Whether the last boot script was interrupted, or failed. */
   unfinished: z.boolean(),

@@ -7,7 +7,7 @@ import type { Files } from "../ports.ts";
 const snapshotRecord = z.object({
   apiVersion: z.literal("hakube/v1"),
   kind: z.literal("EtcdSnapshot"),
-  /** Absent if hakube 0.1.0 took the snapshot. */
+  /** Absent if the first release took the snapshot. */
   hakubeVersion: z.string().optional(),
   clusterName: z.string(),
   /** ID of the assets. A snapshot can only be restored with the assets of the same cluster. */

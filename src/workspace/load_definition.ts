@@ -36,7 +36,7 @@ import {
   readNamedFiles,
 } from "./inputs/named_files.ts";
 import { isExampleRecipient } from "../definition/example_recipients.ts";
-import { hasSnapshotRecipient } from "../assets/snapshot_recipient.ts";
+import { hasSnapshotRecipient } from "../earlier/snapshot_recipient.ts";
 
 /** A checked definition, and the files that it names. */
 export interface LoadedDefinition extends CheckedDefinition {

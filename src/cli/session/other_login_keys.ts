@@ -1,12 +1,11 @@
-import { isAbsolute, relative, resolve } from "node:path";
 import {
   allNodes,
   type ClusterDefinition,
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
+import { findMovedLoginKeys } from "../../earlier/workspace/login_keys.ts";
 import { UsageError } from "../../errors.ts";
-import type { Files } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
 import type { KeyQuestions } from "../../ssh/key_questions.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -38,26 +37,6 @@ export async function findLoginKeys(
     terminal.err(safe`warning: using the SSH key ${here}, because ${path} does not exist\n`);
   }
   return ({ ssh }) => moved.get(ssh.loginKey ?? "") ?? ssh.loginKey;
-}
-
-/**
- * The first hakube read a relative `sshLoginKey` in the working directory. Finds the keys that exist only there.
- * @param directory of the definition
- * @returns their paths, by the path next to the definition
- */
-async function findMovedLoginKeys(
-  nodes: readonly NodeDefinition[],
-  directory: string,
-  files: Pick<Files, "stat">,
-): Promise<Map<string, string>> {
-  const moved = new Map<string, string>();
-  for (const path of new Set(nodes.flatMap(({ ssh }) => ssh.loginKey ?? []))) {
-    if (!isAbsolute(path)) continue;
-    const here = relative(directory, path);
-    if (resolve(here) === path || await files.stat(path) !== undefined) continue;
-    if (await files.stat(here) !== undefined) moved.set(path, here);
-  }
-  return moved;
 }
 
 /** Prints the lines for the definition that spare the user the question for a key next time. */

@@ -41,7 +41,7 @@ export function recoveredRecord(
   };
 }
 
-/** The oldest hakube whose boot script a master still has; undefined for hakube 0.1.0, which left no version. */
+/** The oldest hakube whose boot script a master still has; undefined for the first release, which left no version. */
 export function installedWith(masters: readonly MasterReport[]): string | undefined {
   const versions = masters.map(({ facts }) => facts.hakubeVersion);
   return versions.includes("") ? undefined : oldest(versions);

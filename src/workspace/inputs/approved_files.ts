@@ -1,21 +1,16 @@
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { z } from "zod";
-import { walkTree } from "../../assets/assets_tree.ts";
-import { isRenderedFrom } from "../../assets/definition_digest.ts";
 import { LocalFiles } from "../../assets/local_files.ts";
 import { localPaths } from "../../assets/local_paths.ts";
-import { readManifest } from "../../assets/manifest.ts";
-import { isPrivateAsset, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { earlierApprovals } from "../../earlier/workspace/approvals.ts";
 import { parseJson } from "../../formats/read_json.ts";
-import { findRepository, ifReadable } from "../../git/repository.ts";
+import { findRepository } from "../../git/repository.ts";
 import { mayComeFromGit, WorkTrees } from "../../git/work_trees.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
-import { definitionDirectory, homeDirectory, isPipe, type WorkspaceContext } from "../context.ts";
-import { loadDefinition } from "../load_definition.ts";
+import { definitionDirectory, homeDirectory, type WorkspaceContext } from "../context.ts";
 import { areAssetsInGit } from "./guard_inputs.ts";
-import { type InputFile, realPathOf, type RenderTarget } from "./input_files.ts";
+import { type InputFile, isInScripts, realPathOf, type RenderTarget } from "./input_files.ts";
 
 /**
  * A file that a definition sends away although it is not part of it: outside its directory, or hidden, like
@@ -61,7 +56,7 @@ export async function findOutsideFiles(
 export interface Unapproved {
   /** They need the user's answer. */
   readonly toAsk: readonly OutsideFile[];
-  /** They worked with hakube 0.3.0, and give Git nothing new. So a warning is enough. */
+  /** They worked with an earlier release, and give Git nothing new. So a warning is enough. */
   readonly toWarn: readonly OutsideFile[];
 }
 
@@ -127,61 +122,4 @@ async function isNewToGit(
     own?.top === other?.top && ["tracked", "untracked"].includes(await trees.stateOf(file.real))
   ) return false;
   return !await isInScripts(file, assetsDir, files);
-}
-
-/** Whether the assets have all that a render would copy of this file. Of a secret, it copies nothing. */
-async function isInScripts(
-  { inputs }: OutsideFile,
-  directory: string,
-  files: Files,
-): Promise<boolean> {
-  const texts = new Set(
-    inputs.flatMap(({ copy }) => copy ? [new TextDecoder().decode(copy).replaceAll("\r", "")] : []),
-  );
-  // The walk follows no link, with which a commit could point at the file itself.
-  for await (const { path, isFile } of walkTree(files, directory)) {
-    if (!isFile || isPrivateAsset(path) || texts.size === 0) continue;
-    const script = new TextDecoder().decode(await files.read(join(directory, path))).replaceAll(
-      "\r",
-      "",
-    );
-    for (const text of texts) if (script.includes(text)) texts.delete(text);
-  }
-  return texts.size === 0;
-}
-
-/** hakube 0.3.0 has kept its approvals in the manifest, and releases before it in no place. */
-async function earlierApprovals(
-  outside: readonly OutsideFile[],
-  target: RenderTarget,
-  context: WorkspaceContext,
-): Promise<readonly OutsideFile[]> {
-  const [{ assetsDir }, { files }] = [target, context.ports];
-  // A clone has no private keys. If its author has added some, Git has made them readable for others.
-  const key = await files.stat(join(assetsDir, assetPaths.kubernetesCAKey));
-  if (key?.kind !== "file" || (key.mode & 0o077) !== 0) return [];
-  // Anyone can encrypt keys for this user, so decrypted ones say nothing either.
-  if (await files.stat(join(assetsDir, sealedPaths.received)) !== undefined) return [];
-  const manifest = await readManifest(files, assetsDir);
-  if (manifest === undefined) return [];
-  const { outsideFiles } = manifest;
-  if (outsideFiles !== undefined) {
-    return outside.filter(({ entry }) => outsideFiles.includes(entry));
-  }
-  // Then `hakube install` would send these files without a render.
-  if (isRenderedFrom(manifest, await asRendered(target, context))) return outside;
-  const hooks = outside.filter(({ inputs }) => inputs.every(({ kind }) => kind === "hook"));
-  const known = await Promise.all(hooks.map((hook) => isInScripts(hook, assetsDir, files)));
-  return hooks.filter((_, index) => known[index]);
-}
-
-/** The assets may have other default versions than the next render. But a pipe can be read only once. */
-async function asRendered(
-  { path, assetsDir, definition }: RenderTarget,
-  { ports, readInput }: WorkspaceContext,
-): Promise<ClusterDefinition> {
-  if (isPipe(path) || (await ports.files.stat(path))?.kind !== "file") return definition;
-  const options = { allowTwoMasters: true, assets: { directory: assetsDir, rendersAgain: false } };
-  return (await ifReadable(loadDefinition(path, ports, readInput, options)))?.definition ??
-    definition;
 }

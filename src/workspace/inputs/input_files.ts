@@ -1,11 +1,14 @@
 /** This folder reads the files that a definition names, and guards what is copied into the assets. */
 
 import { join, relative } from "node:path";
+import { walkTree } from "../../assets/assets_tree.ts";
+import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
 import { extractCertificates } from "../../definition/certificates.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import type { FileReference } from "../../definition/file_references.ts";
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import { ifReadable } from "../../git/repository.ts";
+import type { Files } from "../../ports.ts";
 import type { WorkspaceContext } from "../context.ts";
 import { relativeToDefinition } from "../secrets/secret_file.ts";
 import type { NamedFiles } from "./named_files.ts";
@@ -91,4 +94,25 @@ export async function realPathOf(
   // A render needs no home directory. Without one, no file in it can be found.
   const file = relativeToDefinition(path, reference, environment("HOME") ?? "");
   return await ifReadable(ports.files.realPath(file)) ?? file;
+}
+
+/** Whether the assets have all that a render would copy of these files. Of a secret, it copies nothing. */
+export async function isInScripts(
+  { inputs }: { readonly inputs: readonly InputFile[] },
+  directory: string,
+  files: Files,
+): Promise<boolean> {
+  const texts = new Set(
+    inputs.flatMap(({ copy }) => copy ? [new TextDecoder().decode(copy).replaceAll("\r", "")] : []),
+  );
+  // The walk follows no link, with which a commit could point at the file itself.
+  for await (const { path, isFile } of walkTree(files, directory)) {
+    if (!isFile || isPrivateAsset(path) || texts.size === 0) continue;
+    const script = new TextDecoder().decode(await files.read(join(directory, path))).replaceAll(
+      "\r",
+      "",
+    );
+    for (const text of texts) if (script.includes(text)) texts.delete(text);
+  }
+  return texts.size === 0;
 }

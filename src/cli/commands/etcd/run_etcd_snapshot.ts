@@ -26,7 +26,7 @@ export const etcdSnapshotDocument = jsonDocument("EtcdSnapshot", {
 }, {
   path: z.string().describe("The snapshot file."),
   hakubeVersion: z.string().optional()
-    .describe("The hakube that took the snapshot. Absent in the files of hakube 0.1.0."),
+    .describe("The hakube that took the snapshot. Absent in the files of hakube's first release."),
   clusterName: z.string().describe("Name of the cluster."),
   clusterId: z.string().describe("Id of the assets. Only these assets can restore the snapshot."),
   etcdClusterId: z.string().describe("Cluster id that etcd uses."),

@@ -1,9 +1,12 @@
 import { join } from "node:path";
 import type { Files } from "../ports.ts";
-import { readClusterRecord } from "./cluster_record.ts";
-import { readManifest } from "./manifest.ts";
+import { readClusterRecord } from "../assets/cluster_record.ts";
+import { readManifest } from "../assets/manifest.ts";
 
-/** Whether assets belong to an installed cluster whose scripts encrypt snapshots for this key. */
+/**
+ * Whether assets belong to an installed cluster whose scripts encrypt snapshots for this key. Earlier releases accepted
+ * the key of an example.
+ */
 export async function hasSnapshotRecipient(
   files: Pick<Files, "read">,
   directory: string,
