@@ -4,6 +4,7 @@
  */
 import type { JsonObject, JsonValue } from "../definition/cluster_definition.ts";
 import { valueAt } from "../definition/json_path.ts";
+import { durationIn, goDurationPattern } from "../formats/duration.ts";
 import { isObject } from "../json.ts";
 
 /** A setting that differs. Both values are as their sources write them. */
@@ -153,25 +154,10 @@ function entriesByName(value: unknown): unknown {
   }));
 }
 
-const nanoseconds: Readonly<Record<string, number>> = {
-  ns: 1,
-  us: 1e3,
-  µs: 1e3,
-  ms: 1e6,
-  s: 1e9,
-  m: 60e9,
-  h: 3600e9,
-};
-
 /** Go writes `1h` as `1h0m0s`. @returns nanoseconds, or undefined if the value is not a duration */
 function parseDuration(value: unknown): number | undefined {
-  const isDuration = typeof value === "string" &&
-    /^(?:0|(?:\d+(?:\.\d+)?(?:[nuµm]?s|m|h)){1,9})$/.test(value);
-  if (!isDuration) return undefined;
-  return value.matchAll(/([\d.]+)(\D+)/g).reduce(
-    (sum, [, number, unit = ""]) => sum + Math.round(Number(number) * (nanoseconds[unit] ?? 0)),
-    0,
-  );
+  if (typeof value !== "string" || !goDurationPattern.test(value)) return undefined;
+  return Math.round(durationIn("ns", value)) * (value.startsWith("-") ? -1 : 1);
 }
 
 /** Kubernetes writes `1024Mi` as `1Gi`, and `1` as `"1"`. @returns undefined if the value is not such a quantity */

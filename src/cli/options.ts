@@ -6,6 +6,8 @@ import {
   Option,
   type OptionValues,
 } from "@commander-js/extra-typings";
+import { UsageError } from "../errors.ts";
+import { durationIn, durationPattern, type TimeUnit } from "../formats/duration.ts";
 import { changesKeys, type Needs, needs } from "../workspace/needs.ts";
 import { hidePrivateKey } from "../workspace/secrets/hidden_keys.ts";
 import type { GlobalOptions, ParentCommand, Program } from "./cli_context.ts";
@@ -210,8 +212,8 @@ export function operationCommand(
     .option("--concurrency <number>", "number of parallel connections and uploads", parseCount, 50)
     .option(
       "--reconnect-timeout <minutes>",
-      "how long to try to reconnect to a node",
-      parseCount,
+      "how long to try to reconnect to a node: minutes, or a duration such as 2h",
+      durationParser("m", 10_000, "s"),
       30,
     );
   return withLoginOptions(command);
@@ -222,6 +224,45 @@ export function parseCount(text: string): number {
   const number = Number(text);
   if (/^\d+$/.test(text) && number >= 1 && number <= 10_000) return number;
   throw new InvalidArgumentError("Use a whole number from 1 to 10000.");
+}
+
+/**
+ * Makes the parser of an option whose value is a duration, or a bare number of `unit`. It returns a number of `unit`.
+ * @param max in that unit
+ * @param step the value must be a whole number of these
+ */
+export function durationParser(unit: TimeUnit, max: number, step = unit): (text: string) => number {
+  return (text) => {
+    const duration = /^\d+$/.test(text) ? `${Number(text)}${unit}` : text;
+    const [steps, value] = [durationIn(step, duration), durationIn(unit, duration)];
+    const isWhole = Math.abs(steps - Math.round(steps)) < 1e-6 && Math.round(steps) >= 1;
+    if (durationPattern.test(duration) && isWhole && value <= max) {
+      return durationIn(unit, `${Math.round(steps)}${step}`);
+    }
+    throw new InvalidArgumentError(
+      `Use a duration from 1${step} to ${max}${unit}, in steps of 1${step}.`,
+    );
+  };
+}
+
+/** Parses `--ttl`. @returns hours @throws UsageError */
+export function parseTtl(text: string): number {
+  if (durationPattern.test(text) && durationIn("s", text) >= 60) return durationIn("h", text);
+  throw new UsageError(`--ttl "${text}" is not a valid duration`, [
+    "use a minute or more, for example 90m, 1h30m or 30d",
+  ]);
+}
+
+/** The option `--drain-timeout`. */
+export function drainTimeoutOption(): Option<
+  "--drain-timeout <seconds>",
+  undefined,
+  number,
+  number
+> {
+  const description = "time limit for draining a node: seconds, or a duration such as 10m";
+  return new Option("--drain-timeout <seconds>", description)
+    .argParser(durationParser("s", 10_000)).default(300);
 }
 
 /** The option `--allow-old-secrets`. */

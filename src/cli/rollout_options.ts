@@ -8,7 +8,7 @@ import {
 import type { NodeChoice } from "../operations/rollout/choose_nodes.ts";
 import type { Pace, WorkerLimit } from "../operations/rollout/pace.ts";
 import type { GlobalOptions } from "./cli_context.ts";
-import { parseCount } from "./options.ts";
+import { drainTimeoutOption, parseCount } from "./options.ts";
 
 /** The options that {@link withPace} adds. */
 export type PaceFlags = {
@@ -32,7 +32,7 @@ export function withPace<Args extends unknown[], Options extends OptionValues>(
       parseWorkerLimit,
       1,
     )
-    .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
+    .addOption(drainTimeoutOption())
     .option("--pause", "after each drained node, ask before the next one")
     .option("--skip-check", "do not wait for the definition's applicationCheck");
   return command as unknown as Command<Args, Options & PaceFlags, GlobalOptions>;

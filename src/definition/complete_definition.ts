@@ -1,5 +1,6 @@
+import { durationIn, wholeSeconds } from "../formats/duration.ts";
 import { sortKeys } from "../json.ts";
-import { completeAddon, timeoutSeconds } from "./addons/complete_addon.ts";
+import { completeAddon } from "./addons/complete_addon.ts";
 import { extractCertificates } from "./certificates.ts";
 import type {
   ApiServerFile,
@@ -28,7 +29,6 @@ import type {
   Sha256Input,
 } from "./definition_schema.ts";
 import { normalizeDirectory } from "./directory.ts";
-import { durationHours } from "./duration.ts";
 import { parseEndpoint } from "./endpoint.ts";
 import { bundledHookName, defaultNetworkProvider, isHookPath } from "./hook_references.ts";
 import { registryServer } from "./image_name.ts";
@@ -59,7 +59,7 @@ export function completeDefinition(
     etcdPKIDir: normalizeDirectory(plain.etcdPKIDir),
     sshKeysDir: normalizeDirectory(plain.sshKeysDir),
     scriptsDir: normalizeDirectory(plain.scriptsDir),
-    etcdCACertExpiryHours: durationHours(input.etcdCACertExpiry ?? defaults.etcdCACertExpiry),
+    etcdCACertExpiryHours: durationIn("h", input.etcdCACertExpiry ?? defaults.etcdCACertExpiry),
     podNetwork: completePodNetwork(input),
     ...(input.podNetwork?.images && { podNetworkImages: input.podNetwork.images }),
     podNetworkCIDR: input.podNetworkCIDR ?? defaultRange("podNetworkCIDR", address),
@@ -157,7 +157,7 @@ function completeApplicationCheck(
   return {
     script,
     text: (fileText(script) ?? "").replaceAll("\r\n", "\n"),
-    seconds: timeoutSeconds(timeout),
+    seconds: wholeSeconds(timeout),
   };
 }
 
@@ -295,7 +295,8 @@ function completeSnapshots(
   const { every, keep, recipient, s3: { url, region, ca, credentialsFile } } = snapshots;
   const usual = { ...defaultsOf(snapshotsSchema), ...defaultsOf(snapshotsSchema.shape.s3) };
   return {
-    everySeconds: durationHours(every ?? usual.every) * 3600,
+    // It is not rounded here, because the digests in old assets contain its rounding errors.
+    everySeconds: durationIn("h", every ?? usual.every) * 3600,
     keep: keep ?? usual.keep,
     recipient,
     s3: {

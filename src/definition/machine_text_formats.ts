@@ -1,3 +1,5 @@
+import { durationPattern } from "../formats/duration.ts";
+
 /** One part of a path on a node. It cannot be `.` or `..`. systemd writes a dash in the name of a mount as `\x2d`. */
 const fileName = "\\.?[\\w@+](?:[\\w.@:+-]|\\\\x[2-9a-f][0-9a-f])*";
 
@@ -81,7 +83,7 @@ export const machineTextFormats = {
     expected: 'a size such as "8Gi" or "512Mi"',
   },
   "short-duration": {
-    pattern: /^[1-9]\d{0,5}m?s$/,
-    expected: 'a time such as "250ms" or "5s"',
+    pattern: durationPattern,
+    expected: 'a duration such as "250ms" or "5s"',
   },
 } as const;

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { durationPattern } from "../formats/duration.ts";
 import { ipv4Source, ipv6Source, normalizeAddresses } from "./address.ts";
 import { machineTextFormats } from "./machine_text_formats.ts";
 
@@ -388,10 +389,7 @@ export const textFormats = {
     pattern: /^(?=.{1,64}$)[A-Za-z0-9](?:[A-Za-z0-9 ._:-]*[A-Za-z0-9])?$/,
     expected: "a common name (at most 64 letters, digits, spaces and . _ : -)",
   },
-  "duration": {
-    pattern: /^(?=\d)(?:\d{1,9}h)?(?:\d{1,9}m)?(?:\d{1,9}s)?$/,
-    expected: "a duration in h, m and s",
-  },
+  "duration": { pattern: durationPattern, expected: 'a duration such as "90s", "1h30m" or "30d"' },
   "ssh-user": {
     pattern: new RegExp(`^${sshUser}$`),
     expected: "a user name",

@@ -45,7 +45,7 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
     rejects: ["/etc", "etc/a", "/etc/../a", "/etc//a", "/etc/a%b", "/etc/*"],
   },
   "size": { accepts: ["8Gi", "512Mi"], rejects: ["8G", "0Gi", "1.5Gi"] },
-  "short-duration": { accepts: ["250ms", "5s"], rejects: ["250", "0ms", "1m"] },
+  "short-duration": { accepts: ["250ms", "5s", "1s500ms"], rejects: ["250", "ms", "1us"] },
   "chart-name": { accepts: ["cert-manager", "My_chart.2"], rejects: ["a/b", "-a", 'a"b'] },
   "chart-version": {
     accepts: ["v1.2.3", "1.0.0-rc.1+up2"],
@@ -180,8 +180,8 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
     rejects: ["", "a,O=b", "a/b", "a+b", "a".repeat(65), " a"],
   },
   "duration": {
-    accepts: ["175200h", "1h30m", "60s"],
-    rejects: ["", "h", "10y", "1.5h", "-1h", "1m1h"],
+    accepts: ["175200h", "1h30m", "60s", "3650d", "1.5h"],
+    rejects: ["", "h", "10y", "1.h", "-1h", "1m1h"],
   },
   "ssh-user": {
     accepts: ["ubuntu", "_a-1", "john.doe", "JDoe", "jdoe@corp.example", "CORP\\jdoe", "a#b@c"],

@@ -1,6 +1,7 @@
 import type { ClusterDefinition, JsonObject } from "../definition/cluster_definition.ts";
 import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
+import { durationIn } from "../formats/duration.ts";
 import { isObject } from "../json.ts";
 import { listAlternatives, quote } from "../text.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
@@ -137,7 +138,8 @@ function wrongLimits(settings: JsonObject): KubeletProblem[] {
 function wrongPeriods(settings: JsonObject): KubeletProblem[] {
   const [critical, total] = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
   const [oldest, youngest] = ["imageMaximumGCAge", "imageMinimumGCAge"];
-  const seconds = (key: string): number => durationSeconds(settings[key]);
+  const seconds = (key: string): number =>
+    typeof settings[key] === "string" ? durationIn("s", settings[key]) : 0;
   return [
     ...seconds(critical) > seconds(total)
       ? stops(
@@ -154,15 +156,6 @@ function wrongPeriods(settings: JsonObject): KubeletProblem[] {
       )
       : [],
   ].map(asWarning);
-}
-
-const unitSeconds: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
-
-/** Reads a duration of Go, such as `1m30s`. Units below a millisecond count as zero. */
-function durationSeconds(value: unknown): number {
-  if (typeof value !== "string") return 0;
-  return [...value.matchAll(/([\d.]+)([^\d.]*)/g)]
-    .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitSeconds[unit] ?? 0), 0);
 }
 
 const policies: Readonly<Record<string, readonly string[]>> = {

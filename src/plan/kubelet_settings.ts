@@ -4,6 +4,7 @@ import type {
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { valueAt } from "../definition/json_path.ts";
+import { durationIn } from "../formats/duration.ts";
 import { knownSettings } from "./known_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 import { nodePaths } from "./node_paths.ts";
@@ -86,10 +87,8 @@ function file(path: string, mode: PlannedFile["mode"], text: string): PlannedFil
 function shutdownPeriod(
   { shutdownGracePeriod, shutdownGracePeriodByPodPriority }: JsonObject,
 ): number {
-  const units: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1 };
   const periods = [
-    ...`${shutdownGracePeriod}`.matchAll(/([\d.]+)([hms])(?!s)/g)
-      .map(([, number, unit = ""]) => Number(number) * (units[unit] ?? 0)),
+    durationIn("s", `${shutdownGracePeriod}`),
     ...(Array.isArray(shutdownGracePeriodByPodPriority) ? shutdownGracePeriodByPodPriority : [])
       .map((group) => Number(valueAt(group, ["shutdownGracePeriodSeconds"]) ?? 0)),
   ];

@@ -1,30 +1,15 @@
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
+import { durationIn } from "../formats/duration.ts";
 import { assetPaths, type CAPlan, type CertificatePlan } from "./plan.ts";
 
 const caValidityHours = 10 * 365 * 24;
 const defaultLeafHours = 365 * 24;
 
-/** The units of Go's durations (pkg.go.dev/time#ParseDuration). */
-const secondsPerUnit: Readonly<Record<string, number>> = {
-  h: 3600,
-  m: 60,
-  s: 1,
-  ms: 1e-3,
-  us: 1e-6,
-  "µs": 1e-6,
-  "μs": 1e-6,
-  ns: 1e-9,
-};
-
 /** How long the certificates that hakube signs are valid: as long as kubeadm's, which is a year by default. */
 export function leafValidityHours({ kubeadm }: Pick<ClusterDefinition, "kubeadm">): number {
   const period = kubeadm.clusterConfiguration["certificateValidityPeriod"];
   if (typeof period !== "string" || period.startsWith("-")) return defaultLeafHours;
-  let seconds = 0;
-  for (const [, number, unit = ""] of period.matchAll(/([\d.]+)([^\d.]+)/g)) {
-    seconds += Number(number) * (secondsPerUnit[unit] ?? 0);
-  }
-  return seconds / 3600 || defaultLeafHours;
+  return durationIn("s", period) / 3600 || defaultLeafHours;
 }
 
 /**

@@ -235,7 +235,7 @@ export async function reconnect(
 
 function timeIsUp(node: string, seconds: number, last: ConnectionError): ConnectionError {
   const minutes = Math.round(seconds / 60);
-  const time = minutes > 0 ? `${minutes} min` : `${seconds} s`;
+  const time = minutes > 0 ? `${minutes} min` : `${Math.round(seconds)} s`;
   return new ConnectionError(
     "lost",
     `could not reconnect to "${node}" for ${time}: ${last.message}`,

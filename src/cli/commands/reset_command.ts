@@ -2,7 +2,7 @@ import { UsageError } from "../../errors.ts";
 import type { Operation } from "../../operations/change.ts";
 import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
-import { operationCommand, parseCount } from "../options.ts";
+import { drainTimeoutOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { runOperation } from "../session/change_command.ts";
 
@@ -19,7 +19,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
     .argument("[nodes...]", "names of nodes")
     .option("--all", "reset all nodes and delete all data of the cluster")
     .option("--confirm <name>", "with --all: name of the cluster, to confirm")
-    .option("--drain-timeout <seconds>", "time limit for draining a node", parseCount, 300)
+    .addOption(drainTimeoutOption())
     .option("--force", "delete pods that have no controller or cannot be evicted in time")
     .option(
       "--force-quorum-loss <name>",

@@ -1,7 +1,7 @@
 import { isObject, sortKeys } from "../../json.ts";
 import type { Addon, AddonSource, JsonObject } from "../cluster_definition.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
-import { durationHours } from "../duration.ts";
+import { wholeSeconds } from "../../formats/duration.ts";
 import { type AddonInput, addonSchema, type RemoteInput } from "../keys/addon_keys.ts";
 import { defaultsOf } from "../keys/key.ts";
 import { extractCertificates } from "../certificates.ts";
@@ -27,13 +27,8 @@ export function completeAddon(input: AddonInput, facts: Facts): Addon {
     parallel: input.parallel ?? defaults.parallel,
     wait: input.wait ?? defaults.wait,
     skipSchemaValidation: input.skipSchemaValidation ?? defaults.skipSchemaValidation,
-    timeoutSeconds: timeoutSeconds(input.timeout ?? defaults.timeout),
+    timeoutSeconds: wholeSeconds(input.timeout ?? defaults.timeout),
   };
-}
-
-/** The seconds in a duration such as `5m`. */
-export function timeoutSeconds(duration: string): number {
-  return Math.round(durationHours(duration) * 3600);
 }
 
 function completeSource({ name, chart, manifest }: AddonInput, facts: Facts): AddonSource {

@@ -1,9 +1,9 @@
-import { timeoutSeconds } from "../addons/complete_addon.ts";
 import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import { archivePath } from "../cluster_definition.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { wholeSeconds } from "../../formats/duration.ts";
 import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
@@ -208,7 +208,7 @@ function checkSecretFile(
 
 function checkTimeout(path: JsonPath, timeout: string | undefined): Finding[] {
   if (timeout === undefined) return [];
-  const seconds = timeoutSeconds(timeout);
+  const seconds = wholeSeconds(timeout);
   if (seconds >= 10 && seconds <= 7200) return [];
   return [errorAt(path, "out-of-range", `timeout ${quote(timeout)} is not from 10s to 2h`)];
 }

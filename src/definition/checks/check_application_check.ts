@@ -1,8 +1,8 @@
 import { quote } from "../../text.ts";
-import { timeoutSeconds } from "../addons/complete_addon.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, type Finding } from "../finding.ts";
+import { wholeSeconds } from "../../formats/duration.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { hookTextProblem } from "./check_hooks.ts";
 
@@ -24,7 +24,7 @@ function checkScript(script: string, facts: DefinitionFacts): Finding[] {
 }
 
 function checkTime(timeout: string): Finding[] {
-  const seconds = timeoutSeconds(timeout);
+  const seconds = wholeSeconds(timeout);
   if (seconds >= 10 && seconds <= 6 * 3600) return [];
   return [
     errorAt(

@@ -1,8 +1,8 @@
 import { definitionDefaults } from "../definition_defaults.ts";
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
-import { durationHours } from "../duration.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { quote } from "../../text.ts";
+import { durationIn } from "../../formats/duration.ts";
 
 const yearHours = 8760;
 const maxYears = 100;
@@ -16,7 +16,7 @@ function checkExpiry(draft: DefinitionDraft): Finding[] {
   const written = draft.etcdCACertExpiry;
   if (written === undefined) return [];
   const path = ["etcdCACertExpiry"];
-  const years = durationHours(written) / yearHours;
+  const years = durationIn("h", written) / yearHours;
   const subject = `etcdCACertExpiry ${quote(written)}`;
   if (years < 1) {
     const message = `${subject} is shorter than one year, the lifetime of etcd's certificates`;

@@ -49,6 +49,10 @@ function checkQuota({ quotaBytes }: EtcdSettings): Finding[] {
 }
 
 function checkTiming({ heartbeatInterval, electionTimeout }: EtcdSettings): Finding[] {
+  if (heartbeatInterval < 1) {
+    const message = "heartbeatInterval must be at least 1ms";
+    return [errorAt(["etcd", "heartbeatInterval"], "short-duration", message)];
+  }
   const path = ["etcd", "electionTimeout"];
   if (electionTimeout < minElectionTimeout || electionTimeout > maxElectionTimeout) {
     const range = `from ${minElectionTimeout}ms to ${maxElectionTimeout / 1000}s`;

@@ -3,6 +3,7 @@ import type { DefinitionFacts } from "../definition_facts.ts";
 import { errorAt, errorAtKey, type Finding, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
 import { canonicalFlag } from "../flag_names.ts";
+import { goDurationPattern } from "../../formats/duration.ts";
 import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote, unprintable } from "../../text.ts";
 import { typeFinding } from "../schema_findings.ts";
@@ -178,11 +179,8 @@ const scalars = {
   bool: ["true or false", (value: unknown) => typeof value === "boolean"],
   int: ["a whole number", Number.isInteger],
   number: ["a number", (value: unknown) => typeof value === "number"],
-  // As Go (time.ParseDuration) and Kubernetes (resource.ParseQuantity) parse them.
-  duration: [
-    'a duration such as "10s"',
-    matches(/^[-+]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+)$/),
-  ],
+  duration: ['a duration such as "10s"', matches(goDurationPattern)],
+  // As Kubernetes parses it (resource.ParseQuantity).
   quantity: [
     'a quantity such as "512Mi"',
     matches(/^[-+]?(?:\d+\.?\d*|\.\d+)(?:[numkMGTPE]|[KMGTPE]i|[eE][-+]?\d+)?$/),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { durationIn } from "../../formats/duration.ts";
 import { text } from "../text_formats.ts";
 import { defaultsOf, object, optional } from "./key.ts";
 
@@ -42,18 +43,18 @@ export interface EtcdSettings {
 export function etcdSettings(input: EtcdInput = {}): EtcdSettings {
   const usual = defaultsOf(etcdSchema);
   return {
-    quotaBytes: amount(input.quotaBytes ?? usual.quotaBytes),
-    heartbeatInterval: amount(input.heartbeatInterval ?? usual.heartbeatInterval),
-    electionTimeout: amount(input.electionTimeout ?? usual.electionTimeout),
+    quotaBytes: bytesOf(input.quotaBytes ?? usual.quotaBytes),
+    heartbeatInterval: Math.round(
+      durationIn("ms", input.heartbeatInterval ?? usual.heartbeatInterval),
+    ),
+    electionTimeout: Math.round(durationIn("ms", input.electionTimeout ?? usual.electionTimeout)),
     metrics: input.metrics ?? usual.metrics,
   };
 }
 
-const units: Readonly<Record<string, number>> = { ms: 1, s: 1000, Mi: 2 ** 20, Gi: 2 ** 30 };
-
-function amount(written: string | number): number {
+function bytesOf(written: string | number): number {
   if (typeof written === "number") return written;
-  return parseInt(written) * (units[written.replace(/^\d+/, "")] ?? 1);
+  return parseInt(written) * (written.endsWith("Gi") ? 2 ** 30 : 2 ** 20);
 }
 
 /** Writes a number of bytes as in the definition, rounded up to a MiB. */

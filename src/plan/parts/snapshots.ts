@@ -29,7 +29,7 @@ function snapshotValues(definition: ClusterDefinition, { nodeName }: NodeDefinit
     bucket: snapshots.s3.url,
     bucket_lists: bucketLists(definition).flatMap(({ url, folder }) => [url, folder]),
     snapshots_kept: `${snapshots.keep}`,
-    snapshot_seconds: `${snapshots.everySeconds}`,
+    snapshot_seconds: `${Math.round(snapshots.everySeconds)}`,
     snapshot_recipient: snapshots.recipient,
     snapshot_patience: new Map(turns.map(([last, minutes]) => [last, `${minutes}`])),
   })];

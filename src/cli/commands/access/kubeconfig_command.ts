@@ -12,13 +12,12 @@ import { linesIf } from "../../../text.ts";
 import { homeDirectory } from "../../../workspace/context.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, GlobalOptions, Program } from "../../cli_context.ts";
-import { clusterCommand } from "../../options.ts";
+import { clusterCommand, parseTtl } from "../../options.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, styled, type Terminal } from "../../output/terminal.ts";
 import { parseOutputPath, writeOutput } from "../../output/write_output.ts";
 import type { kubeconfigWrittenDocument } from "./access_documents.ts";
-import { parseDuration } from "./parse_duration.ts";
 
 /** `hakube kubeconfig DEFINITION` */
 export function addKubeconfigCommand(program: Program, context: CommandContext): void {
@@ -84,7 +83,7 @@ async function runKubeconfig(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const ttlHours = parseDuration(options.ttl);
+  const ttlHours = parseTtl(options.ttl);
   const server = options.server === undefined ? undefined : parseServer(options.server);
   const group = parseGroup(options.group);
   const { user, allowReservedName = false } = options;

@@ -4,11 +4,10 @@ import { UsageError } from "../../../errors.ts";
 import { safeDocument } from "../../../safe_text.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
-import { clusterCommand, type ClusterFlags } from "../../options.ts";
+import { clusterCommand, type ClusterFlags, parseTtl } from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
 import type { userDataDocument } from "./access_documents.ts";
-import { parseDuration } from "./parse_duration.ts";
 
 /** Enough for a job that prints new user data every night, even if it fails once. */
 const maxHours = 50;
@@ -46,7 +45,7 @@ async function runUserData(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const ttlHours = parseDuration(options.ttl);
+  const ttlHours = parseTtl(options.ttl);
   if (ttlHours > maxHours) {
     throw new UsageError(`--ttl ${options.ttl} is too long for user data`, [
       `use at most ${maxHours}h, and print new user data before it expires`,

@@ -2,7 +2,13 @@
 
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, ParentCommand, Program } from "../../cli_context.ts";
-import { clusterCommand, operationCommand, parseCount, withLoginOptions } from "../../options.ts";
+import {
+  clusterCommand,
+  durationParser,
+  operationCommand,
+  parseCount,
+  withLoginOptions,
+} from "../../options.ts";
 import { example } from "../../output/help_configuration.ts";
 import { runOperation } from "../../session/change_command.ts";
 
@@ -25,7 +31,12 @@ function addListCommand(certs: ParentCommand, context: CommandContext): void {
         "The exit code is 7 if a certificate has fewer days left than --warn-days.",
     )
     .argument("[nodes...]", "names of nodes (default: all)")
-    .option("--warn-days <number>", "warn about certificates with fewer days left", parseCount, 90)
+    .option(
+      "--warn-days <number>",
+      "warn about certificates with fewer days left",
+      durationParser("d", 10_000),
+      90,
+    )
     .option("--concurrency <number>", "number of parallel connections", parseCount, 50)
     .addHelpText("after", example("hakube certs list", "hakube certs list master0 --json"))
     .action(async (path, nodes, _options, command) => {

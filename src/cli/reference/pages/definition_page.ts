@@ -22,7 +22,9 @@ const commands = "- `hakube init` writes a definition for you. See [samples/](..
   "- `hakube validate` reports all problems, with line numbers.\n" +
   "- `hakube show` prints the definition with all defaults.\n" +
   "- `hakube schema` prints a JSON Schema, so that your editor can complete keys.\n\n" +
-  "If you name no definition, commands use `cluster.yaml` or `cluster.json` in the current directory.";
+  "If you name no definition, commands use `cluster.yaml` or `cluster.json` in the current directory.\n\n" +
+  "A duration has the units `d`, `h`, `m`, `s` and `ms`, the largest first: `1h30m`. Options take the same durations. " +
+  "Below `kubeadm`, Kubernetes reads them, and it has no `d`.";
 
 const nodesIntro =
   "Each entry of `masters` and `workers` is an address (`privateIP`), or an object with these keys:";

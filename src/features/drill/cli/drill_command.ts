@@ -1,9 +1,8 @@
 /** This folder has `hakube drill`, which stops each master in turn, and its report. */
 
-import { InvalidArgumentError } from "@commander-js/extra-typings";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../../cli/cli_context.ts";
-import { operationCommand, parseCount } from "../../../cli/options.ts";
+import { durationParser, operationCommand } from "../../../cli/options.ts";
 import { example } from "../../../cli/output/help_configuration.ts";
 
 /** A stopped master starts again by itself after 150 s. The drill must be done with it by then. */
@@ -21,7 +20,7 @@ export function addDrillCommand(program: Program, context: CommandContext): void
     .option(
       "--max-seconds <number>",
       "how long the API may be unavailable, at most 60",
-      parseSeconds,
+      durationParser("s", maxSeconds),
       15,
     )
     .option("--html <file>", "also write the report as an HTML page with a timeline")
@@ -30,10 +29,4 @@ export function addDrillCommand(program: Program, context: CommandContext): void
       const { runDrill } = await import("./run_drill.ts");
       context.setExitCode(await runDrill(path, command.optsWithGlobals(), context));
     });
-}
-
-function parseSeconds(text: string): number {
-  const seconds = parseCount(text);
-  if (seconds <= maxSeconds) return seconds;
-  throw new InvalidArgumentError(`The maximum is ${maxSeconds}.`);
 }
