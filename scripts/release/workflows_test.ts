@@ -4,6 +4,7 @@ import { z } from "zod";
 import { presetPins } from "../../src/catalog/presets.ts";
 import { ProgramFiles, runInProcess } from "../../tests/support/fakes/cli_context.ts";
 import { repositoryRoot } from "../repository_files.ts";
+import { Workstation } from "../../tests/support/in_process/workstation.ts";
 
 const stepShape = z.object({
   uses: z.string().optional(),
@@ -75,8 +76,7 @@ Deno.test("the daily workflow packs a definition with all presets", async () => 
       run.startsWith("deno task hakube ") ? [run.split(" ").slice(3)] : []
     );
   const files = new ProgramFiles();
-  const created = await runInProcess(init, { files });
-  assert.equal(created.code, 0, created.stderr);
+  await new Workstation({ files }).succeed(...init);
   const { stdout } = await runInProcess(["images", "--json"], { files });
   for (const { file } of Object.values(presetPins)) {
     assert.ok(stdout.includes(file.sha256), file.url);

@@ -9,7 +9,7 @@ function slowRequests({ requests }: SimulatedCluster): string[] {
 
 Deno.test("observeNodes() asks one master about a healthy cluster", async () => {
   const cluster = await SimulatedCluster.install();
-  assert.equal((await cluster.hakube("status")).code, 0);
+  await cluster.succeed("status");
   assert.deepEqual(slowRequests(cluster), ["master", "master", "status"]);
 });
 
@@ -17,6 +17,6 @@ Deno.test("observeNodes() lets each master wait only once for one that is off", 
   const cluster = await SimulatedCluster.install();
   const state = damagedStates.find(({ title }) => title === "a master is off") ?? assert.fail();
   damage(cluster, cluster.plan, state);
-  assert.equal((await cluster.hakube("status")).code, 7);
+  await cluster.fail(7, "status");
   assert.deepEqual(slowRequests(cluster), ["status", "status"]);
 });

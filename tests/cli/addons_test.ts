@@ -10,6 +10,7 @@ import { runInit, textOf } from "../support/in_process/run_init.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { documentIn, documentsIn } from "../support/json_documents.ts";
 import { valueAt } from "../../src/definition/json_path.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 /** Tests the commands for add-ons with simulated nodes. */
 
@@ -53,8 +54,7 @@ Deno.test("validate warns about a listener on port 443, and its hint can be past
     const preset = await textOf(files, file);
     const validate = async (port: string): Promise<string> => {
       const stdin = preset.replace(/"?port"?: 8443/, port);
-      const { code, stdout, stderr } = await runInProcess(["validate", "-"], { stdin });
-      assert.equal(code, 0, stderr);
+      const { stdout, stderr } = await new Workstation({ stdin }).succeed("validate", "-");
       return stdout + stderr;
     };
     const said = await validate('"port": 443');
@@ -136,11 +136,11 @@ Deno.test("a changed file of an add-on is in diff and in the plan", async () => 
 Deno.test("only a change of an add-on needs its secret file", async () => {
   const { cluster, install } = await withAddon();
   cluster.files.files.delete("/site/secret.yaml");
-  assert.equal((await cluster.hakube("certs", "renew", "--yes")).code, 0);
+  await cluster.succeed("certs", "renew", "--yes");
   assert.match((await cluster.run(["apply", definitionPath], {})).stderr, /error: secretFile of/);
   install([]);
   await cluster.edit({ kubeadm: { kubeletConfiguration: { maxPods: 150 } } });
-  assert.equal((await cluster.hakube("apply", "--yes")).code, 0);
+  await cluster.succeed("apply", "--yes");
 });
 
 Deno.test("removal needs its flag, and lists what goes and what stays", async () => {

@@ -1,23 +1,13 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../support/fakes/cli_context.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 /** Each cluster has its own assets, wherever hakube runs, and hakube does not touch the files of other programs. */
-
-function run(files: ProgramFiles, ...args: string[]): Promise<ProgramResult> {
-  return runInProcess(args, { files });
-}
-
-async function succeed(files: ProgramFiles, ...args: string[]): Promise<ProgramResult> {
-  const result = await run(files, ...args);
-  assert.equal(result.code, 0, result.stderr);
-  return result;
-}
 
 /** Checks that a command fails with exit code 4 and changes nothing. @returns the error */
 async function refused(files: ProgramFiles, ...args: string[]): Promise<string> {
   const before = [files.snapshot(), new Map(files.directories)];
-  const { code, stderr } = await run(files, ...args);
-  assert.equal(code, 4, stderr);
+  const { stderr } = await new Workstation({ files }).fail(4, ...args);
   assert.deepEqual([files.snapshot(), new Map(files.directories)], before);
   return stderr;
 }
@@ -32,8 +22,8 @@ Deno.test("two clusters from hakube init have their own names, assets and CAs", 
   const files = new ProgramFiles();
   for (const [name, network] of [["prod", "10.0.0"], ["staging", "10.9.0"]] as const) {
     await files.makeDirectory(name, 0o755);
-    await succeed(files, "init", ...masters(network), `${name}/cluster.json`);
-    const { stderr } = await succeed(files, "render", `${name}/cluster.json`);
+    await new Workstation({ files }).succeed("init", ...masters(network), `${name}/cluster.json`);
+    const { stderr } = await new Workstation({ files }).succeed("render", `${name}/cluster.json`);
     // No list of all files, and the next steps in the order that prevents surprises.
     const next = ["inspect", "preflight", "install"].map((command) =>
       `  hakube ${command} ${name}/cluster\\.json( +#.*)?\n`
@@ -50,18 +40,29 @@ Deno.test("two clusters from hakube init have their own names, assets and CAs", 
 
 Deno.test("a definition from standard input has its assets in the current directory", async () => {
   const files = new ProgramFiles();
-  const { stdout } = await succeed(files, "init", ...masters("10.0.0"), "-");
-  const { code, stderr } = await runInProcess(["render", "-"], { files, stdin: stdout });
-  assert.equal(code, 0, stderr);
+  const { stdout } = await new Workstation({ files }).succeed("init", ...masters("10.0.0"), "-");
+  await new Workstation({ files, stdin: stdout }).succeed("render", "-");
   assert.ok(files.files.has(caKey));
 });
 
 Deno.test("two definitions in one directory never share assets", async () => {
   const files = new ProgramFiles();
-  await succeed(files, "init", ...masters("10.0.0"), "--cluster-name", "same", "one.json");
-  await succeed(files, "init", ...masters("10.9.0"), "--cluster-name", "same", "two.json");
-  await succeed(files, "init", ...masters("10.9.0"), "three.json");
-  await succeed(files, "render", "one.json");
+  await new Workstation({ files }).succeed(
+    "init",
+    ...masters("10.0.0"),
+    "--cluster-name",
+    "same",
+    "one.json",
+  );
+  await new Workstation({ files }).succeed(
+    "init",
+    ...masters("10.9.0"),
+    "--cluster-name",
+    "same",
+    "two.json",
+  );
+  await new Workstation({ files }).succeed("init", ...masters("10.9.0"), "three.json");
+  await new Workstation({ files }).succeed("render", "one.json");
   for (const command of [["render"], ["render", "--overwrite-secrets"], ["diff"], ["kubeconfig"]]) {
     assert.match(
       await refused(files, ...command, "two.json"),
@@ -72,15 +73,20 @@ Deno.test("two definitions in one directory never share assets", async () => {
       /^error: assets contains the assets of cluster "same", not "three"\n/,
     );
   }
-  const { stderr } = await succeed(files, "render", "--assets-dir", "assets-new", "two.json");
+  const { stderr } = await new Workstation({ files }).succeed(
+    "render",
+    "--assets-dir",
+    "assets-new",
+    "two.json",
+  );
   assert.match(stderr, / {2}hakube install two\.json --assets-dir assets-new\n$/);
 });
 
 Deno.test("render suggests new keys for corrected addresses only if no cluster was installed", async () => {
   const files = new ProgramFiles();
-  await succeed(files, "init", ...masters("10.0.0"), "cluster.json");
-  await succeed(files, "render", "cluster.json");
-  await succeed(files, "init", "--force", ...masters("10.9.0"), "cluster.json");
+  await new Workstation({ files }).succeed("init", ...masters("10.0.0"), "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json");
+  await new Workstation({ files }).succeed("init", "--force", ...masters("10.9.0"), "cluster.json");
   assert.match(
     await refused(files, "render", "cluster.json"),
     /installed nothing yet, run: mv assets assets-old && hakube render cluster\.json\n/,
@@ -101,16 +107,16 @@ Deno.test("render suggests new keys for corrected addresses only if no cluster w
 
 Deno.test("a cluster can move to new addresses, as the hint says", async () => {
   const files = new ProgramFiles();
-  await succeed(files, "init", ...masters("10.0.0"), "cluster.json");
-  await succeed(files, "render", "cluster.json");
+  await new Workstation({ files }).succeed("init", ...masters("10.0.0"), "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json");
   const key = files.text(caKey);
-  await succeed(files, "init", "--force", ...masters("10.9.0"), "cluster.json");
+  await new Workstation({ files }).succeed("init", "--force", ...masters("10.9.0"), "cluster.json");
   assert.match(
     await refused(files, "render", "cluster.json"),
     /delete assets\/manifest\.json, then run: hakube render cluster\.json\n$/,
   );
   await files.remove("assets/manifest.json");
-  await succeed(files, "render", "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json");
   assert.equal(files.text(caKey), key);
 });
 
@@ -133,38 +139,48 @@ Deno.test("render keeps the files of hakube-installer", async () => {
     masters: [{ nodeName: "m0", privateIP: "10.1.0.10" }],
   };
   files.edit("old.json", JSON.stringify(old));
-  await succeed(files, "migrate", "old.json", "--output", "cluster.json", "--quiet");
+  await new Workstation({ files }).succeed(
+    "migrate",
+    "old.json",
+    "--output",
+    "cluster.json",
+    "--quiet",
+  );
   for (const options of [[], ["--overwrite-secrets"], ["--destroy-cluster", "kubernetes"]]) {
     assert.match(
       await refused(files, "render", "cluster.json", "--quiet", ...options),
       /^error: assets contains files of another program, such as assets\/cluster\.token\n {2}hint: use another directory: hakube render --assets-dir assets-new cluster\.json\n/,
     );
   }
-  await succeed(files, "render", "cluster.json", "--assets-dir", "assets-new");
+  await new Workstation({ files }).succeed("render", "cluster.json", "--assets-dir", "assets-new");
   for (const [path, text] of Object.entries(oldFiles)) assert.equal(files.text(path), text);
 });
 
 Deno.test("render writes nothing if one of your own CAs cannot be used", async () => {
   const files = new ProgramFiles();
-  await succeed(files, "init", ...masters("10.0.0"), "cluster.json");
-  await succeed(files, "render", "cluster.json", "--assets-dir", "donor");
+  await new Workstation({ files }).succeed("init", ...masters("10.0.0"), "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json", "--assets-dir", "donor");
   await files.makeDirectory("assets/pki/etcd", 0o700);
   files.edit("assets/pki/etcd/ca.pem", files.text("donor/pki/etcd/ca.pem"));
   files.edit("assets/pki/etcd/ca-key.pem", "-----BEGIN RSA PRIVATE KEY-----");
   assert.match(await refused(files, "render", "cluster.json"), /not a private key/);
   files.edit("assets/pki/etcd/ca-key.pem", files.text("donor/pki/etcd/ca-key.pem"));
-  await succeed(files, "render", "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json");
 });
 
 Deno.test("render --overwrite-secrets keeps the old files, and commands can use them", async () => {
   const files = new ProgramFiles();
-  await succeed(files, "init", ...masters("10.0.0"), "cluster.json");
-  await succeed(files, "render", "cluster.json");
+  await new Workstation({ files }).succeed("init", ...masters("10.0.0"), "cluster.json");
+  await new Workstation({ files }).succeed("render", "cluster.json");
   const key = files.text(caKey);
-  const { stderr } = await succeed(files, "render", "cluster.json", "--overwrite-secrets");
+  const { stderr } = await new Workstation({ files }).succeed(
+    "render",
+    "cluster.json",
+    "--overwrite-secrets",
+  );
   const [, copy = ""] = /the old files are still in (\S+);/.exec(stderr) ?? [];
   assert.notEqual(files.text(caKey), key);
   assert.equal(files.text(copy, "pki/kubernetes/ca.key"), key);
-  await succeed(files, "kubeconfig", "cluster.json", "--assets-dir", copy);
-  await succeed(files, "render", "cluster.json");
+  await new Workstation({ files }).succeed("kubeconfig", "cluster.json", "--assets-dir", copy);
+  await new Workstation({ files }).succeed("render", "cluster.json");
 });

@@ -54,10 +54,9 @@ Deno.test("status reports on the cluster while a new worker has an unknown host 
   const { workers } = JSON.parse(await cluster.definition());
   await cluster.edit({ workers: [...workers, { nodeName: "w1", privateIP: "10.88.0.21" }] });
   cluster.hostKeys.set("w1", parseHostKey(validHostKey) ?? assert.fail());
-  const { code, stdout, stderr } = await cluster.hakube("status");
-  assert.equal(code, 7, stderr);
+  const { stdout } = await cluster.fail(7, "status");
   assert.match(stdout, /^etcd: 3 of 3 members healthy/m);
   assert.match(stdout, /^note: w1: .* not checked: .*host key/m);
-  assert.equal((await cluster.hakube("apply", "--yes")).code, 5);
+  await cluster.fail(5, "apply", "--yes");
   assert.deepEqual(cluster.runs, []);
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { secretLines } from "../support/in_process/secret_lines.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const place = ["/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -18,8 +19,7 @@ function edit(files: ProgramFiles, overrides: object): void {
 async function renderedSite(): Promise<ProgramFiles> {
   const files = new ProgramFiles();
   edit(files, {});
-  const { code, stderr } = await runInProcess(["render", ...place], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed("render", ...place);
   return files;
 }
 
@@ -36,8 +36,7 @@ Deno.test("diff shows the changes, but no secrets, and writes nothing", async ()
   edit(files, { kubernetesVersion: "1.36.3", etcdCACommonName: undefined });
   await files.remove("/site/assets/pki/kubernetes/encryption.key");
   const before = files.snapshot();
-  const { code, stdout } = await runInProcess(["diff", ...place], { files });
-  assert.equal(code, 0);
+  const { stdout } = await new Workstation({ files }).succeed("diff", ...place);
   assert.match(stdout, /^pki\/kubernetes\/encryption\.key: would be created$/m);
   assert.match(stdout, /^scripts\/[a-z0-9-]+\.sh: would change, \+\d+ -\d+$/m);
   assert.match(stdout, /^-.*kubernetes_version=/m);
@@ -51,8 +50,7 @@ Deno.test("diff shows the changes, but no secrets, and writes nothing", async ()
 Deno.test("diff --json contains a unified diff per file", async () => {
   const files = await renderedSite();
   edit(files, { serviceCIDR: "10.97.0.0/16" });
-  const { code, stdout } = await runInProcess(["diff", ...place, "--json"], { files });
-  assert.equal(code, 0);
+  const { stdout } = await new Workstation({ files }).succeed("diff", ...place, "--json");
   const { apiVersion, kind, against, different, files: changed } = JSON.parse(stdout);
   assert.deepEqual(
     [apiVersion, kind, against, different],
@@ -75,8 +73,7 @@ Deno.test("diff NODE shows only the files of that node", async () => {
     JSON.parse(stdout).files.map(({ path }: { path: string }) => path),
     [`scripts/${nodeName}.sh`],
   );
-  const none = await runInProcess(["diff", ...place, "unknown"], { files });
-  assert.equal(none.code, 2);
+  await new Workstation({ files }).fail(2, "diff", ...place, "unknown");
 });
 
 Deno.test("diff shows a new Kubernetes version on 53 nodes once", async () => {

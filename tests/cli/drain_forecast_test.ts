@@ -17,8 +17,7 @@ Deno.test("each plan with a drain has its forecast, as text and as JSON", async 
   const cluster = await SimulatedCluster.install();
   cluster.answers = { workloads };
   const assertForecast = async (...words: string[]) => {
-    const { code, stderr } = await cluster.hakube(...words, "--dry-run");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed(...words, "--dry-run");
     assert.ok(stderr.includes(`The drain will fail unless this changes:\n${line}`), stderr);
     const { stdout } = await cluster.hakube(...words, "--dry-run", "--json");
     const plan = documentsIn(stdout).find(({ kind }) => kind.endsWith("Plan"));
@@ -39,7 +38,6 @@ Deno.test("each plan with a drain has its forecast, as text and as JSON", async 
 Deno.test("a plan says so if it has no forecast", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.answers = { workloads: { ...workloads, budgets: "" } };
-  const { code, stderr } = await cluster.hakube("reboot", "--dry-run");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("reboot", "--dry-run");
   assert.match(stderr, /hakube cannot say what the drain would break/);
 });

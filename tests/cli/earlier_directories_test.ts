@@ -7,10 +7,11 @@ import { setDefaultDirectories } from "../../src/cli/session/cluster_directories
 import { snapshotPath } from "../../src/snapshots/take_snapshot.ts";
 import { ConnectionError } from "../../src/errors.ts";
 import { needs } from "../../src/workspace/needs.ts";
-import { ProgramFiles, type ProgramResult, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../support/in_process/installed_assets.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 /** The first hakube had assets, logs, snapshots and a relative SSH key in the working directory. */
 
@@ -23,17 +24,11 @@ function define(files: ProgramFiles, overrides: object = {}, file: string = path
   files.edit(file, JSON.stringify(definition));
 }
 
-async function run(files: ProgramFiles, code: number, ...args: string[]): Promise<ProgramResult> {
-  const result = await runInProcess(args, { files });
-  assert.equal(result.code, code, result.stderr);
-  return result;
-}
-
 async function renderedHere(overrides: object = {}): Promise<ProgramFiles> {
   const files = new ProgramFiles();
   await files.makeDirectory("clusters", 0o755);
   define(files, overrides);
-  await run(files, 0, "render", path, "--assets-dir", "assets");
+  await new Workstation({ files }).succeed("render", path, "--assets-dir", "assets");
   return files;
 }
 
@@ -50,12 +45,12 @@ async function directories(files: ProgramFiles, ...args: string[]): Promise<stri
 Deno.test("commands use the cluster's assets in the working directory, with a warning", async () => {
   const files = await renderedHere();
   for (const command of ["render", "kubeconfig"]) {
-    const { stderr } = await run(files, 0, command, path);
+    const { stderr } = await new Workstation({ files }).succeed(command, path);
     assert.match(stderr, /^warning: using \.\/assets, .*: mv assets clusters\/$/m);
   }
   assert.equal(await files.stat("clusters/assets"), undefined);
   assert.deepEqual(await directories(files), ["assets", "logs", "snapshots"]);
-  assert.equal((await run(files, 0, "render", path, "--quiet")).stderr, "");
+  assert.equal((await new Workstation({ files }).succeed("render", path, "--quiet")).stderr, "");
 });
 
 Deno.test("assets with an IPv6 address or a public address are found", async () => {
@@ -67,10 +62,13 @@ Deno.test("assets with an IPv6 address or a public address are found", async () 
 Deno.test("assets next to the definition win, unless only the others have a cluster", async () => {
   const files = await renderedHere();
   const ports = { files, clock: new FixedClock() };
-  await run(files, 0, "render", path, "--assets-dir", "clusters/assets");
+  await new Workstation({ files }).succeed("render", path, "--assets-dir", "clusters/assets");
   assert.equal((await directories(files))[0], "clusters/assets");
   await markInstalled(ports, "assets");
-  assert.match((await run(files, 0, "kubeconfig", path)).stderr, /, and not clusters\/assets$/m);
+  assert.match(
+    (await new Workstation({ files }).succeed("kubeconfig", path)).stderr,
+    /, and not clusters\/assets$/m,
+  );
   await markInstalled(ports, "clusters/assets");
   assert.equal((await directories(files))[0], "clusters/assets");
 });
@@ -84,10 +82,13 @@ Deno.test("the assets of another cluster in the working directory are never used
     const files = await renderedHere();
     const manifest = files.text("assets/manifest.json");
     define(files, overrides);
-    assert.match((await run(files, 0, "render", path, "--quiet")).stderr, warning);
+    assert.match(
+      (await new Workstation({ files }).succeed("render", path, "--quiet")).stderr,
+      warning,
+    );
     assert.equal(files.text("assets/manifest.json"), manifest);
     assert.ok(await files.stat(`clusters/${caKey}`));
-    assert.equal((await run(files, 0, "render", path, "--quiet")).stderr, "");
+    assert.equal((await new Workstation({ files }).succeed("render", path, "--quiet")).stderr, "");
   }
 });
 
@@ -101,11 +102,11 @@ Deno.test("render creates no keys if the assets in the working directory may be 
   for (const change of changes) {
     const files = await renderedHere();
     await change(files);
-    const { stderr } = await run(files, 4, "render", path);
+    const { stderr } = await new Workstation({ files }).fail(4, "render", path);
     assert.match(stderr, /--assets-dir assets\n.*--assets-dir clusters\/assets\n$/);
     assert.equal(await files.stat("clusters/assets"), undefined);
     assert.match(
-      (await run(files, 4, "kubeconfig", path)).stderr,
+      (await new Workstation({ files }).fail(4, "kubeconfig", path)).stderr,
       /if so, add --assets-dir assets/,
     );
   }
@@ -128,7 +129,7 @@ Deno.test("with --assets-dir, logs and snapshots stay where the cluster has them
 Deno.test("a definition from a pipe has its assets in the working directory", async () => {
   const files = new ProgramFiles();
   define(files, {}, "/dev/fd/63");
-  await run(files, 0, "render", "/dev/fd/63");
+  await new Workstation({ files }).succeed("render", "/dev/fd/63");
   assert.ok(await files.stat(caKey));
 });
 

@@ -43,7 +43,7 @@ Deno.test("nodes get the content of encrypted secret files, and no file or outpu
   });
   assert.doesNotMatch((await cluster.hakube("validate")).stderr, /\.age/);
   assert.match((await cluster.hakube("apply")).stderr, /login\.age" is encrypted\n/);
-  assert.equal((await cluster.hakube("etcd", "snapshot")).code, 0);
+  await cluster.succeed("etcd", "snapshot");
 
   let received = "";
   cluster.output = (bundle) => {
@@ -70,7 +70,7 @@ Deno.test("the plan of apply lists a new recipient, which one answer approves an
   assert.ok(
     (await cluster.hakube("apply", "--render", "--dry-run")).stderr.includes(`+ ${pair.recipient}`),
   );
-  assert.equal((await cluster.hakube("apply", "--render", "--yes")).code, exitCodes.usage);
+  await cluster.fail(exitCodes.usage, "apply", "--render", "--yes");
   assert.deepEqual(cluster.files.snapshot(), before);
   const { code, stderr } = await cluster.run(["apply", "/site/cluster.json"], {
     prompter: typingPrompter(["yes"]),
@@ -91,8 +91,7 @@ Deno.test("no node gets a key that could not be sealed, and a damaged file stops
   }
   files.edit("/site/assets/secrets.age", "damaged\n");
   cluster.unreachable.add("m0");
-  const { code, stderr } = await cluster.hakube("etcd", "snapshot", "--identity-file=/identity");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("etcd", "snapshot", "--identity-file=/identity");
   assert.match(stderr, /warning: .*secrets\.age is damaged/);
 });
 
@@ -108,6 +107,6 @@ Deno.test("with recipients, the assets get the host keys that only the user has"
   cluster.files.edit("/home/me/.ssh/known_hosts", `other.example ${validHostKey}\n${line}`);
   await cluster.hakube("apply", "--dry-run");
   assert.ok(!cluster.files.files.has("/site/assets/known_hosts"));
-  for (const _ of [1, 2]) assert.equal((await cluster.hakube("apply")).code, 0);
+  for (const _ of [1, 2]) await cluster.succeed("apply");
   assert.equal(cluster.files.text("/site/assets/known_hosts"), line);
 });

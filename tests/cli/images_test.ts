@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const images = ["images", "/site/cluster.json"];
 
@@ -35,8 +36,11 @@ Deno.test("images prints the same data as text and as JSON", async () => {
 Deno.test("images --format prints only the list, and warns about missing downloads", async () => {
   const files = site({ hooks: { postinstall: "./mine.sh" } });
   files.edit("/site/mine.sh", "true\n");
-  const { code, stdout, stderr } = await runInProcess([...images, "--format", "list"], { files });
-  assert.equal(code, 0);
+  const { stdout, stderr } = await new Workstation({ files }).succeed(
+    ...images,
+    "--format",
+    "list",
+  );
   for (const line of stdout.trimEnd().split("\n")) assert.match(line, /^[a-z0-9.-]+\/\S+:\S+$/);
   assert.match(
     stderr,
@@ -53,8 +57,7 @@ Deno.test("images --format crane needs mirrors to copy to", async () => {
 
 Deno.test("images --format cannot be combined with --json", async () => {
   const args = [...images, "--format", "list", "--json"];
-  const { code, stdout } = await runInProcess(args, { files: site() });
-  assert.equal(code, 2);
+  const { stdout } = await new Workstation({ files: site() }).fail(2, ...args);
   assert.equal(JSON.parse(stdout).message, "--format cannot be combined with --json");
 });
 
@@ -63,7 +66,6 @@ Deno.test("images never prints the credentials of mirrors", async () => {
     mirrors: { etcdReleases: { url: "https://m.example/etcd", credentialsFile: "./login" } },
   });
   files.edit("/site/login", "user:pa55word\n");
-  const { code, stdout } = await runInProcess([...images, "--json"], { files });
-  assert.equal(code, 0);
+  const { stdout } = await new Workstation({ files }).succeed(...images, "--json");
   assert.ok(!/login|pa55word/.test(stdout), stdout);
 });

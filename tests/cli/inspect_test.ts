@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { secretLines } from "../support/in_process/secret_lines.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const place = ["/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -36,7 +37,7 @@ Deno.test("inspect works before render, and lists missing files", async () => {
 
 Deno.test("inspect shows dates after render, but no secrets in any format", async () => {
   const files = await site();
-  assert.equal((await runInProcess(["render", ...place], { files })).code, 0);
+  await new Workstation({ files }).succeed("render", ...place);
   const before = files.snapshot();
   const text = await inspect(files);
   assert.match(text.stdout, /pki\/etcd\/ca\.pem: until \d{4}-\d\d-\d\d \(\d+ days\)$/m);

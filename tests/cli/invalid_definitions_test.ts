@@ -8,6 +8,7 @@ import {
 } from "../support/samples/hostile_definitions.ts";
 import { invalidDefinitions } from "../support/samples/invalid_definitions.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const path = "/site/cluster.json";
 const valid = JSON.stringify(validDefinition(), null, 2);
@@ -62,8 +63,7 @@ async function assertRejected(text: string): Promise<void> {
 
 Deno.test("render accepts the valid definition on which the invalid ones are based", async () => {
   const files = siteWith(valid);
-  const { code, stdout } = await runInProcess([...render, "--json"], { files });
-  assert.equal(code, 0);
+  const { stdout } = await new Workstation({ files }).succeed(...render, "--json");
   assert.equal(JSON.parse(stdout).kind, "RenderReport");
   assert.ok(files.files.has("/site/assets/manifest.json"));
 });
@@ -127,8 +127,7 @@ Deno.test("validate reports problems in YAML with line and column", async (t) =>
     await t.step(line, async () => {
       const files = new ProgramFiles();
       files.edit("/site/x.yaml", `# A comment\nmasters: [10.88.0.10]\n${line}\n`);
-      const { code, stderr } = await runInProcess(["validate", "/site/x.yaml"], { files });
-      assert.equal(code, 3);
+      const { stderr } = await new Workstation({ files }).fail(3, "validate", "/site/x.yaml");
       assert.ok(stderr.includes(`/site/x.yaml:3:${problem}`), stderr);
       assert.match(stderr, /\n1 problem in /);
     });
@@ -158,8 +157,7 @@ Deno.test("validate helps with the mistakes of newcomers", async (t) => {
     await t.step(text, async () => {
       const files = new ProgramFiles();
       files.edit("x.yaml", text);
-      const { code, stderr } = await runInProcess(["validate", "x.yaml"], { files });
-      assert.equal(code, 3);
+      const { stderr } = await new Workstation({ files }).fail(3, "validate", "x.yaml");
       const lines = stderr.split("\n");
       const index = lines.findIndex((line) => line.startsWith(`x.yaml:${problem}`));
       assert.ok(index >= 0 && lines[index + 1]?.includes(hint), stderr);

@@ -14,8 +14,7 @@ async function certifiedNodes(cluster: SimulatedCluster): Promise<string[]> {
     if (kubeconfig?.includes("client-key-data")) names.push(node);
     return true;
   };
-  const { code, stderr } = await cluster.hakube("install", "--yes");
-  assert.equal(code, 0, stderr);
+  await cluster.succeed("install", "--yes");
   return names.sort();
 }
 

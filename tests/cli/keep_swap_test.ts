@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../support/fakes/cli_context.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 async function scriptWith(settings: string): Promise<string> {
   const files = new ProgramFiles();
   files.edit("/site/cluster.yaml", `masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n${settings}`);
-  const { code, stderr } = await runInProcess(["render", "/site/cluster.yaml"], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed("render", "/site/cluster.yaml");
   return new TextDecoder().decode(await files.read("/site/assets/scripts/master0.sh"));
 }
 

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { needs } from "../../src/workspace/needs.ts";
 import { openWorkspace } from "../../src/workspace/open.ts";
-import { offlinePorts, ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { offlinePorts, ProgramFiles } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../support/in_process/installed_assets.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const definition = "/site/cluster.yaml";
 const addresses = "masters: [10.20.0.10, 10.20.0.11, 10.20.0.12]\n";
 
 async function run(files: ProgramFiles, ...command: string[]) {
-  const { code, stderr } = await runInProcess([...command, definition], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed(...command, definition);
 }
 
 /** The same assets as those of a hakube whose default was containerd 2.3.7. */

@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const kubeconfig = ["kubeconfig", "/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -22,8 +23,7 @@ async function renderedSite(
   const definition = validDefinition({ masterLoadBalancerAddress, ...plain, ...changes });
   files.edit("/site/cluster.json", JSON.stringify(definition));
   const args = ["render", "/site/cluster.json", "--assets-dir", "/site/assets"];
-  const { code, stderr } = await runInProcess(args, { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed(...args);
   return files;
 }
 
@@ -71,8 +71,7 @@ Deno.test("kubeconfig --output needs a file name", async () => {
 Deno.test("kubeconfig warns if it expires before its --ttl, except with --quiet", async () => {
   const files = await renderedSite();
   const long = [...kubeconfig, "--ttl", "99999d"];
-  const { code, stdout, stderr } = await runInProcess(long, { files });
-  assert.equal(code, 0);
+  const { stdout, stderr } = await new Workstation({ files }).succeed(...long);
   assert.match(
     stderr,
     /^warning: the kubeconfig expires on 20\d\d-[^ ]+Z instead of after 99999d, [^\n]+\n$/,
@@ -140,7 +139,7 @@ Deno.test("kubeconfig --merge creates ~/.kube/config, and switches to the cluste
 Deno.test("kubeconfig --merge keeps all other lines of the file", async () => {
   const files = await renderedSite();
   files.edit(home, other);
-  assert.equal((await runInProcess(merge, { files })).code, 0);
+  await new Workstation({ files }).succeed(...merge);
   const kept = new Set(files.text(home).split("\n"));
   const missing = other.split("\n").filter((line) => !kept.has(line));
   assert.deepEqual(missing, ["current-context: work"]);
@@ -161,7 +160,7 @@ Deno.test("kubeconfig --merge replaces the cluster's old certificate and keeps i
   await runInProcess(merge, { files });
   const before = files.text(home).replace(/^( +)user: hakube-admin@lab$/m, "$&\n$1namespace: web");
   files.edit(home, before);
-  assert.equal((await runInProcess(merge, { files })).code, 0);
+  await new Workstation({ files }).succeed(...merge);
   const secrets = /^ +client-(?:certificate|key)-data: .*$/gm;
   assert.notEqual(files.text(home), before);
   assert.equal(files.text(home).replace(secrets, ""), before.replace(secrets, ""));
@@ -200,11 +199,10 @@ Deno.test("kubeconfig --merge replaces another cluster of the same name only wit
   const first = files.text(home);
   const second = await renderedSite("10.88.0.8");
   second.edit(home, first);
-  const { code, stderr } = await runInProcess(merge, { files: second });
-  assert.equal(code, 2);
+  const { stderr } = await new Workstation({ files: second }).fail(2, ...merge);
   assert.match(stderr, /already has another cluster with the name "lab"\n {2}hint: to keep both/);
   assert.equal(second.text(home), first);
-  assert.equal((await runInProcess([...merge, "--force"], { files: second })).code, 0);
+  await new Workstation({ files: second }).succeed(...merge, "--force");
   assert.equal(parse(second.text(home)).clusters.length, 1);
   assert.notEqual(second.text(home), first);
 });
@@ -224,12 +222,12 @@ Deno.test("kubeconfig --merge accepts a new CA, or a new address of the API", as
   await runInProcess(merge, { files });
   const newCA = await renderedSite();
   newCA.edit(home, files.text(home));
-  assert.equal((await runInProcess(merge, { files: newCA })).code, 0);
+  await new Workstation({ files: newCA }).succeed(...merge);
   const [{ cluster }] = parse(newCA.text(home)).clusters;
   const ca = newCA.text("/site/assets/pki/kubernetes/ca.crt");
   assert.equal(atob(cluster["certificate-authority-data"]), ca);
   const server = "https://10.88.0.8:6443";
-  assert.equal((await runInProcess([...merge, "--server", server], { files: newCA })).code, 0);
+  await new Workstation({ files: newCA }).succeed(...merge, "--server", server);
   assert.equal(parse(newCA.text(home)).clusters[0].cluster.server, server);
 });
 
@@ -252,8 +250,7 @@ Deno.test("kubeconfig --merge refuses a file that another program is changing", 
   const files = await renderedSite();
   files.edit(home, other);
   files.edit(`${home}.lock`, "");
-  const { code, stderr } = await runInProcess(merge, { files });
-  assert.equal(code, 2);
+  const { stderr } = await new Workstation({ files }).fail(2, ...merge);
   assert.match(stderr, /^error: another program is changing "\/home\/me\/.kube\/config"\n/);
   assert.deepEqual([files.text(home), files.text(`${home}.lock`)], [other, ""]);
 });
@@ -282,7 +279,7 @@ Deno.test("kubeconfig --merge looks for the name in every file of KUBECONFIG", a
 
   const same = "clusters: [{name: lab, cluster: {server: 'https://10.88.0.9:6443', proxy-url: x}}]";
   files.edit("/site/b", same);
-  assert.equal((await runInProcess(merge, { files, environment })).code, 0);
+  await new Workstation({ files, environment }).succeed(...merge);
   assert.equal(parse(files.text("/site/a")).clusters[0].cluster["proxy-url"], "x");
   assert.equal(files.text("/site/b"), same);
 });

@@ -32,8 +32,7 @@ Deno.test("a former master gives up the virtual IP before any other master chang
     const cluster = await withKeepalived(0, 1, 3);
     // Then preflight finds that the address answers, although no master in the definition has it.
     await cluster.edit({ ignorePreflight: ["sources", "etcd-disk"] });
-    const { code, stderr } = await cluster.hakube(...words.split(" "), "--yes");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed(...words.split(" "), "--yes");
     assert.match(stderr, /1\. stop keepalived on masters .*:\n +m2 \(10\.88\.0\.12\)\n/);
     assert.equal(cluster.runs[0], "m2 release_address", words);
   }
@@ -43,7 +42,7 @@ Deno.test("a former master gives up the virtual IP also after a refused move to 
   const cluster = await withKeepalived(0, 1, 2);
   await cluster.edit({ masterLoadBalancerAddress: "10.88.0.7" });
   cluster.failing = "m0 api_address";
-  assert.equal((await cluster.hakube("apply", "--yes")).code, 6);
+  await cluster.fail(6, "apply", "--yes");
   await cluster.edit({ masterLoadBalancerAddress: "10.88.0.8", ...masters(0, 1, 3) });
   const { stderr } = await cluster.hakube("reset", "m2", "--yes");
   assert.equal(cluster.runs[0], "m2 release_address", stderr);
@@ -51,9 +50,8 @@ Deno.test("a former master gives up the virtual IP also after a refused move to 
 
 Deno.test("a former master gives up the virtual IP without its key in the assets", async () => {
   const cluster = await withKeepalived(0, 1, 3);
-  assert.equal((await cluster.hakube("render", "--prune")).code, 0);
-  const { code, stderr } = await cluster.hakube("reset", "m2", "--yes");
-  assert.equal(code, 0, stderr);
+  await cluster.succeed("render", "--prune");
+  await cluster.succeed("reset", "m2", "--yes");
   assert.equal(cluster.runs[0], "m2 release_address");
 });
 
@@ -64,8 +62,7 @@ Deno.test("a master that runs and refuses the login is removed only with --no-cl
     const refused = await cluster.hakube("reset", "m2", "--yes");
     assert.match(refused.stderr, /"m2" still runs at 10\.88\.0\.12 and could keep the virtual IP/);
     assert.deepEqual([refused.code, cluster.runs], [exitCodes["check-failed"], []]);
-    const { code, stderr } = await cluster.hakube("reset", "m2", "--no-clean", "--yes");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed("reset", "m2", "--no-clean", "--yes");
     assert.match(stderr, /hakube does not stop keepalived on m2/);
   }
 });
@@ -74,8 +71,7 @@ Deno.test("a former master that is off is replaced, and does not count as left o
   const cluster = await withKeepalived(0, 1, 3);
   cluster.unreachable.add("m2");
   cluster.wipe("m2");
-  const { code, stderr } = await cluster.hakube("apply", "--remove-nodes", "--yes");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("apply", "--remove-nodes", "--yes");
   assert.match(
     stderr,
     /hakube does not stop keepalived on m2 \(10\.88\.0\.12\)\. Keep the machine off/,

@@ -21,13 +21,12 @@ Deno.test("a change of host or of a hook stops at the first node that fails", as
 Deno.test("the plan says what stays when entries leave host", async () => {
   const cluster = await SimulatedCluster.install(undefined, { host });
   await cluster.edit({ host: undefined });
-  const { code, stderr } = await cluster.hakube("apply", "--yes");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("apply", "--yes");
   assert.match(
     stderr,
     /open-iscsi is no longer listed, but stays installed[^]*sets vm.swappiness back/,
   );
-  assert.equal((await cluster.hakube("status")).code, 0);
+  await cluster.succeed("status");
 });
 
 Deno.test("a package or module that does not exist stops apply before any run", async () => {
@@ -84,8 +83,7 @@ Deno.test("apply refuses settings of etcd that this cluster cannot get", async (
 Deno.test("a running cluster can give up CoreDNS, but cannot get it back", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.edit({ kubeadm: { clusterConfiguration: { dns: { disabled: true } } } });
-  const { code, stderr } = await cluster.hakube("apply", "--yes");
-  assert.equal(code, 0, stderr);
+  await cluster.succeed("apply", "--yes");
   assert.ok(cluster.runs.includes("m0 apply_settings"));
   await cluster.define({ kubeadm: undefined });
   assert.match((await cluster.hakube("render")).stderr, /dns.disabled: the cluster has true/);

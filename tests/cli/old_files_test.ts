@@ -40,8 +40,8 @@ Deno.test("an old copy is refused with who changed what, until a flag allows it"
     assert.match(stderr, /me@\S+ has changed host, on 2026-11-25[^]*git pull[^]*--allow-old-files/);
   }
   cluster.unreachable.clear();
-  assert.equal((await cluster.hakube("etcd", "snapshot")).code, 0);
-  assert.equal((await cluster.hakube("apply", "--yes", "--allow-old-files")).code, 0);
+  await cluster.succeed("etcd", "snapshot");
+  await cluster.succeed("apply", "--yes", "--allow-old-files");
   assert.match((await cluster.hakube("apply", "--yes")).stderr, /^the cluster already matches/m);
 });
 
@@ -71,8 +71,7 @@ Deno.test("a fresh clone, a fresh archive and a pulled revert get a warning, and
       await cluster.files.remove(`/site/assets/${localPaths.changes}`);
     }
     if (action !== "archive") await gitLog(action, cluster.clock.now());
-    const { code, stderr } = await cluster.hakube("apply", "--yes", "--quiet");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed("apply", "--yes", "--quiet");
     assert.match(stderr, /warning: \S+ has changed host.*may undo that/);
   }
 });

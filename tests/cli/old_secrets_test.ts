@@ -6,12 +6,6 @@ import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 const refusal = /your files are an old copy; what the cluster has replaced: (.*)/;
 
-async function succeed(cluster: SimulatedCluster, ...words: string[]): Promise<string> {
-  const { code, stderr } = await cluster.hakube(...words);
-  assert.equal(code, 0, stderr);
-  return stderr;
-}
-
 /** Copies everything on the administrator's computer. @returns a function that brings this copy back */
 async function copyFiles({ files }: SimulatedCluster): Promise<() => Promise<void>> {
   const copy: [string, Uint8Array, number][] = [];
@@ -41,17 +35,17 @@ async function assertRefused(cluster: SimulatedCluster, replaced: RegExp): Promi
 Deno.test("after rotate ssh-keys, the old assets are refused, also by new masters", async () => {
   const cluster = await SimulatedCluster.install();
   const useOld = await copyFiles(cluster);
-  await succeed(cluster, "rotate", "ssh-keys", "--yes");
-  await succeed(cluster, "apply", "--yes");
+  await cluster.succeed("rotate", "ssh-keys", "--yes");
+  await cluster.succeed("apply", "--yes");
   const useNew = await copyFiles(cluster);
   await useOld();
   await assertRefused(cluster, /the SSH key of m0, the SSH key of m1, the SSH key of m2/);
-  assert.match(await succeed(cluster, "reboot", "--dry-run"), refusal);
-  await succeed(cluster, "etcd", "snapshot");
+  assert.match((await cluster.succeed("reboot", "--dry-run")).stderr, refusal);
+  await cluster.succeed("etcd", "snapshot");
 
   await useNew();
   cluster.kept.delete("m0");
-  await succeed(cluster, "install", "m0", "--yes");
+  await cluster.succeed("install", "m0", "--yes");
   cluster.kept.delete("m1");
   cluster.kept.delete("m2");
   await useOld();
@@ -61,11 +55,10 @@ Deno.test("after rotate ssh-keys, the old assets are refused, also by new master
 Deno.test("what a worker remembers stops only its own boot script", async () => {
   const cluster = await SimulatedCluster.install();
   const useOld = await copyFiles(cluster);
-  await succeed(cluster, "rotate", "ssh-keys", "--yes");
+  await cluster.succeed("rotate", "ssh-keys", "--yes");
   for (const name of ["m0", "m1", "m2"]) cluster.kept.delete(name);
   await useOld();
-  const { code, stderr } = await cluster.hakube("install", "--yes");
-  assert.equal(code, 6, stderr);
+  const { stderr } = await cluster.fail(6, "install", "--yes");
   assert.match(stderr, /the SSH key of w0/);
   assert.ok(cluster.runs.includes("m2 node") && !cluster.runs.includes("w0 node"));
 });
@@ -75,40 +68,40 @@ Deno.test("a new login for the masters' mirrors is accepted, and then the old on
   const { cluster } = packed;
   await packed.pack();
   packed.answerWith();
-  await succeed(cluster, "install", "--yes");
+  await cluster.succeed("install", "--yes");
   const useOld = await copyFiles(cluster);
   cluster.files.edit("/site/assets/pki/mirror/password", `${"n".repeat(32)}\n`);
   await cluster.edit({});
-  await succeed(cluster, "install", "--yes");
+  await cluster.succeed("install", "--yes");
   await useOld();
   await assertRefused(cluster, /^pki\/mirror\/password$/);
 });
 
 Deno.test("after renewed certificates, --allow-old-secrets makes the old assets current", async () => {
   const cluster = await SimulatedCluster.install();
-  await succeed(cluster, "install", "--yes");
+  await cluster.succeed("install", "--yes");
   const useOld = await copyFiles(cluster);
   cluster.clock.advance({ days: 1 });
-  await succeed(cluster, "certs", "renew", "--force", "--yes");
+  await cluster.succeed("certs", "renew", "--force", "--yes");
   const useNew = await copyFiles(cluster);
   await useOld();
   await assertRefused(cluster, /front-proxy-client\.crt/);
-  await succeed(cluster, "install", "--allow-old-secrets", "--yes");
-  await succeed(cluster, "upgrade", "--dry-run");
+  await cluster.succeed("install", "--allow-old-secrets", "--yes");
+  await cluster.succeed("upgrade", "--dry-run");
   await useNew();
   await assertRefused(cluster, /front-proxy-client\.crt/);
 });
 
 Deno.test("a plan says who changed the cluster last, and asks no worker", async () => {
   const cluster = await SimulatedCluster.install();
-  assert.doesNotMatch(await succeed(cluster, "reboot", "--dry-run"), /last change/);
+  assert.doesNotMatch((await cluster.succeed("reboot", "--dry-run")).stderr, /last change/);
   const keep = (name: string, startedBy: string, startedAt: string) =>
     cluster.kept.set(name, { lastChange: { startedBy, startedAt } });
   keep("m0", "ann@laptop", "2026-03-01T08:00:00Z");
   keep("m1", "bob@desk", "2026-03-02T09:30:00Z");
   keep("w0", "eve@w0", "2026-04-01T00:00:00Z");
   assert.match(
-    await succeed(cluster, "reboot", "--dry-run"),
+    (await cluster.succeed("reboot", "--dry-run")).stderr,
     /The last change of this cluster was made by bob@desk, on 2026-03-02 at 09:30 UTC\./,
   );
   const { stdout } = await cluster.hakube("reboot", "--dry-run", "--json");

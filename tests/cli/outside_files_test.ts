@@ -5,6 +5,7 @@ import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { typingPrompter } from "../support/fakes/typing_prompter.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 import { inSite, runHakube } from "../support/program_process.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const render = ["render", "/home/me/cluster.json", "--assets-dir", "/home/me/assets"];
 
@@ -21,7 +22,7 @@ function homeWith(hooks: Record<string, unknown>): ProgramFiles {
 
 Deno.test("render accepts hooks next to the definition without a question", async () => {
   const files = homeWith({ postinstall: "./hooks/motd.sh" });
-  assert.equal((await runInProcess(render, { files })).code, 0);
+  await new Workstation({ files }).succeed(...render);
 });
 
 Deno.test("render sends no other file to the nodes without permission", async () => {
@@ -41,19 +42,18 @@ Deno.test("render sends no other file to the nodes without permission", async ()
   ] as const;
   for (const [hooks, file] of cases) {
     const files = homeWith(hooks);
-    const refused = await runInProcess(render, { files });
-    assert.equal(refused.code, 2, refused.stderr);
+    const refused = await new Workstation({ files }).fail(2, ...render);
     assert.ok(refused.stderr.includes(`  hint: ${file}\n`), refused.stderr);
     assert.match(refused.stderr, /--allow-outside-files/);
 
     const no = typingPrompter(["no"]);
-    assert.equal((await runInProcess(render, { files, prompter: no })).code, 130);
+    await new Workstation({ files, prompter: no }).fail(130, ...render);
     assert.ok(no.questions[0]?.includes(`\n  ${file}\n`), no.questions[0]);
     assert.equal(await files.read("/home/me/assets/manifest.json"), undefined);
 
     const prompter = typingPrompter(["yes"]);
-    assert.equal((await runInProcess(render, { files, prompter })).code, 0);
-    assert.equal((await runInProcess([...render, "--allow-outside-files"], { files })).code, 0);
+    await new Workstation({ files, prompter }).succeed(...render);
+    await new Workstation({ files }).succeed(...render, "--allow-outside-files");
   }
 });
 
@@ -67,7 +67,7 @@ async function renderedWith(
   hasList: boolean,
 ): Promise<ProgramFiles> {
   const files = homeWith(hooks);
-  assert.equal((await runInProcess([...render, "--allow-outside-files"], { files })).code, 0);
+  await new Workstation({ files }).succeed(...render, "--allow-outside-files");
   if (!hasList) await files.remove(approvals);
   return files;
 }

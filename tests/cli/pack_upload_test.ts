@@ -10,7 +10,6 @@ Deno.test("a large part of a pack is named if it is damaged", async () => {
   packed.answerWith();
   const bytes = Buffer.from(await packed.bytes());
   await packed.write(bytes.with(bytes.indexOf("large layer"), 0));
-  const { code, stderr } = await packed.cluster.hakube("apply", "--yes");
-  assert.equal(code, 7, stderr);
+  const { stderr } = await packed.cluster.fail(7, "apply", "--yes");
   assert.match(stderr, new RegExp(`is damaged: \\S+${sha256(layer)} is missing or wrong`));
 });

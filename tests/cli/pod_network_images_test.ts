@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../support/fakes/cli_context.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
+import type { ProgramResult } from "../support/run_program.ts";
 
 const relay = "quay.io/cilium/hubble-relay:v1.20.2";
 const ownFlannel = { version: "0.29.0", sha256: "a".repeat(64) };
@@ -14,14 +16,12 @@ class Site {
     return this;
   }
 
-  async hakube(...words: string[]): Promise<{ stdout: string; stderr: string }> {
-    const result = await runInProcess([...words, "/site/cluster.json"], { files: this.files });
-    assert.equal(result.code, 0, result.stderr);
-    return result;
+  succeed(...words: string[]): Promise<ProgramResult> {
+    return new Workstation({ files: this.files }).succeed(...words, "/site/cluster.json");
   }
 
-  images(): Promise<{ stdout: string; stderr: string }> {
-    return this.hakube("images", "--format", "list");
+  images(): Promise<ProgramResult> {
+    return this.succeed("images", "--format", "list");
   }
 
   async text(path: string): Promise<string> {
@@ -44,26 +44,26 @@ Deno.test("images names podNetwork.images where it cannot know the images, and l
 
 Deno.test("podNetwork.images adds to the known images, needs a mirror, and changes no script", async () => {
   const site = new Site().define({ provider: "cilium" });
-  await site.hakube("render");
+  await site.succeed("render");
   const script = await site.text("scripts/m0.sh");
   assert.match(script, /cilium/);
-  await site.define({ provider: "cilium", images: [relay] }).hakube("render");
+  await site.define({ provider: "cilium", images: [relay] }).succeed("render");
   assert.equal(await site.text("scripts/m0.sh"), script);
   assert.match((await site.images()).stdout, /cilium\/cilium:[^]*hubble-relay/);
-  assert.match((await site.hakube("show")).stdout, /hubble-relay/);
+  assert.match((await site.succeed("show")).stdout, /hubble-relay/);
 
   const url = "https://mirror.example";
   site.define({ images: [relay] }, {
     mirrors: { images: { "registry.k8s.io": url, "ghcr.io": url } },
   });
-  assert.match((await site.hakube("validate")).stderr, /images from quay.io, which has no mirror/);
+  assert.match((await site.succeed("validate")).stderr, /images from quay.io, which has no mirror/);
 });
 
 Deno.test("a new cluster gets Calico 3.32.2, and a running one keeps 3.33.0 with its images", async () => {
   const site = new Site().define({ provider: "calico" });
   assert.match((await site.images()).stdout, /calico\/node:v3\.32\.2/);
 
-  await site.define({ provider: "calico", version: "3.33.0" }).hakube("render");
+  await site.define({ provider: "calico", version: "3.33.0" }).succeed("render");
   site.define({ provider: "calico" });
   assert.match((await site.images()).stdout, /calico\/node:v3\.32\.2/, "nothing is installed yet");
 
@@ -80,7 +80,7 @@ Deno.test("a new cluster gets Calico 3.32.2, and a running one keeps 3.33.0 with
   const record = { clusterName, clusterId, versions, ...installed };
   site.files.edit("/site/assets/cluster.json", JSON.stringify(record));
   for (const _ of ["first", "again"]) {
-    await site.hakube("render");
+    await site.succeed("render");
     assert.match(await site.text("scripts/m0.sh"), /^network_url=.*v3\.33\.0/m);
     const { stdout } = await site.images();
     assert.match(stdout, /calico\/node:v3\.33\.0/);

@@ -7,6 +7,7 @@ import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { markInstalled } from "../support/in_process/installed_assets.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const definition = "/site/cluster.json";
 const where = ["--assets-dir", "/site/assets"];
@@ -21,8 +22,7 @@ function textWith(overrides: Record<string, unknown>): string {
 async function renderedSite(): Promise<ProgramFiles> {
   const files = new ProgramFiles();
   files.edit(definition, textWith({}));
-  const { code, stderr } = await runInProcess(["render", definition, ...where], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed("render", definition, ...where);
   return files;
 }
 
@@ -39,8 +39,7 @@ async function assertRejected(
   assert.match(stderr, /^error: [^\n]+\n( {2}hint: [^\n]+\n)+$/);
   assert.equal(code, 4);
   assert.equal(stdout, "");
-  const json = await runInProcess([...args, "--json"], { files });
-  assert.equal(json.code, 4);
+  const json = await new Workstation({ files }).fail(4, ...args, "--json");
   assert.equal(json.stderr, "");
   assert.equal(JSON.parse(json.stdout).error, "assets");
   assert.deepEqual(files.snapshot(), before);
@@ -64,7 +63,7 @@ Deno.test("install rejects assets that are older than the definition, but a logi
     ["install"],
     /the definition has changed since .*\n {2}hint: run: hakube render/,
   );
-  assert.equal((await runInProcess(["kubeconfig", definition, ...where], { files })).code, 0);
+  await new Workstation({ files }).succeed("kubeconfig", definition, ...where);
 });
 
 Deno.test("a running cluster keeps its network and its encryption", async () => {
@@ -82,8 +81,7 @@ Deno.test("a running cluster keeps its network and its encryption", async () => 
     await assertRejected(files, [command], message);
   }
   files.edit(definition, textWith({ masterFQDNs: ["new.example.com"] }));
-  const { code, stderr } = await runInProcess(["render", definition, ...where], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed("render", definition, ...where);
   files.edit(definition, textWith({ masterLoadBalancerAddress: "10.88.0.8" }));
   await runInProcess(["render", definition, ...where], { files });
   const other = /reach the API at \S+, but the definition has 10.88.0.8:6443\n.* hakube apply /;
@@ -154,7 +152,6 @@ Deno.test("render does not overwrite the secrets of a running cluster", async ()
   await assertRejected(files, ["render", "--overwrite-secrets", "--destroy-cluster", "x"], message);
   const key = files.text("/site/assets/pki/kubernetes/ca.key");
   const destroy = ["--overwrite-secrets", "--destroy-cluster", "lab"];
-  const { code } = await runInProcess(["render", definition, ...where, ...destroy], { files });
-  assert.equal(code, 0);
+  await new Workstation({ files }).succeed("render", definition, ...where, ...destroy);
   assert.notEqual(files.text("/site/assets/pki/kubernetes/ca.key"), key);
 });

@@ -14,12 +14,6 @@ function append({ files }: SimulatedCluster, name: string, text: string): void {
   files.edit(`${scripts}/${name}`, files.text(`${scripts}/${name}`) + text);
 }
 
-async function succeed(cluster: SimulatedCluster, ...words: string[]): Promise<string> {
-  const { code, stderr } = await cluster.hakube(...words);
-  assert.equal(code, 0, stderr);
-  return stderr;
-}
-
 /** The texts that nodes got in the last command, without everything that is a script in the assets. */
 function unknownCode({ files, received }: SimulatedCluster): string[] {
   const texts = [...files.files.keys()].filter((path) => path.startsWith(`${scripts}/`))
@@ -32,7 +26,7 @@ Deno.test("each byte of code that nodes get in the life of a cluster is in the a
   const cluster = await SimulatedCluster.install();
   const run = async (...words: string[]): Promise<void> => {
     cluster.clock.advance({ seconds: 60 }); // the name of a snapshot has the time
-    await succeed(cluster, ...words);
+    await cluster.succeed(...words);
     assert.deepEqual(unknownCode(cluster), [], words.join(" "));
   };
   cluster.wipe("m0");
@@ -50,7 +44,7 @@ Deno.test("each byte of code that nodes get in the life of a cluster is in the a
 Deno.test("a plan names its scripts with their parameters", async () => {
   const cluster = await SimulatedCluster.install();
   const reset = ["reset", "w0", "--dry-run", "--force"];
-  const text = await succeed(cluster, ...reset);
+  const text = (await cluster.succeed(...reset)).stderr;
   assert.match(text, /scripts in \/site\/assets\/scripts\/lib\/operations can run as root:\n/);
   assert.match(text, /^ {2}leave\.sh with drainSeconds=\d+ force=yes$/m);
   const { stdout } = await cluster.hakube(...reset, "--json");
@@ -70,7 +64,7 @@ Deno.test("operations refuse an edited library, and run it with --allow-edited",
   const { code, stderr } = await cluster.hakube(...renew);
   assert.deepEqual([code, cluster.logins], [exitCodes.assets, []]);
   assert.match(stderr, /launcher\/run\.sh, .* were edited[^]*--allow-edited/);
-  await succeed(cluster, ...renew, "--allow-edited");
+  await cluster.succeed(...renew, "--allow-edited");
   for (const name of edited) assert.ok(cluster.received.join("").includes(`# my ${name}\n`), name);
 });
 
@@ -94,7 +88,7 @@ Deno.test("an edited or missing library stops no backup, and does not run", asyn
   const cluster = await SimulatedCluster.install();
   append(cluster, "lib/launcher/run.sh", "# mine\n");
   await cluster.files.remove(`${scripts}/lib/steps/host.sh`);
-  const stderr = await succeed(cluster, "etcd", "snapshot", "/site/a.db");
+  const stderr = (await cluster.succeed("etcd", "snapshot", "/site/a.db")).stderr;
   assert.match(stderr, /run\.sh was edited, so hakube uses the scripts in its binary/);
   assert.ok(!cluster.received.join("").includes("# mine"));
 });
@@ -102,7 +96,7 @@ Deno.test("an edited or missing library stops no backup, and does not run", asyn
 Deno.test("an edited boot script stops no operation, and does not run", async () => {
   const cluster = await SimulatedCluster.install();
   append(cluster, "m0.sh", "# mine\n");
-  const stderr = await succeed(cluster, "certs", "renew", "--force", "--yes");
+  const stderr = (await cluster.succeed("certs", "renew", "--force", "--yes")).stderr;
   assert.match(stderr, /m0\.sh was edited, so hakube uses the scripts in its binary/);
   assert.ok(!cluster.received.join("").includes("# mine"));
 });
@@ -116,8 +110,8 @@ Deno.test("with assets that have no library, commands use the scripts in the bin
   }
   cluster.files.edit(manifest, JSON.stringify({ ...written, formatVersion: 2 }));
   const note = /an earlier hakube rendered \S+, so hakube uses the scripts in its binary/;
-  assert.match(await succeed(cluster, "etcd", "snapshot", "/site/a.db"), note);
-  assert.match(await succeed(cluster, "certs", "renew", "--force", "--yes"), note);
+  assert.match((await cluster.succeed("etcd", "snapshot", "/site/a.db")).stderr, note);
+  assert.match((await cluster.succeed("certs", "renew", "--force", "--yes")).stderr, note);
   assert.ok(cluster.runs.includes("m0 renew"));
 });
 

@@ -8,6 +8,7 @@ import { hakubeVersion } from "../../src/version.ts";
 import { definitionPath, installedSite } from "../support/fakes/installed_site.ts";
 import { type ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const manifest = "/site/assets/manifest.json";
 const record = "/site/assets/cluster.json";
@@ -22,8 +23,7 @@ async function change(files: ProgramFiles, path: string, values: object) {
 }
 
 async function succeed(files: ProgramFiles, ...words: string[]) {
-  const { code, stdout, stderr } = await runInProcess([...words, definitionPath], { files });
-  assert.equal(code, 0, stderr);
+  const { stdout } = await new Workstation({ files }).succeed(...words, definitionPath);
   return stdout;
 }
 

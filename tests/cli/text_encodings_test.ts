@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../support/fakes/cli_context.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 /** Files as Windows PowerShell, old editors and other systems write them. */
 
@@ -39,8 +40,7 @@ for (const [name, encode] of Object.entries(encodings)) {
     files.files.set("/site/cluster.json", { bytes: encode(windowsText), mode: 0o644 });
     files.files.set("/site/hook.sh", { bytes: encode("echo prepared\n"), mode: 0o644 });
     const args = ["render", "/site/cluster.json", "--assets-dir", "/site/my assets"];
-    const { code, stderr } = await runInProcess(args, { files });
-    assert.equal(code, 0, stderr);
+    const { stderr } = await new Workstation({ files }).succeed(...args);
     assert.match(files.text("/site/my assets/scripts/master0.sh"), /^echo prepared$/m);
     assert.match(
       stderr,
@@ -55,7 +55,6 @@ Deno.test("init reads the output of terraform in UTF-16", async () => {
   const outputs = JSON.stringify({ masters: { value: ["10.20.0.10"] } });
   files.files.set("/site/outputs.json", { bytes: utf16(outputs, false), mode: 0o644 });
   const args = ["init", "--yes", "--terraform", "/site/outputs.json", "/site/cluster.json"];
-  const { code, stderr } = await runInProcess(args, { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed(...args);
   assert.match(files.text("/site/cluster.json"), /"privateIP": "10\.20\.0\.10"/);
 });

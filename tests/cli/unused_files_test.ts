@@ -150,7 +150,6 @@ Deno.test("commands work while a file that they do not use is missing, changed o
 Deno.test("a changed definition still needs a render", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.define({ masterFQDNs: ["other.example"] });
-  const { code, stderr } = await cluster.hakube("certs", "renew", "--dry-run");
-  assert.equal(code, 4);
+  const { stderr } = await cluster.fail(4, "certs", "renew", "--dry-run");
   assert.match(stderr, /the definition has changed/);
 });

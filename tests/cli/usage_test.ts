@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { MemoryFiles } from "../support/fakes/memory_files.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 /** Returns all commands and subcommands in the help: `["known-hosts", "forget"]`. */
 async function commands(parent: readonly string[] = []): Promise<string[][]> {
@@ -27,8 +28,7 @@ Deno.test("every command has a help text with an example", async (t) => {
   for (const name of ["install", "help", "known-hosts forget"]) assert.ok(names.includes(name));
   for (const command of [[], ...all]) {
     await t.step(["hakube", ...command].join(" "), async () => {
-      const { code, stdout, stderr } = await runInProcess([...command, "--help"], {});
-      assert.equal(code, 0);
+      const { stdout, stderr } = await new Workstation({}).succeed(...command, "--help");
       assert.equal(stderr, "");
       assert.match(stdout, new RegExp(`^Usage: ${["hakube", ...command].join(" ")} `));
       assert.match(stdout, /\nExample:\n {2}hakube [a-z]/);
@@ -70,15 +70,13 @@ const invalidCommands: readonly (readonly [args: string[], suggestion: RegExp])[
 Deno.test("an invalid command line exits with 2 and has a suggestion", async (t) => {
   for (const [args, suggestion] of invalidCommands) {
     await t.step(`hakube ${args.join(" ")}`, async () => {
-      const { code, stdout, stderr } = await runInProcess(args, {});
-      assert.equal(code, 2);
+      const { stdout, stderr } = await new Workstation({}).fail(2, ...args);
       assert.equal(stdout, "");
       assert.match(stderr, suggestion);
       assert.doesNotMatch(stderr, /\n +at /);
     });
     await t.step(`hakube ${args.join(" ")} --json`, async () => {
-      const { code, stdout, stderr } = await runInProcess([...args, "--json"], {});
-      assert.equal(code, 2);
+      const { stdout, stderr } = await new Workstation({}).fail(2, ...args, "--json");
       assert.equal(stderr, "");
       const { kind, exitCode, error } = JSON.parse(stdout);
       assert.deepEqual({ kind, exitCode, error }, { kind: "Error", exitCode: 2, error: "usage" });
@@ -88,12 +86,11 @@ Deno.test("an invalid command line exits with 2 and has a suggestion", async (t)
 
 Deno.test("every command exits with 2 and a hint if the definition is missing", async () => {
   for (const command of ["validate", "render", "install", "kubeconfig"]) {
-    const { code, stdout, stderr } = await runInProcess([command, "/none.json"], {});
-    assert.equal(code, 2);
+    const { stdout, stderr } = await new Workstation({}).fail(2, command, "/none.json");
     assert.equal(stdout, "");
     assert.match(stderr, /^error: file not found: "\/none\.json"\n {2}hint: .+\n$/);
   }
-  assert.equal((await runInProcess(["ssh", "/none.json", "master0"], {})).code, 2);
+  await new Workstation({}).fail(2, "ssh", "/none.json", "master0");
 });
 
 Deno.test("messages name standard input as the source", async () => {
@@ -124,15 +121,13 @@ class BrokenFiles extends MemoryFiles {
 
 Deno.test("a bug exits with 1 and a stack trace", async () => {
   const files = new BrokenFiles();
-  const { code, stdout, stderr } = await runInProcess(["validate", "/cluster.json"], { files });
-  assert.equal(code, 1);
+  const { stdout, stderr } = await new Workstation({ files }).fail(1, "validate", "/cluster.json");
   assert.equal(stdout, "");
   assert.match(
     stderr,
     /^error: this is a bug in hakube\nTypeError: undefined is not a function\n +at /,
   );
-  const json = await runInProcess(["validate", "/cluster.json", "--json"], { files });
-  assert.equal(json.code, 1);
+  const json = await new Workstation({ files }).fail(1, "validate", "/cluster.json", "--json");
   assert.equal(json.stderr, "");
   assert.equal(JSON.parse(json.stdout).error, "bug");
 });
@@ -141,8 +136,7 @@ Deno.test("user errors have no stack trace", async () => {
   const files = new ProgramFiles();
   files.edit("/cluster.json", "{}");
   for (const command of ["validate", "render", "install", "kubeconfig"]) {
-    const { code, stderr } = await runInProcess([command, "/cluster.json"], { files });
-    assert.equal(code, 3);
+    const { stderr } = await new Workstation({ files }).fail(3, command, "/cluster.json");
     assert.doesNotMatch(stderr, /\n +at |\.ts:/);
   }
 });

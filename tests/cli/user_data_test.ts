@@ -3,6 +3,7 @@ import { gzipSync } from "node:zlib";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { SeededRandom } from "../support/fakes/seeded_random.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const userData = ["user-data", "/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -17,11 +18,12 @@ async function siteWithHook(size: number): Promise<ProgramFiles> {
   const hooks = { networkProvider: "flannel", postinstall: "./hook.sh" };
   const plain = { hooks, snapshots: undefined, mirrors: undefined, dockerVersion: undefined };
   files.edit("/site/cluster.json", JSON.stringify(validDefinition(plain)));
-  const { code, stderr } = await runInProcess(
-    ["render", "/site/cluster.json", "--assets-dir", "/site/assets"],
-    { files },
+  await new Workstation({ files }).succeed(
+    "render",
+    "/site/cluster.json",
+    "--assets-dir",
+    "/site/assets",
   );
-  assert.equal(code, 0, stderr);
   return files;
 }
 
@@ -38,8 +40,7 @@ Deno.test("user-data prints a script with the worker's hooks, but without a CA's
 
 Deno.test("user-data warns if EC2 would not accept it", async () => {
   const files = await siteWithHook(12_000);
-  const { code, stderr } = await runInProcess(userData, { files });
-  assert.equal(code, 0);
+  const { stderr } = await new Workstation({ files }).succeed(...userData);
   assert.match(stderr, /KiB after gzip, but EC2 accepts only 16 KiB/);
 });
 

@@ -6,10 +6,11 @@ import {
 } from "../../../src/earlier/default_versions.ts";
 import { earlierHelms, helm } from "../../../src/catalog/helm.ts";
 import { allReleases, networkProviders } from "../../../src/plan/network/network_providers.ts";
-import { ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { Site } from "./stored_site.ts";
+import { Workstation } from "../../support/in_process/workstation.ts";
 
 /** A running cluster keeps the versions of its components, whatever the defaults of this hakube are. */
 
@@ -17,11 +18,10 @@ const aws = { cloudProvider: "external", cloudControllerManager: "aws" };
 
 async function hakube(files: ProgramFiles, ...words: string[]): Promise<string> {
   const now = "2026-12-27T12:00:00Z";
-  const { code, stdout, stderr } = await runInProcess([...words, "/site/cluster.json"], {
+  const { stdout } = await new Workstation({
     files,
     now,
-  });
-  assert.equal(code, 0, stderr);
+  }).succeed(...words, "/site/cluster.json");
   return stdout;
 }
 

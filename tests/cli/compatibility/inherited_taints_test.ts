@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readClusterRecord } from "../../../src/assets/cluster_record.ts";
-import { runInProcess } from "../../support/fakes/cli_context.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { fixtures } from "./stored_site.ts";
+import { Workstation } from "../../support/in_process/workstation.ts";
 
 /** The boot scripts that hakube 0.1.0 really wrote show which taints the user has changed since. */
 
@@ -22,8 +22,7 @@ for (const release of ["950bc4c", "efc52e53"]) {
     const path = `${directory}/cluster.json`;
     await Deno.writeTextFile(path, JSON.stringify(definition));
 
-    const { code, stderr } = await runInProcess(["render", path], { files: denoFiles, now });
-    assert.equal(code, 0, stderr);
+    await new Workstation({ files: denoFiles, now }).succeed("render", path);
     const { taints } = (await readClusterRecord(denoFiles, `${directory}/assets`))?.inherited ?? {};
     assert.deepEqual([taints?.[master.nodeName], taints?.[worker.nodeName]], [
       ["node-role.kubernetes.io/control-plane:NoSchedule"],

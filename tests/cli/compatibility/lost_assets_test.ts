@@ -17,8 +17,7 @@ for (const release of releases) {
     nodes.hakubeVersion = assets.clusterRecord?.createdWith ?? "";
     nodes.loseAssets();
     const approvals = definition.recipients.map((key) => `--approve-recipient=${key}`);
-    const { code, stderr } = await cluster.hakube("assets", "recover", "--yes", ...approvals);
-    assert.equal(code, 0, stderr);
+    await cluster.succeed("assets", "recover", "--yes", ...approvals);
     assert.deepEqual(nodes.outages, []);
     await cluster.edit({});
     const { definition: after } = cluster.plan;

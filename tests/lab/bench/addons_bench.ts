@@ -19,7 +19,7 @@ const [addPresets = "", application = "", commands = ""] = findCodeBlocks(guide)
   .map(({ lines }) => lines.join("\n").replaceAll("10.20.0.", network));
 
 async function define(admin: Administrator, mirror: PresetMirror): Promise<void> {
-  await expectSuccess(admin.hakube(...addPresets.trim().split(" ").slice(1)));
+  await admin.succeed(...addPresets.trim().split(" ").slice(1));
   await Deno.writeTextFile(`${admin.directory}/web.yaml`, application);
   const { addons } = parse(await Deno.readTextFile(admin.definitionFile));
   await admin.redefine({
@@ -34,7 +34,7 @@ async function install(admin: Administrator): Promise<[whole: number, presets: n
   const onEvent = ({ event, step = "", seconds = 0 }: HakubeEvent): void => {
     if (event === "step-ended" && /^(sources|ready-|addon-(?!web))/.test(step)) presets += seconds;
   };
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const whole = await measureSeconds(() =>
     new HakubeProcess(admin.directory, apply, onEvent).expectExitCode(0)
   );
@@ -42,7 +42,7 @@ async function install(admin: Administrator): Promise<[whole: number, presets: n
 }
 
 async function useCluster(admin: Administrator): Promise<void> {
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   const [, curl = [], [, ...top] = []] = commands.split("\n").map((line) => line.split(" "));
   await until(30, "the web application", async () => {
     const { stdout, stderr } = await inNetwork([...curl, "--noproxy", "*", "--max-time", "5"]);
@@ -51,7 +51,7 @@ async function useCluster(admin: Administrator): Promise<void> {
   assert.match(await expectSuccess(admin.kubectl("get", "pvc/web")), / Bound /);
   const usage = await expectSuccess(admin.kubectl(...top));
   assert.equal(usage.match(/^\w+ +\d+m /gm)?.length, machines.length, usage);
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
 }
 
 async function applyAgain(admin: Administrator): Promise<number> {

@@ -43,7 +43,7 @@ export async function pretendInstalled(site: InstallSite): Promise<void> {
   // The nodes share the processors of this machine, so a login can take longer than `status` waits.
   await Deno.mkdir(`${site.directory}/.ssh`);
   await Deno.writeTextFile(`${site.directory}/.ssh/config`, "ConnectTimeout 120\n");
-  await expectSuccess(site.hakube("render", "cluster.json"));
+  await site.succeed("render", "cluster.json");
   await writeClusterRecord(ports, directory, {
     clusterName: plan.definition.clusterName,
     clusterId: "bench",

@@ -26,8 +26,8 @@ type Installer = readonly [name: string, install: (admin: Administrator) => Prom
 
 /** hakube's turn. */
 export async function installWithHakube(admin: Administrator): Promise<void> {
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
 }
 
 /** The turn of `by_hand/install.sh`. */
@@ -86,9 +86,7 @@ export async function measureInstallation(
   const all = (Date.now() - start) / 1000;
   const processor = await busySeconds() - busy;
   if (last !== undefined) await print(`${name}: the last pod to wait for: ${last}`);
-  const steps = name === "hakube"
-    ? await expectSuccess(admin.hakube("logs", "--timeline"))
-    : undefined;
+  const steps = name === "hakube" ? (await admin.succeed("logs", "--timeline")).stdout : undefined;
   return { all, processor, ready: (await lastReady() - start) / 1000, steps };
 }
 

@@ -48,7 +48,7 @@ export async function defineLargePack(admin: Administrator, layers?: number): Pr
   const command = [...hakubeCommand(), "pack", "--json", "-o", "site.tar", ...smallPack];
   const { sha256, size } = JSON.parse(await outputOf(command, { cwd: admin.directory }));
   await admin.redefine({ pack: { file: "./site.tar", sha256 } });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   return size;
 }
 

@@ -1,4 +1,4 @@
-import { Administrator, expectSuccess } from "../cluster/administrator.ts";
+import { Administrator } from "../cluster/administrator.ts";
 import { labDefinition, labProgram, machines } from "../cluster/lab.ts";
 import { carryPack, offlineMachines } from "../cluster/offline_site.ts";
 import { OutsideNetwork } from "../cluster/outside_network.ts";
@@ -9,7 +9,7 @@ import { measure, type Measurement, type Samples } from "./measure.ts";
 /** Installs three masters and two workers in the lab twice: from its mirror, and from a pack. Needs a lab that is built. */
 export async function benchOffline({ chosen }: BenchPrograms): Promise<Samples> {
   const install = async (admin: Administrator): Promise<Measurement[]> => {
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
     const command = [labProgram, "net", ...chosen, "install", "--accept-new-host-keys"];
     return [await measure(command, admin.directory, Deno.env.toObject())];
   };

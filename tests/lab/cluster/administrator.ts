@@ -13,13 +13,16 @@ import {
   onMachine,
   run,
 } from "./lab.ts";
+import { Rig } from "../../support/rig.ts";
 
 /** An administrator in the lab: a directory with an SSH key, a definition, hakube and kubectl. */
-export class Administrator implements AsyncDisposable {
+export class Administrator extends Rig implements AsyncDisposable {
   #definition: object = {};
   #format: "yaml" | "json" = "yaml";
 
-  private constructor(readonly directory: string) {}
+  private constructor(readonly directory: string) {
+    super();
+  }
 
   /** Creates an administrator who has only an SSH key. */
   static async make(): Promise<Administrator> {

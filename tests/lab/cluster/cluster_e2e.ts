@@ -27,7 +27,6 @@ const timeline = new Timeline();
 const admin = await timeline.stage("machines", () => Administrator.withFreshMachines());
 await admin.redefine(externalLoadBalancer);
 const { directory } = admin;
-const hakube = (...args: string[]): Promise<ProgramResult> => admin.hakube(...args);
 const kubectl = (...args: string[]): Promise<ProgramResult> => admin.kubectl(...args);
 /** A file with the secrets to search for, one per line. */
 const patterns = `${directory}/patterns`;
@@ -38,7 +37,7 @@ const read = (name: string): Promise<string> => Deno.readTextFile(`${directory}/
 Deno.test("hakube installs a cluster that survives the loss of a master", async (t) => {
   try {
     await timeline.steps(t, [
-      ["render", async () => void await expectSuccess(hakube("render"))],
+      ["render", async () => void await admin.succeed("render")],
       ["install", install],
       ["kubeconfig and kubectl through the load balancer", checkNodesAndPods],
       ["a deployment can be reached through its service", checkWorkload],
@@ -62,20 +61,20 @@ Deno.test("hakube installs a cluster that survives the loss of a master", async 
 async function install(): Promise<void> {
   const pieces = await secretPieces(`${directory}/assets`);
   await Deno.writeTextFile(patterns, pieces.join("\n"));
-  const refused = await hakube("install");
+  const refused = await admin.hakube("install");
   assert.equal(refused.code, 5, "unknown host keys are refused");
   assert.match(refused.stderr, /--accept-new-host-keys/);
   const stop = watchProcesses(patterns);
-  await expectSuccess(hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("install", "--accept-new-host-keys");
   const { found, scans } = await stop();
   assert.ok(scans > 50, `processes were scanned only ${scans} times`);
   assert.equal(found, "", "a secret was on a command line or in an environment");
 }
 
 async function checkNodesAndPods(): Promise<void> {
-  await expectSuccess(hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   assert.equal(((await Deno.stat(`${directory}/kubeconfig`)).mode ?? 0) & 0o777, 0o600);
-  assert.equal((await hakube("kubeconfig", "--output", "kubeconfig")).code, 2);
+  await admin.fail(2, "kubeconfig", "--output", "kubeconfig");
   assert.equal(await admin.findNodeProblem(), undefined);
   await until(120, "all system pods Running", () => admin.findPodProblem());
   const dns = await expectSuccess(kubectl(
@@ -84,9 +83,9 @@ async function checkNodesAndPods(): Promise<void> {
   ));
   assert.equal(new Set(dns.trim().split("\n")).size, 2, `CoreDNS runs on ${dns}`);
   assert.match(await expectSuccess(kubectl("get", "node", "w0", "--show-labels")), /disk=ssd/);
-  const remote = await hakube("ssh", "m1", "--", "sudo", "kubectl", "get", "nodes");
+  const remote = await admin.hakube("ssh", "m1", "--", "sudo", "kubectl", "get", "nodes");
   assert.match(await expectSuccess(Promise.resolve(remote)), /w1 /);
-  assert.equal((await hakube("ssh", "w0", "--", "exit", "7")).code, 7);
+  await admin.fail(7, "ssh", "w0", "--", "exit", "7");
 }
 
 async function checkWorkload(): Promise<void> {
@@ -135,8 +134,7 @@ async function checkHardening(): Promise<void> {
 
 async function installAgain(): Promise<void> {
   const before = await runsOnNodes();
-  const again = await hakube("install", "--json");
-  assert.equal(again.code, 0, again.stderr);
+  const again = await admin.succeed("install", "--json");
   const events = documentsIn(again.stdout);
   const steps = events.filter(({ event }) => event === "step-ended");
   assert.ok(steps.length > 45, `${steps.length} steps`);
@@ -147,7 +145,7 @@ async function installAgain(): Promise<void> {
 /** hakube must not assume that masters have not joined when the load balancer is down. */
 async function installWithoutLoadBalancer(): Promise<void> {
   await stopLoadBalancer();
-  const { code, stdout, stderr } = await hakube("install", ...masters, "--json");
+  const { code, stdout, stderr } = await admin.hakube("install", ...masters, "--json");
   await startLoadBalancer();
   assert.equal(code, 0, stderr);
   assert.equal(stdout.match(/"result":"(changed|failed)"/g), null, stdout);
@@ -161,7 +159,7 @@ async function runsOnNodes(): Promise<string> {
 async function checkRefusals(): Promise<void> {
   const before = await runsOnNodes();
   const expectRefusal = async (code: number, message: RegExp, ...args: string[]): Promise<void> => {
-    const result = await hakube(...args);
+    const result = await admin.hakube(...args);
     assert.equal(result.code, code, `${args.join(" ")}: ${result.stderr}`);
     assert.match(result.stderr, message);
   };
@@ -190,7 +188,7 @@ async function checkNewerDefinition(expectRefusal: ExpectRefusal): Promise<void>
 }
 
 async function checkOtherAssets(expectRefusal: ExpectRefusal): Promise<void> {
-  await expectSuccess(hakube("render", "--assets-dir", "other"));
+  await admin.succeed("render", "--assets-dir", "other");
   await Deno.copyFile(`${directory}/assets/known_hosts`, `${directory}/other/known_hosts`);
   await expectRefusal(4, /another cluster/, "install", "--assets-dir", "other");
 }
@@ -202,7 +200,7 @@ async function checkOtherVersion(expectRefusal: ExpectRefusal): Promise<void> {
   definition.kubernetesVersion = other;
   await Deno.writeTextFile(`${directory}/version.json`, JSON.stringify(definition));
   await expectSuccess(run("cp", ["-a", `${directory}/assets`, `${directory}/version`]));
-  await expectSuccess(hakube("render", "version.json", "--assets-dir", "version"));
+  await admin.succeed("render", "version.json", "--assets-dir", "version");
   const args = ["install", "version.json", "--assets-dir", "version"];
   const message = new RegExp(`${installed} is installed, the definition has ${other}`);
   await expectRefusal(7, message, ...args);
@@ -249,17 +247,17 @@ async function returnFirstMaster(): Promise<void> {
     return await admin.findNodeProblem();
   });
   await until(120, "all system pods Running", () => admin.findPodProblem());
-  await expectSuccess(hakube("install"));
+  await admin.succeed("install");
 }
 
 async function replaceFirstMaster(): Promise<void> {
   const before = await etcdMemberId("m0");
   await lab("wipe", "m0");
-  const refused = await hakube("install");
+  const refused = await admin.hakube("install");
   assert.equal(refused.code, 5, "a changed host key is refused");
   assert.match(refused.stderr, /known-hosts forget/);
-  await expectSuccess(hakube("known-hosts", "forget", "m0"));
-  await expectSuccess(hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("known-hosts", "forget", "m0");
+  await admin.succeed("install", "--accept-new-host-keys");
   assert.equal(await admin.findNodeProblem(), undefined);
   const members = await expectSuccess(etcdctl("m1", "member", "list"));
   assert.equal(members.match(/, started, .*, false$/gm)?.length, 3, members);
@@ -267,8 +265,8 @@ async function replaceFirstMaster(): Promise<void> {
 }
 
 async function checkSnapshot(): Promise<void> {
-  await expectSuccess(hakube("etcd", "snapshot", "new.db"));
-  const report = await expectSuccess(hakube("etcd", "verify", "new.db"));
+  await admin.succeed("etcd", "snapshot", "new.db");
+  const report = (await admin.succeed("etcd", "verify", "new.db")).stdout;
   assert.match(report, /^ +5 nodes$.*was decrypted with key1\.\nThis snapshot can be/ms);
 }
 

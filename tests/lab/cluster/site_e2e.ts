@@ -39,10 +39,9 @@ Deno.test("hakube installs a cluster behind a proxy, from mirrors with a login, 
 });
 
 async function checkWrongLogin(): Promise<void> {
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await site.writeLogin("lab:wrong-password");
-  const { code, stderr } = await admin.hakube("preflight", acceptKeys);
-  assert.equal(code, 7, stderr);
+  const { stderr } = await admin.fail(7, "preflight", acceptKeys);
   assert.match(stderr, /https:\/\/mirror\.lab\/\S+: HTTP status 401/);
   assert.match(
     stderr,
@@ -50,14 +49,14 @@ async function checkWrongLogin(): Promise<void> {
   );
   assert.doesNotMatch(stderr, /wrong-password/);
   await site.writeLogin(siteLogin);
-  await expectSuccess(admin.hakube("preflight"));
+  await admin.succeed("preflight");
 }
 
 const acceptKeys = "--accept-new-host-keys";
 
 async function install(): Promise<void> {
-  await expectSuccess(admin.hakube("install"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("install");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await until(60, "all nodes Ready", () => admin.findNodeProblem(masters.length));
 }
 
@@ -100,16 +99,15 @@ async function checkLoginFiles(): Promise<void> {
 }
 
 async function installAgain(): Promise<void> {
-  const { code, stderr } = await admin.hakube("install");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await admin.succeed("install");
   assert.doesNotMatch(stderr, / changed \d/);
 }
 
 /** The mirrors also answer over plain HTTP, which needs no proxy, CA or login. */
 async function checkRemovedSettings(): Promise<void> {
   await site.define((definition) => definition);
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install"));
+  await admin.succeed("render");
+  await admin.succeed("install");
   const [, password = ""] = siteLogin.split(":");
   const words = ["-e", password, "-e", btoa(siteLogin), "-e", ":3128", "-e", "mirror.lab/"];
   for (const name of masters) {

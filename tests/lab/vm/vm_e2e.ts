@@ -1,4 +1,4 @@
-import { Administrator, expectSuccess } from "../cluster/administrator.ts";
+import { Administrator } from "../cluster/administrator.ts";
 import { lab, labDefinition, startLoadBalancer } from "../cluster/lab.ts";
 import { Timeline } from "../cluster/timeline.ts";
 import { until } from "../../support/until.ts";
@@ -37,7 +37,7 @@ for (const [system, suite] of [["Debian 13", "trixie"], ["Debian 12", "bookworm"
     const check = async () =>
       void await until(1800, "the cluster to work", () => findProblem(admin));
     await timeline.steps(t, [
-      ["render", async () => void await expectSuccess(admin.hakube("render"))],
+      ["render", async () => void await admin.succeed("render")],
       ["install", () => installVisibly(admin.directory, "--accept-new-host-keys")],
       ["verify", check],
       ["reboot both, with swap", () => rebootWithSwap(machines)],

@@ -51,10 +51,9 @@ sshTest("cancel leaves a safe wait, finishes any other step, and install continu
 
   // A request that arrives after the end of a run must not stop the next one.
   await worker.shell("touch /run/go /run/hakube/stop");
-  assert.equal((await site.hakube(...install)).code, 0);
+  await site.succeed(...install);
   await Deno.writeTextFile(`${site.directory}/enter/${site.nodes[1]?.address}`, "exit 1\n");
-  const unreachable = await site.hakube("cancel");
-  assert.equal(unreachable.code, 5);
+  const unreachable = await site.fail(5, "cancel");
   assert.match(unreachable.stderr, /^w0: .*\n$/);
 });
 

@@ -23,10 +23,10 @@ async function cloneOf({ directory }: InstallSite): Promise<ProcessRig> {
 
 sshTest("a colleague's clone of a running cluster works without its private keys", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
-  assert.equal((await site.hakube("render", "--quiet", "cluster.json")).code, 0);
+  await site.succeed("render", "--quiet", "cluster.json");
   for (const name of ["m0", "w0"]) {
     const login = ["ssh", "--accept-new-host-keys", "cluster.json", name, "--", "true"];
-    assert.equal((await site.hakube(...login)).code, 0);
+    await site.succeed(...login);
   }
   await markInstalled({ files: denoFiles, clock: denoClock }, `${site.directory}/assets`);
   const clone = await cloneOf(site);
@@ -39,18 +39,15 @@ async function assertOwnKeyWorks(clone: ProcessRig): Promise<void> {
   // Like `ssh`, this shows everything that the node prints, which SECURITY.md warns about.
   const shell = await clone.hakube("ssh", "cluster.json", "w0", "--", "printf '\\033[1mhello\\n'");
   assert.deepEqual([shell.code, shell.stdout], [0, "\x1b[1mhello\n"], shell.stderr);
-  const preflight = await clone.hakube("preflight", "cluster.json");
-  assert.equal(preflight.code, 0, preflight.stderr);
+  await clone.succeed("preflight", "cluster.json");
   const logs = await clone.hakube("logs", "cluster.json", "w0");
   assert.match(logs.stderr, /^error: "w0" has no runs yet/m);
-  const status = await clone.hakube("status", "cluster.json");
-  assert.equal(status.code, 7, status.stderr);
+  const status = await clone.fail(7, "status", "cluster.json");
   assert.match(status.stdout, /m0/);
 }
 
 async function assertScriptsAreCompared(clone: ProcessRig): Promise<void> {
-  const { code, stdout, stderr } = await clone.hakube("inspect", "cluster.json");
-  assert.equal(code, 0, stderr);
+  const { stdout } = await clone.succeed("inspect", "cluster.json");
   assert.match(stdout, /assets +assets, up to date/);
   assert.match(stdout, /pki\/kubernetes\/ca\.crt: until /);
   assert.match(stdout, /pki\/etcd\/etcd-m0-server\.pem: not on this machine/);
@@ -68,8 +65,7 @@ async function assertMissingKeyIsNamed(clone: ProcessRig): Promise<void> {
   const recipient = "--recipient=age1090zxhmgct6vny3d433sltn77qq2e25ksph54dwatk5tlpu9epsqwhkf2g";
   const commands = [["render"], ["install"], ["kubeconfig"], ["assets", "export", "x", recipient]];
   for (const command of commands) {
-    const { code, stderr } = await clone.hakube(...command);
-    assert.equal(code, 4, stderr);
+    const { stderr } = await clone.fail(4, ...command);
     assert.match(stderr, message);
   }
 }

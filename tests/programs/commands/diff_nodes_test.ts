@@ -11,21 +11,19 @@ const diff = ["diff", "--against", "nodes", "--exit-code"];
 
 sshTest("diff --against nodes shows the differences from the scripts that last ran", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
-  const before = await site.hakube(...diff, "--accept-new-host-keys", "cluster.json", "w0");
-  assert.equal(before.code, 9, before.stderr);
+  const before = await site.fail(9, ...diff, "--accept-new-host-keys", "cluster.json", "w0");
   assert.match(before.stdout, /^scripts\/w0\.sh: has not run yet, \d+ lines\n$/);
 
   // The site has small test scripts, while `render` would write the real ones.
-  assert.equal((await site.hakube("install", ...options)).code, 0);
-  const changed = await site.hakube(...diff, "cluster.json");
-  assert.equal(changed.code, 9, changed.stderr);
+  await site.succeed("install", ...options);
+  const changed = await site.fail(9, ...diff, "cluster.json");
   assert.match(
     changed.stdout,
     /^scripts\/m0\.sh: differs from the script that last ran, \+\d+ -\d+$/m,
   );
   assert.match(changed.stdout, /^--- a\/scripts\/w0\.sh\n\+\+\+ b\/scripts\/w0\.sh\n@@ /m);
 
-  assert.equal((await site.hakube("render", "--quiet", "cluster.json")).code, 0);
+  await site.succeed("render", "--quiet", "cluster.json");
   const dryRun = await site.hakube(
     "install",
     "--dry-run",
@@ -40,7 +38,7 @@ sshTest(
   "diff --against nodes reports that nothing differs, and which nodes are unreachable",
   async () => {
     await using site = await InstallSite.make({ masters: 1, workers: 1 });
-    assert.equal((await site.hakube("render", "--quiet", "cluster.json")).code, 0);
+    await site.succeed("render", "--quiet", "cluster.json");
     for (const name of ["m0", "w0"]) {
       // Simulate a run of the script.
       const script = await Deno.readTextFile(`${site.directory}/assets/scripts/${name}.sh`);
@@ -64,8 +62,7 @@ sshTest(
       JSON.stringify({ ...rest, masters: [unreachable] }),
     );
     const args = [...diff, "--accept-new-host-keys", "--json", "cluster.json"];
-    const partial = await site.hakube(...args);
-    assert.equal(partial.code, 5, partial.stderr);
+    const partial = await site.fail(5, ...args);
     const { files, unreachable: unreachableNodes } = JSON.parse(partial.stdout);
     assert.deepEqual(files.map(({ path }: { path: string }) => path), ["scripts/w0.sh"]);
     assert.deepEqual(unreachableNodes.map(({ node }: { node: string }) => node), ["m0"]);

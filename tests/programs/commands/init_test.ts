@@ -118,8 +118,7 @@ sshTest(
     ]);
     const { mode } = await Deno.stat(`${site.root}/home/.ssh/demo_ed25519`);
     assert.equal((mode ?? 0) & 0o777, 0o600);
-    const rendered = await site.hakube("render", "cluster.yaml");
-    assert.equal(rendered.code, 0, rendered.stderr);
+    await site.succeed("render", "cluster.yaml");
     // hakube must not ask for the password or the host key again.
     const { stdout, stderr } = await site.hakube("ssh", "cluster.yaml", "m0", "--", "id -un");
     assert.equal(stdout, "ann\n", stderr);
@@ -159,27 +158,22 @@ sshTest(
     const make = ["--make-login-key", "--login-key", "~/.ssh/new", "--ssh-password-file", path];
     await Deno.writeTextFile(path, "wrong\n", { mode: 0o600 });
     const before = await site.files();
-    const wrong = await site.hakube("init", ...options, ...make);
-    assert.equal(wrong.code, 5, wrong.stderr);
+    await site.fail(5, "init", ...options, ...make);
     assert.deepEqual(await site.files(), before);
 
-    const without = await site.hakube("init", ...options, "--try-login");
-    assert.equal(without.code, 5, without.stderr);
+    const without = await site.fail(5, "init", ...options, "--try-login");
     assert.match(without.stderr, /hint: or add the key to your SSH agent/);
     assert.deepEqual(await site.files(), before);
 
     await Deno.writeTextFile(path, `${password}\n`);
-    const made = await site.hakube("init", ...options, ...make);
-    assert.equal(made.code, 0, made.stderr);
+    await site.succeed("init", ...options, ...make);
     const key = await Deno.readTextFile(`${site.root}/home/.ssh/new.pub`);
     assert.equal(await site.authorizedKeys(), key);
 
-    const again = await site.hakube("init", ...options, ...make, "again.json");
-    assert.equal(again.code, 2);
+    const again = await site.fail(2, "init", ...options, ...make, "again.json");
     assert.match(again.stderr, /new" exists, and hakube never overwrites a key/);
     const login = ["--login-key", "~/.ssh/new", "--try-login", "again.json"];
-    const tried = await site.hakube("init", ...options, ...login, "--assets-dir", "other");
-    assert.equal(tried.code, 0, tried.stderr);
+    const tried = await site.succeed("init", ...options, ...login, "--assets-dir", "other");
     assert.match(tried.stderr, /^ {2}m0 {2}ok {2}logged in as ann\n/);
     assert.match(tried.stderr, /\nNext: hakube render again\.json --assets-dir other\n$/);
     assert.ok((await site.files()).includes("site/other/known_hosts"));

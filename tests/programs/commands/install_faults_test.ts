@@ -50,14 +50,12 @@ sshTest("install continues when the disk for its logs is full", async () => {
 
 sshTest("an installed cluster refuses settings that cannot change", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 0 });
-  const installed = await site.hakube("install", "cluster.json", "--yes", "--accept-new-host-keys");
-  assert.equal(installed.code, 0, installed.stderr);
+  await site.succeed("install", "cluster.json", "--yes", "--accept-new-host-keys");
   const definition = `${site.directory}/cluster.json`;
   const other = { ...JSON.parse(await Deno.readTextFile(definition)), encryptionAtRest: false };
   await Deno.writeTextFile(definition, JSON.stringify(other));
   for (const command of ["render", "install"]) {
-    const { code, stderr } = await site.hakube(command, "cluster.json");
-    assert.equal(code, 4, stderr);
+    const { stderr } = await site.fail(4, command, "cluster.json");
     assert.match(stderr, /encryptionAtRest: the cluster has true, the definition has false/);
   }
 });

@@ -93,8 +93,7 @@ sshTest("install asks nothing without a terminal, or with --no-input", async () 
 
 sshTest("install without a terminal refuses unknown host keys", async () => {
   await using site = await InstallSite.make(nodes);
-  const { code, stderr } = await site.hakube("install", "cluster.json");
-  assert.equal(code, 5, stderr);
+  const { stderr } = await site.fail(5, "install", "cluster.json");
   assert.match(
     stderr,
     /\nerror: 3 unknown host keys\n {2}hint: m0 .*\n[^]*\n {2}hint: .*--accept-new-host-keys\n/,

@@ -69,8 +69,7 @@ sshTest("logs --json prints one document per event, with the node's time", async
   assert.deepEqual(events, ["run-started", ...steps, "run-ended"]);
   const { result, exitCode } = documents.at(-2);
   assert.deepEqual([result, exitCode], ["failed", 3]);
-  const followed = await site.hakube("logs", "--follow", "cluster.json", "w0");
-  assert.equal(followed.code, 6);
+  await site.fail(6, "logs", "--follow", "cluster.json", "w0");
 });
 
 sshTest("logs hides the secrets in the assets, and works without assets", async () => {
@@ -84,8 +83,7 @@ sshTest("logs hides the secrets in the assets, and works without assets", async 
   // The host keys are also known without the assets.
   await Deno.mkdir(`${site.directory}/.ssh`, { recursive: true });
   await Deno.rename(`${site.directory}/assets/known_hosts`, `${site.directory}/.ssh/known_hosts`);
-  const bare = await site.hakube("logs", "--assets-dir", "nowhere", "cluster.json", "m1");
-  assert.equal(bare.code, 0, bare.stderr);
+  const bare = await site.succeed("logs", "--assets-dir", "nowhere", "cluster.json", "m1");
   assert.match(bare.stdout, /\n=== finished: success\n$/);
 });
 
@@ -120,8 +118,7 @@ sshTest("Ctrl-C stops logs --follow, but not the run", async () => {
   const { stdout } = await site.hakube("logs", "cluster.json", "w0");
   assert.match(stdout, /waiting\n$/);
   await site.resume("w0");
-  const { code } = await site.hakube("logs", "--follow", "cluster.json", "w0");
-  assert.equal(code, 0);
+  await site.succeed("logs", "--follow", "cluster.json", "w0");
 });
 
 sshTest("logs --timeline draws the steps of all nodes and of the cluster phase", async () => {
@@ -130,8 +127,7 @@ sshTest("logs --timeline draws the steps of all nodes and of the cluster phase",
   assert.equal((await install(site)).code, 6);
   await setBehavior(site, "w1", "true");
   assert.equal((await install(site)).code, 0);
-  const { code, stdout, stderr } = await site.hakube("logs", "--timeline", "cluster.json");
-  assert.equal(code, 0, stderr);
+  const { stdout } = await site.succeed("logs", "--timeline", "cluster.json");
   const labels = stdout.split("\n").map((line) => line.slice(0, 13).trim());
   const node = (name: string) => [name, "first", "second"];
   assert.deepEqual(labels.slice(3, 15), [
@@ -150,8 +146,7 @@ sshTest("logs --timeline --json has the start and end of every step, in local ti
   const before = Date.now();
   assert.equal((await install(site)).code, 6);
   const after = Date.now();
-  const { code, stdout } = await site.hakube("logs", "--timeline", "--json", "cluster.json", "w0");
-  assert.equal(code, 0);
+  const { stdout } = await site.succeed("logs", "--timeline", "--json", "cluster.json", "w0");
   assert.equal(documentIn(stdout).kind, "Timeline");
   const { apiVersion, kind, runs, skipped } = JSON.parse(stdout);
   assert.deepEqual([apiVersion, kind, skipped], ["hakube/v1", "Timeline", []]);
@@ -171,15 +166,13 @@ sshTest("logs --timeline --json has the start and end of every step, in local ti
 sshTest("logs --timeline lists nodes without a log, and draws the others", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 2 });
   const words = ["install", "--yes", "--accept-new-host-keys", "cluster.json", "m0", "w0"];
-  assert.equal((await site.hakube(...words)).code, 0);
+  await site.succeed(...words);
   const timeline = ["logs", "--timeline", "--accept-new-host-keys", "cluster.json"];
-  const { code, stdout, stderr } = await site.hakube(...timeline);
-  assert.equal(code, 7, stderr);
+  const { stdout, stderr } = await site.fail(7, ...timeline);
   assert.match(stderr, /^warning: w1: no runs yet$/m);
   assert.match(stdout, /^w0 .*─/m);
   await Deno.writeTextFile(`${site.directory}/enter/${nodeOf(site, "w0").address}`, "exit 1\n");
-  const unreachable = await site.hakube(...timeline, "--json");
-  assert.equal(unreachable.code, 5, unreachable.stderr);
+  const unreachable = await site.fail(5, ...timeline, "--json");
   const document = JSON.parse(unreachable.stdout);
   const names = document.skipped.map(({ node }: { node: string }) => node);
   assert.deepEqual(names.toSorted(), ["w0", "w1"]);
@@ -188,10 +181,8 @@ sshTest("logs --timeline lists nodes without a log, and draws the others", async
 sshTest("logs accepts only one node, unless --timeline is given", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   for (const names of [[], ["m0", "w0"]]) {
-    const { code, stderr } = await site.hakube("logs", "cluster.json", ...names);
-    assert.equal(code, 2);
+    const { stderr } = await site.fail(2, "logs", "cluster.json", ...names);
     assert.match(stderr, /error: logs needs the name of exactly one node\n {2}hint: .*--timeline/);
   }
-  const both = await site.hakube("logs", "--timeline", "--follow", "cluster.json", "w0");
-  assert.equal(both.code, 2);
+  await site.fail(2, "logs", "--timeline", "--follow", "cluster.json", "w0");
 });

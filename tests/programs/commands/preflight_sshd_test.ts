@@ -60,8 +60,7 @@ sshTest("preflight accepts --ignore-preflight and names of nodes", async () => {
   await using site = await InstallSite.make({ masters: 1, workers: 1 });
   await enableChecks(site, "private-ip");
   const options = ["--accept-new-host-keys", "cluster.json", "w0"];
-  const failed = await site.hakube("preflight", ...options);
-  assert.equal(failed.code, 7, failed.stderr);
+  const failed = await site.fail(7, "preflight", ...options);
   assert.match(
     failed.stderr,
     /^error: w0: no interface has 10\.88\.0\.1; needed: .* \[private-ip\]$/m,
@@ -69,11 +68,9 @@ sshTest("preflight accepts --ignore-preflight and names of nodes", async () => {
   assert.match(failed.stderr, /\n1 node: failed, 1 error, /);
   assert.ok(!failed.stderr.includes("m0"), failed.stderr);
   assert.equal(failed.stdout, "");
-  const passed = await site.hakube("preflight", "--ignore-preflight", "private-ip", ...options);
-  assert.equal(passed.code, 0, passed.stderr);
+  const passed = await site.succeed("preflight", "--ignore-preflight", "private-ip", ...options);
   assert.match(passed.stderr, /^ignored: w0: no interface has 10\.88\.0\.1;/m);
-  const wrong = await site.hakube("preflight", "--ignore-preflight", "privat-ip", ...options);
-  assert.equal(wrong.code, 2);
+  const wrong = await site.fail(2, "preflight", "--ignore-preflight", "privat-ip", ...options);
   assert.match(
     wrong.stderr,
     /unknown preflight check "privat-ip"\n {2}hint: did you mean "private-ip"\?/,
@@ -86,13 +83,11 @@ sshTest(
     await using site = await InstallSite.make({ masters: 1, workers: 1 });
     await enableChecks(site, "private-ip");
     const options = ["--accept-new-host-keys", "--yes", "cluster.json"];
-    const refused = await site.hakube("install", ...options);
-    assert.equal(refused.code, 7, refused.stderr);
+    const refused = await site.fail(7, "install", ...options);
     assert.match(refused.stderr, /^error: m0: no interface has 10\.88\.0\.0; /m);
     assert.match(refused.stderr, /^error: preflight checks failed: private-ip$/m);
     assert.deepEqual(await site.runCounts(), [0, 0]);
-    const accepted = await site.hakube("install", "--ignore-preflight", "private-ip", ...options);
-    assert.equal(accepted.code, 0, accepted.stderr);
+    await site.succeed("install", "--ignore-preflight", "private-ip", ...options);
     // The master also runs the cluster phase.
     assert.deepEqual(await site.runCounts(), [2, 1]);
   },

@@ -7,6 +7,7 @@ import { ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
 import { validDefinition } from "../../support/fakes/valid_definition.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { labProgram } from "../../support/lab_program.ts";
+import { Workstation } from "../../support/in_process/workstation.ts";
 
 interface NamedEntry {
   readonly name: string;
@@ -32,8 +33,7 @@ async function kubeconfigOf(clusterName: string, ...args: string[]): Promise<Pro
   });
   files.edit("cluster.json", JSON.stringify(definition));
   await runInProcess(["render", "cluster.json"], { files });
-  const result = await runInProcess(["kubeconfig", "cluster.json", ...args], { files });
-  assert.equal(result.code, 0, result.stderr);
+  await new Workstation({ files }).succeed("kubeconfig", "cluster.json", ...args);
   return files;
 }
 

@@ -115,7 +115,7 @@ async function prepare(name: string, packing: Packing): Promise<SimulatedCluster
   if (name === "upgrade" || name === "rollback") {
     await cluster.edit({ kubernetesVersion: "1.36.3" });
   }
-  if (name === "rollback") assert.equal((await cluster.hakube("upgrade")).code, 0);
+  if (name === "rollback") await cluster.succeed("upgrade");
   if (name === "rotate ca") {
     const command = [
       "kube-controller-manager",

@@ -14,28 +14,28 @@ sshTest("ssh reaches a node through two jump hosts, and fails without them", asy
   const node = { sshHost: site.addressOf("target"), sshPort: port, sshLoginUser: target.user };
   await site.write(".ssh/config", site.configBlock("bastion") + site.configBlock("inner"));
   await site.define({ ...node, sshLoginKey: "~/.ssh/target", sshJumpHost: "bastion,inner" });
-  assert.equal((await site.hakube("render", "cluster.json")).code, 0);
+  await site.succeed("render", "cluster.json");
 
-  const refused = await site.hakube("ssh", "cluster.json", "m0", ...showAddresses);
-  assert.equal(refused.code, 5, refused.stderr);
+  const refused = await site.fail(5, "ssh", "cluster.json", "m0", ...showAddresses);
   assert.match(refused.stderr, /jump host bastion .*SHA256:/);
 
-  const accepted = await site.hakube(
-    ...["ssh", "cluster.json", "m0", "--accept-new-host-keys", ...showAddresses],
-  );
-  assert.equal(accepted.code, 0, accepted.stderr);
+  const accepted = await site.succeed(...[
+    "ssh",
+    "cluster.json",
+    "m0",
+    "--accept-new-host-keys",
+    ...showAddresses,
+  ]);
   assert.ok(accepted.stdout.includes("10.90.3.2/24"), accepted.stdout);
   assert.ok(!accepted.stdout.includes("10.90.2."), accepted.stdout);
   const known = (await site.read("assets/known_hosts")).trim().split("\n");
   assert.equal(known.length, 3);
 
-  const again = await site.hakube("ssh", "cluster.json", "m0", ...showAddresses);
-  assert.equal(again.code, 0, again.stderr);
+  await site.succeed("ssh", "cluster.json", "m0", ...showAddresses);
 
   await site.define({ ...node, sshLoginKey: "~/.ssh/target", sshJumpHost: "none" });
-  assert.equal((await site.hakube("render", "cluster.json")).code, 0);
-  const direct = await site.hakube("ssh", "cluster.json", "m0", ...showAddresses);
-  assert.equal(direct.code, 5);
+  await site.succeed("render", "cluster.json");
+  const direct = await site.fail(5, "ssh", "cluster.json", "m0", ...showAddresses);
   assert.match(direct.stderr, /cannot reach m0 at 10\.90\.3\.2:\d+: no route/);
 });
 
@@ -50,7 +50,7 @@ sshTest(
         site.configBlock("target", "ProxyJump inner"),
     );
     await site.define({ sshHost: "target" });
-    assert.equal((await site.hakube("render", "cluster.json")).code, 0);
+    await site.succeed("render", "cluster.json");
     const login = ["ssh", "cluster.json", "m0", "--accept-new-host-keys"];
     const first = await site.hakube(...login, ...showAddresses);
     assert.ok(first.stdout.includes("10.90.3.2/24"), first.stderr);
@@ -60,8 +60,7 @@ sshTest(
     const changed = known.replace(/^gate .*$/m, `gate ${other}`);
     assert.notEqual(changed, known);
     await site.write("assets/known_hosts", changed);
-    const refused = await site.hakube(...login, ...showAddresses);
-    assert.equal(refused.code, 5);
+    const refused = await site.fail(5, ...login, ...showAddresses);
     assert.equal(refused.stdout, "");
     assert.match(refused.stderr, /host key of jump host inner .* has changed.*on the way to m0/);
     assert.match(refused.stderr, /hint: .*hakube known-hosts forget cluster\.json inner/);
@@ -69,7 +68,7 @@ sshTest(
     const forgotten = await site.hakube("known-hosts", "forget", "cluster.json", "inner");
     assert.match(forgotten.stderr, /removed 1 host key of inner/);
     assert.equal(await site.read("assets/known_hosts"), known.replace(/^gate .*\n/m, ""));
-    assert.equal((await site.hakube(...login, ...showAddresses)).code, 0);
+    await site.succeed(...login, ...showAddresses);
     const node = await site.hakube("known-hosts", "forget", "cluster.json", "m0");
     assert.match(node.stderr, /removed 1 host key of m0/);
   },
@@ -89,8 +88,7 @@ sshTest("install uses a jump host from ~/.ssh/config", async () => {
     { mode: 0o600 },
   );
   const args = ["install", "cluster.json", "--yes", "--accept-new-host-keys"];
-  const { code, stderr } = await site.hakube(...args);
-  assert.equal(code, 0, stderr);
+  await site.succeed(...args);
   const known = await Deno.readTextFile(`${site.directory}/assets/known_hosts`);
   const [, blob] = [...jump.hostKeys][0] ?? [];
   assert.ok(known.includes(`[127.0.0.1]:${jump.port} ssh-ed25519 ${blob}\n`), known);

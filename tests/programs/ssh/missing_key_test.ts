@@ -79,11 +79,9 @@ for (const transport of ["ssh2", "openssh"]) {
 
   sshTest(`${transport}: without a terminal, an option or a variable names the key`, async () => {
     await using site = await siteWith("~/.ssh/id_rsa");
-    const missing = await site.hakube(...words);
-    assert.equal(missing.code, 5);
+    const missing = await site.fail(5, ...words);
     assert.match(missing.stderr, /--ssh-login-key FILE/);
-    const named = await site.hakube(...words, "--ssh-login-key", ".ssh/cloud.pem");
-    assert.equal(named.code, 0, named.stderr);
+    await site.succeed(...words, "--ssh-login-key", ".ssh/cloud.pem");
 
     const withVariable = (HAKUBE_SSH_LOGIN_KEY: string) =>
       runProgram([...site.command, ...words], {

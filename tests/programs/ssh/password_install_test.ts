@@ -37,7 +37,7 @@ class Site extends ProcessRig implements AsyncDisposable {
     };
     await Deno.writeTextFile(`${sshd.directory}/cluster.json`, JSON.stringify(definition));
     await Deno.writeTextFile(`${sshd.directory}/password`, `${password}\n`, { mode: 0o600 });
-    assert.equal((await site.hakube("render", "cluster.json")).code, 0);
+    await site.succeed("render", "cluster.json");
     return site;
   }
 
@@ -55,8 +55,7 @@ for (const transport of ["ssh2", "openssh"]) {
     `${transport}: install reads sudo's password from a file that only you can read`,
     async () => {
       await using site = await Site.make({ sshd: [] });
-      const without = await site.hakube(...install);
-      assert.equal(without.code, 5, without.stderr);
+      const without = await site.fail(5, ...install);
       assert.match(
         without.stderr,
         /(?:password|authentication) is required\n {2}hint: .*in a terminal.*--sudo-password-/,
@@ -64,8 +63,7 @@ for (const transport of ["ssh2", "openssh"]) {
       const given = await site.hakube(...install, "--sudo-password-file", "password");
       assert.deepEqual([given.code, given.stderr.includes(planText)], [0, true], given.stderr);
       await Deno.chmod(`${site.loginNode.sshd.directory}/password`, 0o640);
-      const open = await site.hakube(...install, "--sudo-password-file", "password");
-      assert.equal(open.code, 2, open.stderr);
+      const open = await site.fail(2, ...install, "--sudo-password-file", "password");
       assert.match(open.stderr, /can be read or changed by other users \(mode 0640\)/);
     },
   );
@@ -105,11 +103,9 @@ sshTest(
       sshd: ["PubkeyAuthentication no", "PasswordAuthentication yes"],
     });
     const openssh = [...dryRun, "--ssh-transport", "openssh"];
-    const unattended = await site.hakube(...openssh, "--sudo-password-file", "password");
-    assert.equal(unattended.code, 5, unattended.stderr);
+    const unattended = await site.fail(5, ...openssh, "--sudo-password-file", "password");
     assert.match(unattended.stderr, /Permission denied \(password\)/);
-    const both = await site.hakube(...openssh, "--ssh-password-file", "password");
-    assert.equal(both.code, 2, both.stderr);
+    await site.fail(2, ...openssh, "--ssh-password-file", "password");
     await using hakube = site.atTerminal([...openssh]);
     await hakube.until("ann@127.0.0.1's password:");
     await hakube.type(`${password}\n`);

@@ -176,12 +176,7 @@ sshTest(
     const definition = JSON.parse(await Deno.readTextFile(path));
     const ignorePreflight = checkIds.filter((id) => id !== "firewall");
     await Deno.writeTextFile(path, JSON.stringify({ ...definition, ignorePreflight }));
-    const { code, stderr } = await site.hakube(
-      "preflight",
-      "cluster.json",
-      "--accept-new-host-keys",
-    );
-    assert.equal(code, 7, stderr);
+    const { stderr } = await site.fail(7, "preflight", "cluster.json", "--accept-new-host-keys");
     assert.match(stderr, /^error: m0: ufw lacks 6 rules; needed: .* \[firewall\]$/m);
     assert.match(
       stderr,
@@ -189,14 +184,12 @@ sshTest(
     );
 
     const install = ["install", "cluster.json", "--accept-new-host-keys", "--open-firewall"];
-    const first = await site.hakube(...install);
-    assert.equal(first.code, 0, first.stderr);
+    const first = await site.succeed(...install);
     assert.match(first.stderr, /^m0: added 6 rules to ufw$[^]*^\[1\/2\]/m);
     assert.match(first.stderr, /^w0: added 5 rules to ufw$/m);
     const { stdout } = await site.node("w0").shell("ufw show added");
     assert.match(stdout, /^ufw allow from 10\.88\.0\.0 to any port 10250 proto tcp$/m);
-    const second = await site.hakube(...install);
-    assert.equal(second.code, 0, second.stderr);
+    const second = await site.succeed(...install);
     assert.doesNotMatch(second.stderr, /added/);
   },
 );

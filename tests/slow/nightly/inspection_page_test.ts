@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { runInProcess } from "../../support/fakes/cli_context.ts";
 import { samplesDirectory } from "../../support/rendered_samples.ts";
 import { Browser, type PageView } from "../../support/browser.ts";
+import { Workstation } from "../../support/in_process/workstation.ts";
 
 /** Measures how much wider the page is than its window, and what is visible. */
 const expression = `({
@@ -35,11 +35,12 @@ Deno.test("the inspection page opens in a browser without console messages, requ
     await using browser = await Browser.start();
     for (const sample of ["ha", "aws", "site-with-mirrors"]) {
       const page = join(directory, `${sample}.html`);
-      const { code, stderr } = await runInProcess([
-        ...["inspect", join(samplesDirectory, `${sample}.json`), "--html", page],
-        ...["--assets-dir", join(directory, "assets")],
-      ], { files: denoFiles });
-      assert.equal(code, 0, stderr);
+      await new Workstation({ files: denoFiles }).succeed(...[
+        "inspect",
+        join(samplesDirectory, `${sample}.json`),
+        "--html",
+        page,
+      ], ...["--assets-dir", join(directory, "assets")]);
       const backgrounds = new Set<string>();
       for (const width of [1280, 400]) {
         for (const scheme of ["light", "dark"] as const) {
@@ -65,11 +66,13 @@ Deno.test("the steps of the inspection page open with the keyboard, and are open
   const directory = await Deno.makeTempDir();
   try {
     const page = join(directory, "cluster.html");
-    const { code, stderr } = await runInProcess([
-      ...["inspect", join(samplesDirectory, "ha.json"), "worker1", "--html", page],
-      ...["--assets-dir", join(directory, "assets")],
-    ], { files: denoFiles });
-    assert.equal(code, 0, stderr);
+    await new Workstation({ files: denoFiles }).succeed(...[
+      "inspect",
+      join(samplesDirectory, "ha.json"),
+      "worker1",
+      "--html",
+      page,
+    ], ...["--assets-dir", join(directory, "assets")]);
     const text = await Deno.readTextFile(page);
     const links = text.split("<a href=").length - 1;
     await using browser = await Browser.start();

@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
 import { certificateFacts, daysUntil } from "../../../src/assets/pki/certificate_facts.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
-import { runInProcess } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
-
-/** Runs a command that must succeed. @returns its standard error */
-async function succeed(cluster: SimulatedCluster, ...words: string[]): Promise<string> {
-  const { code, stderr } = await cluster.hakube(...words);
-  assert.equal(code, 0, stderr);
-  return stderr;
-}
+import { Workstation } from "../../support/in_process/workstation.ts";
 
 /** The different numbers of days that the certificates have left. */
 async function distinctDays(cluster: SimulatedCluster): Promise<number[]> {
@@ -30,7 +23,7 @@ for (const months of [4, 6]) {
       const expiring = [...daysLeft].filter(([, days]) => days < 90);
       assert.deepEqual(expiring, [], `after ${upgrade * months} months`);
       await cluster.edit({ kubernetesVersion: `1.36.${upgrade}` });
-      await succeed(cluster, "upgrade");
+      await cluster.succeed("upgrade");
       assert.equal(cluster.nodes.get("w0")?.kubernetesVersion, `1.36.${upgrade}`);
     }
   });
@@ -48,16 +41,16 @@ Deno.test("apply renews all certificates after half of their life", async (t) =>
       const cluster = await SimulatedCluster.install(hours);
       assert.deepEqual(await distinctDays(cluster), [days]);
       cluster.clock.advance({ days: days - half });
-      assert.doesNotMatch(await succeed(cluster, "apply"), /renew|expires/);
-      await succeed(cluster, "certs", "renew");
+      assert.doesNotMatch((await cluster.succeed("apply")).stderr, /renew|expires/);
+      await cluster.succeed("certs", "renew");
       assert.deepEqual(await distinctDays(cluster), [half]);
 
       cluster.clock.advance({ days: 1 });
-      assert.match(await succeed(cluster, "apply", "--dry-run"), /renew all certificates/);
+      assert.match((await cluster.succeed("apply", "--dry-run")).stderr, /renew all certificates/);
       assert.deepEqual(await distinctDays(cluster), [half - 1]);
-      await succeed(cluster, "apply");
+      await cluster.succeed("apply");
       assert.deepEqual(await distinctDays(cluster), [days]);
-      assert.match(await succeed(cluster, "apply"), /already matches/);
+      assert.match((await cluster.succeed("apply")).stderr, /already matches/);
     });
   }
 });
@@ -65,16 +58,16 @@ Deno.test("apply renews all certificates after half of their life", async (t) =>
 Deno.test("apply renews the certificate of a worker that has missed a renewal", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.clock.advance({ days: 200 });
-  await succeed(cluster, "certs", "renew", "--force", "m0", "m1", "m2");
+  await cluster.succeed("certs", "renew", "--force", "m0", "m1", "m2");
   assert.deepEqual(await distinctDays(cluster), [365, 165]);
-  await succeed(cluster, "apply");
+  await cluster.succeed("apply");
   assert.deepEqual(await distinctDays(cluster), [365]);
 });
 
 Deno.test("certs renew renews a short-lived certificate in the last quarter of its life", async () => {
   const cluster = await SimulatedCluster.install(2160);
   cluster.clock.advance({ days: 69 });
-  assert.match(await succeed(cluster, "certs", "renew"), /expire within 22 days/);
+  assert.match((await cluster.succeed("certs", "renew")).stderr, /expire within 22 days/);
   assert.deepEqual(await distinctDays(cluster), [90]);
 });
 
@@ -82,7 +75,7 @@ Deno.test("certificates with a longer validity than their CA end with it, and ap
   const cluster = await SimulatedCluster.install(20 * 8760);
   assert.deepEqual(await distinctDays(cluster), [3650]);
   cluster.clock.advance({ days: 3000 });
-  assert.match(await succeed(cluster, "apply"), /already matches/);
+  assert.match((await cluster.succeed("apply")).stderr, /already matches/);
 });
 
 Deno.test("the masters give new machines certificates for certificateValidityPeriod", async () => {
@@ -101,8 +94,7 @@ Deno.test("render renews the certificates in the assets if their validity become
   for (const certificateValidityPeriod of ["17520h", "4380h"]) {
     const kubeadm = { clusterConfiguration: { certificateValidityPeriod } };
     files.edit(definitionPath, JSON.stringify({ ...definition, kubeadm }));
-    const { code, stderr } = await runInProcess(["render", definitionPath], { files });
-    assert.equal(code, 0, stderr);
+    await new Workstation({ files }).succeed("render", definitionPath);
     const pem = await read("/site/assets/pki/kubernetes/front-proxy-client.crt");
     assert.equal(daysUntil(certificateFacts(pem).notAfter, new FixedClock().now()), 730);
   }

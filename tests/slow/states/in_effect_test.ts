@@ -31,15 +31,14 @@ async function assertMatches(cluster: SimulatedCluster): Promise<void> {
 Deno.test("install names the flag that it leaves out, and no command calls it done", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.edit(flag);
-  const { code, stderr } = await cluster.hakube("install");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("install");
   assert.match(stderr, /nodes ok[^]*leaves out[^]*event-ttl: no value → 3h\n.*hakube apply/);
-  assert.equal((await cluster.hakube("status")).code, exitCodes["check-failed"]);
+  await cluster.fail(exitCodes["check-failed"], "status");
   await assertEveryCommandSays(
     cluster,
     /m2: apiServer.extraArgs.event-ttl has no value instead of 3h/,
   );
-  assert.equal((await cluster.hakube("apply")).code, 0);
+  await cluster.succeed("apply");
   await assertMatches(cluster);
 });
 
@@ -216,11 +215,7 @@ Deno.test("apply repairs each change by hand that status and diff name", async (
       cluster.damages.add(damage);
       await assertEveryCommandSays(cluster, words);
       const isAdded = words.source.includes("not in the definition");
-      const { code, stderr } = await cluster.hakube(
-        "apply",
-        ...(isAdded ? ["--remove-settings"] : []),
-      );
-      assert.equal(code, 0, stderr);
+      const { stderr } = await cluster.succeed("apply", ...(isAdded ? ["--remove-settings"] : []));
       assert.match(stderr, words);
       await assertMatches(cluster);
     });
@@ -242,8 +237,7 @@ Deno.test("apply removes an added setting only with --remove-settings", async ()
 Deno.test("apply fails if a difference is still there after all stages", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.damages.add({ node: "m1", from: "\0--profiling=false", to: "\0--profiling=true" });
-  const { code, stderr } = await cluster.hakube("apply");
-  assert.equal(code, exitCodes["check-failed"]);
+  const { stderr } = await cluster.fail(exitCodes["check-failed"], "apply");
   assert.match(
     stderr,
     /still differs from its definition\n.*m1: apiServer.extraArgs.profiling has true/,
@@ -270,7 +264,7 @@ Deno.test("settings of the kubelets that fail on the first worker are undone, an
   const cluster = await SimulatedCluster.install();
   await cluster.edit(kubelet({ evictionHard: { "nodefs.available": "99%" } }));
   cluster.failing = "w0 apply_settings";
-  assert.equal((await cluster.hakube("apply")).code, exitCodes.script);
+  await cluster.fail(exitCodes.script, "apply");
   assert.deepEqual(cluster.runs.slice(3), ["w0 apply_settings", "m0 undo_settings"]);
 });
 
@@ -278,8 +272,7 @@ Deno.test("a worker that is off does not block new settings, and gets them with 
   const cluster = await SimulatedCluster.install();
   await cluster.edit(kubelet({ maxPods: 150 }));
   cluster.unreachable.add("w0");
-  const partial = await cluster.hakube("apply");
-  assert.equal(partial.code, exitCodes.connection, partial.stderr);
+  await cluster.fail(exitCodes.connection, "apply");
   assert.ok(cluster.runs.includes("m2 apply_settings"));
   const idle = await cluster.hakube("apply");
   assert.deepEqual([idle.code, cluster.runs], [exitCodes.connection, []], idle.stderr);
@@ -292,7 +285,7 @@ Deno.test("a worker that is off does not block new settings, and gets them with 
     (await cluster.hakube("status")).stdout,
     /w0: kubelet.maxPods has no value instead of 150/,
   );
-  assert.equal((await cluster.hakube("apply")).code, 0);
+  await cluster.succeed("apply");
   await assertMatches(cluster);
 });
 
@@ -300,6 +293,6 @@ Deno.test("install restarts containerd on one node first, and on no other after 
   const cluster = await SimulatedCluster.install();
   await cluster.edit({ proxy: { https: "http://proxy.example:3128" } });
   cluster.failing = "w0 node";
-  assert.equal((await cluster.hakube("install")).code, exitCodes.script);
+  await cluster.fail(exitCodes.script, "install");
   assert.deepEqual(cluster.runs.filter((run) => run.endsWith(" node")), ["w0 node"]);
 });

@@ -36,8 +36,7 @@ const commands = {
 for (const [line, changes] of Object.entries(commands)) {
   Deno.test(`status finds all pods ready right after ${line}`, async () => {
     const cluster = await withLateScheduler(7, changes);
-    const { code, stderr } = await cluster.hakube(...line.split(" "));
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed(...line.split(" "));
     assert.match(stderr, waiting);
     assert.doesNotMatch(stderr, /is not ready/);
     assert.match((await cluster.hakube("status")).stdout, /^m2 .* 3\/3 /m);
@@ -54,8 +53,7 @@ for (const line of ["apply", "install m2"]) {
       to: "/etc/containerd/other",
       repairedBy: "m2 node",
     });
-    const { code, stderr } = await cluster.hakube(...line.split(" "));
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed(...line.split(" "));
     assert.match(stderr, waiting);
     assert.doesNotMatch(stderr, /is not ready/);
   });
@@ -63,19 +61,16 @@ for (const line of ["apply", "install m2"]) {
 
 Deno.test("a pod that stays broken gets a warning, but only if its node has restarted", async () => {
   const cluster = await withLateScheduler(Infinity);
-  const other = await cluster.hakube("reboot", "w0");
-  assert.equal(other.code, 0, other.stderr);
+  const other = await cluster.succeed("reboot", "w0");
   assert.doesNotMatch(other.stderr, waiting);
-  const { code, stderr } = await cluster.hakube("reboot", "m2");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("reboot", "m2");
   assert.match(stderr, /warning: m2: its kube-scheduler is not ready/);
 });
 
 Deno.test("install succeeds with a warning if it cannot read the pods after its scripts", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.afterRun = () => cluster.failRequest = () => "lost";
-  const { code, stderr } = await cluster.hakube("install", "m2");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await cluster.succeed("install", "m2");
   assert.match(stderr, waiting);
   assert.match(stderr, /warning: no master answers/);
 });

@@ -7,6 +7,7 @@ import {
 } from "../../../../tests/support/fakes/typing_prompter.ts";
 import { ConnectionError, InterruptedError } from "../../../errors.ts";
 import type { Ssh } from "../../../ports.ts";
+import { Workstation } from "../../../../tests/support/in_process/workstation.ts";
 
 const nodes = ["--masters", "10.2.0.10-12", "--address", "kube.example.com"];
 
@@ -43,8 +44,7 @@ Deno.test("init asks all questions and shows the file before writing it", async 
   }
   const text = await textOf(files, "cluster.yaml");
   assert.ok(stderr.includes(text), stderr);
-  const rendered = await runInProcess(["render", "cluster.yaml"], { files });
-  assert.equal(rendered.code, 0, rendered.stderr);
+  await new Workstation({ files }).succeed("render", "cluster.yaml");
   for (
     const line of [
       "clusterName: demo",

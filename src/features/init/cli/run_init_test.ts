@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
 import { runInit, textOf } from "../../../../tests/support/in_process/run_init.ts";
 import { defaultKubernetes } from "../../../catalog/kubernetes.ts";
+import { Workstation } from "../../../../tests/support/in_process/workstation.ts";
 
 const sshConfig = `Host master-a master-b master-c
   User debian
@@ -45,8 +45,7 @@ Deno.test("init writes a definition from options, without default values", async
 }
 `,
   );
-  const rendered = await runInProcess(["render", "cluster.json"], { files });
-  assert.equal(rendered.code, 0, rendered.stderr);
+  await new Workstation({ files }).succeed("render", "cluster.json");
 });
 
 const invalid: readonly (readonly [args: readonly string[], error: RegExp])[] = [
@@ -203,6 +202,5 @@ masters:
   - { nodeName: master2, privateIP: 10.2.0.12 }
 `,
   );
-  const validated = await runInProcess(["validate"], { files });
-  assert.equal(validated.code, 0, validated.stderr);
+  await new Workstation({ files }).succeed("validate");
 });

@@ -20,7 +20,7 @@ import { countPrograms } from "./count_programs.ts";
 /** The programs of each probe and action, summed over five nodes, and the round trips of each command. */
 async function profileCommands(): Promise<void> {
   await using admin = await Administrator.withFreshMachines();
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await using link = await DistantLink.start();
   for (
     const command of [
@@ -31,7 +31,7 @@ async function profileCommands(): Promise<void> {
       "etcd snapshot",
     ]
   ) {
-    const table = await countPrograms(() => expectSuccess(admin.hakube(...command.split(" "))));
+    const table = await countPrograms(() => admin.succeed(...command.split(" ")));
     await print(`\nhakube ${command}: ${await link.roundTrips()} round trips\n\n${table}`);
   }
 }

@@ -18,7 +18,7 @@ export class LabSite implements AsyncDisposable {
   static async create(): Promise<LabSite> {
     const admin = await Administrator.withFreshMachines();
     try {
-      await expectSuccess(admin.hakube("render"));
+      await admin.succeed("render");
       return new LabSite(admin);
     } catch (error) {
       await admin[Symbol.asyncDispose]();
@@ -33,13 +33,13 @@ export class LabSite implements AsyncDisposable {
 
   /** Removes a machine's known host key, so that the next one is accepted. */
   async forgetHostKey(name: string): Promise<void> {
-    await expectSuccess(this.#admin.hakube("known-hosts", "forget", name));
+    await this.#admin.succeed("known-hosts", "forget", name);
   }
 
   /** @throws AssertionError if a node is unhealthy, a completed step ran again, or a secret was left behind */
   async assertHealthy(): Promise<void> {
     const kubeconfig = ["kubeconfig", "--output", `kubeconfig`, "--force"];
-    await expectSuccess(this.#admin.hakube(...kubeconfig));
+    await this.#admin.succeed(...kubeconfig);
     await until(60, "all nodes Ready", () => this.#admin.findNodeProblem());
     const members = await expectSuccess(etcdctl("m0", "member", "list"));
     assert.equal(members.match(/, started, .*, false$/gm)?.length, masters.length, members);

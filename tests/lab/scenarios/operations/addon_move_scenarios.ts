@@ -146,12 +146,11 @@ async function testMoves(addMetric: AddMetric): Promise<void> {
 
   const change = async (keys: object, ...options: string[]): Promise<string> => {
     await admin.redefine(keys);
-    const { code, stderr } = await admin.hakube(...apply, ...options);
-    assert.equal(code, 0, stderr);
+    const { stderr } = await admin.succeed(...apply, ...options);
     assert.equal(await lastingState(admin), before);
     return stderr;
   };
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   assert.doesNotMatch(await change({}), /apply the add-ons/);
   const split = await change({
     addons: [...others, diary, manifest("app", web), manifest("db", volume, db)],
@@ -184,7 +183,7 @@ async function testMoves(addMetric: AddMetric): Promise<void> {
     const { stdout } = await admin.hakube("logs", "m0");
     return /not ready: Deployment shop\/typo: .*-typo/.test(stdout) ? undefined : stdout;
   });
-  addMetric("cancel", await measureSeconds(() => expectSuccess(admin.hakube("cancel", "--yes"))));
+  addMetric("cancel", await measureSeconds(() => admin.succeed("cancel", "--yes")));
   assert.match(
     await change({ addons: [...others, ...renamed] }, "--remove-addons"),
     /delete Deployment shop\/typo\n/,

@@ -87,9 +87,9 @@ async function testAddons(addMetric: AddMetric): Promise<void> {
   await using files = await AddonFiles.serve(`${admin.directory}/served`);
   const diary = await Diary.prepare(admin, files);
   await diary.define({ version: "one" });
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube(...apply));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("render");
+  await admin.succeed(...apply);
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   assert.equal(await diary.get("secret/diary", "-o=jsonpath={.data.password}"), btoa(password));
   await untilHealthyStatus(admin, 60);
   assert.match((await admin.hakube(...apply)).stderr, /already matches the definition/);
@@ -146,7 +146,7 @@ async function testPowerCut(diary: Diary, files: AddonFiles): Promise<number> {
   assert.match(await diary.revisions(), /deployed pending-upgrade$/);
   const status = await admin.hakube("status");
   assert.match(status.stdout, /add-on "diary" did not finish its last change/);
-  const seconds = await measureSeconds(() => expectSuccess(admin.hakube(...apply)));
+  const seconds = await measureSeconds(() => admin.succeed(...apply));
   assert.match(await diary.revisions(), /pending-upgrade superseded deployed$/);
   assert.match(await diary.get("deployment/diary", "--output=yaml"), /echo two /);
   assert.deepEqual([await diary.get(...volume), await diary.entries()], [before, "one slow two"]);
@@ -158,8 +158,7 @@ async function testRemoval(diary: Diary): Promise<void> {
   const { admin } = diary;
   assert.match((await diary.apply(undefined)).stderr, /to remove it, add --remove-addons/);
   await diary.get("deployment/diary");
-  const { code, stderr } = await admin.hakube(...apply, "--remove-addons");
-  assert.equal(code, 0, stderr);
+  const { stderr } = await admin.succeed(...apply, "--remove-addons");
   assert.match(
     stderr,
     /delete Deployment diary\/diary\n[^]*keep PersistentVolumeClaim diary\/diary/,

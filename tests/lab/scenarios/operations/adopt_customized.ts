@@ -153,11 +153,11 @@ async function setKubeletFlag(name: string, flag: string): Promise<void> {
 
 async function defineSchedulerFlag(admin: Administrator): Promise<void> {
   const definition = JSON.parse(
-    await expectSuccess(admin.hakube("show", "--json")),
+    (await admin.succeed("show", "--json")).stdout,
   );
   definition.kubeadm.clusterConfiguration.scheduler = { extraArgs: [{ name: "v", value: "1" }] };
   await admin.define(definition);
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
 }
 
 /** Waits until the nodes are Ready, with these values in a field. */

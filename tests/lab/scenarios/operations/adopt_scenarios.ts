@@ -51,7 +51,7 @@ async function adoptMasters(addMetric: AddMetric): Promise<void> {
   const names = [...masters, "w0", "w1"];
   await using admin = await makeKubeadmCluster(names, await oldDefinition("", names));
   const written = await defineLogin(admin, await oldDefinition(admin.key));
-  const dryRun = await expectSuccess(admin.hakube(...adopt, "--dry-run", "--json"));
+  const dryRun = (await admin.succeed(...adopt, "--dry-run", "--json")).stdout;
   assert.ok(documentsIn(dryRun).some(({ kind }) => kind === "AdoptionPlan"));
   assert.equal(await Deno.readTextFile(admin.definitionFile), written);
   await until(180, "all system pods Running", () => admin.findPodProblem());
@@ -62,7 +62,7 @@ async function adoptMasters(addMetric: AddMetric): Promise<void> {
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   const seconds = await measureSeconds(async () => {
     await killAtStep(admin, "etcd", adopt, "m1");
-    await expectSuccess(admin.hakube(...adopt));
+    await admin.succeed(...adopt);
   });
   addMetric("cluster taken over", seconds);
   const report = await client.stop();
@@ -73,17 +73,17 @@ async function adoptMasters(addMetric: AddMetric): Promise<void> {
   await assertHealthy(admin, masters, names.length);
   await assertAdopted(admin);
   assert.deepEqual(await podsOf(admin), before, "pods were replaced");
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
 
   // Nothing would start this pod on another node, so hakube would not drain its node.
   await expectSuccess(admin.kubectl("delete", "pod", "client"));
   await upgrade(admin, addMetric, masters, names.length);
   await lab("wipe", "m0");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m0"));
+  await admin.succeed("known-hosts", "forget", "m0");
   const install = ["install", "m0", "--accept-new-host-keys"];
-  addMetric("m0 reinstalled", await measureSeconds(() => expectSuccess(admin.hakube(...install))));
+  addMetric("m0 reinstalled", await measureSeconds(() => admin.succeed(...install)));
   await assertHealthy(admin, masters, names.length);
-  await expectSuccess(admin.hakube("drill", "--yes"));
+  await admin.succeed("drill", "--yes");
   await ServiceClient.start(admin);
 }
 
@@ -122,10 +122,10 @@ async function adoptAndUpgrade(addMetric: AddMetric): Promise<void> {
   await defineLogin(admin, await oldDefinition(admin.key));
   addMetric(
     "cluster taken over",
-    await measureSeconds(() => expectSuccess(admin.hakube(...adopt))),
+    await measureSeconds(() => admin.succeed(...adopt)),
   );
   await until(180, "all system pods Running", () => admin.findPodProblem());
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
   await upgrade(admin, addMetric, ["m0"], names.length);
 }
 
@@ -137,11 +137,11 @@ async function adoptNewest(addMetric: AddMetric): Promise<void> {
   await defineLogin(admin, await labDefinition(admin.key, names, versions), versions);
   addMetric(
     "cluster taken over",
-    await measureSeconds(() => expectSuccess(admin.hakube(...adopt))),
+    await measureSeconds(() => admin.succeed(...adopt)),
   );
   await until(180, "all system pods Running", () => admin.findPodProblem());
-  await expectSuccess(admin.hakube("status"));
-  const definition = await expectSuccess(admin.hakube("show", "--json"));
+  await admin.succeed("status");
+  const definition = (await admin.succeed("show", "--json")).stdout;
   assert.equal(JSON.parse(definition).etcdVersion, newerEtcd);
 }
 
@@ -153,15 +153,15 @@ async function upgrade(
   nodeCount: number,
 ): Promise<void> {
   const definition = JSON.parse(
-    await expectSuccess(admin.hakube("show", "--json")),
+    (await admin.succeed("show", "--json")).stdout,
   );
   const kubernetesVersion = defaultKubernetes;
   const versions = { kubernetesVersion, etcdVersion: newerEtcd };
   const { mirrors } = await labDefinition("", masters, versions) as typeof definition;
   await admin.define({ ...definition, ...versions, mirrors });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const command = ["upgrade", "--yes"];
-  addMetric("upgraded", await measureSeconds(() => expectSuccess(admin.hakube(...command))));
+  addMetric("upgraded", await measureSeconds(() => admin.succeed(...command)));
   await assertHealthy(admin, masters, nodeCount);
   const kubelets = ["get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.kubeletVersion}"];
   const found = await expectSuccess(admin.kubectl(...kubelets));

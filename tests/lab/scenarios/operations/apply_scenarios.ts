@@ -58,7 +58,7 @@ const apply = ["apply", "--yes"];
 /** Changes the definition, and renders it. Encryption is on afterwards. */
 async function changeDefinition(admin: Administrator, settings: LabSettings): Promise<void> {
   await admin.define(withSettings({ ...admin.definition, encryptionAtRest: undefined }, settings));
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
 }
 
 /** Returns the masters whose API server runs with an argument. */
@@ -70,8 +70,7 @@ async function mastersWith(argument: string): Promise<string[]> {
 }
 
 async function changeSettings(admin: Administrator, addMetric: AddMetric): Promise<void> {
-  const nothing = await admin.hakube(...apply);
-  assert.equal(nothing.code, 0, nothing.stderr);
+  const nothing = await admin.succeed(...apply);
   assert.match(nothing.stderr, /already matches the definition/);
   await createSecret(admin, "old");
   assert.match(await storedSecret("old"), /^k8s\0/);
@@ -84,7 +83,7 @@ async function changeSettings(admin: Administrator, addMetric: AddMetric): Promi
   });
   const seconds = await measureSeconds(async () => {
     await killAtStep(admin, "control-plane", apply, "m1");
-    await expectSuccess(admin.hakube(...apply));
+    await admin.succeed(...apply);
   });
   addMetric("settings changed on all nodes", seconds);
   const report = await client.stop();
@@ -142,8 +141,7 @@ async function rejectSettings(admin: Administrator, addMetric: AddMetric): Promi
   });
   await assertHealthy(admin, masters, names.length);
   await changeDefinition(admin, { arguments: { "event-ttl": "3h" } });
-  const refused = await admin.hakube(...apply);
-  assert.equal(refused.code, 7, refused.stderr);
+  const refused = await admin.fail(7, ...apply);
   assert.match(refused.stderr, /m1: --max-requests-inflight=500 in \/etc\/kubernetes\/manifests/);
   assert.deepEqual(await mastersWith("--event-ttl=3h"), []);
 
@@ -159,7 +157,7 @@ async function rejectSettings(admin: Administrator, addMetric: AddMetric): Promi
   assert.deepEqual(await mastersWith(manual), ["m1"]);
 
   await changeDefinition(admin, { arguments: { "max-requests-inflight": "500" } });
-  await expectSuccess(admin.hakube(...apply));
+  await admin.succeed(...apply);
   assert.deepEqual(await mastersWith(manual), masters);
   const report = await client.stop();
   addClientMetrics(addMetric, report);
@@ -174,14 +172,14 @@ async function changeEverything(addMetric: AddMetric): Promise<void> {
   });
   await using admin = await installCluster(names, versions(installed));
   await lab("wipe", "m2");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m2"));
+  await admin.succeed("known-hosts", "forget", "m2");
   const definition = { ...await labDefinition(admin.key, names), ...versions(upgraded) };
   await admin.define(withSettings(definition, { arguments: { "event-ttl": "2h" } }));
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   const before = await countLogins();
   const seconds = await measureSeconds(() =>
-    expectSuccess(admin.hakube(...apply, "--render", "--accept-new-host-keys"))
+    admin.succeed(...apply, "--render", "--accept-new-host-keys")
   );
   const logins = (await countLogins()).map((count, index) => count - (before[index] ?? 0));
   const report = await client.stop();

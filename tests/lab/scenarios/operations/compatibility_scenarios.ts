@@ -153,8 +153,8 @@ async function editCorefile(admin: Administrator): Promise<void> {
 
 async function upgrade(admin: Administrator): Promise<void> {
   await admin.define(await inheritedDefinition(admin.key, previousWith(upgraded)));
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("upgrade", "--yes"));
+  await admin.succeed("render");
+  await admin.succeed("upgrade", "--yes");
   await assertVersions(admin);
 }
 
@@ -182,8 +182,7 @@ async function updateFrom(release: Release, addMetric: AddMetric): Promise<void>
     for (const name of release.changedSettings) assert.ok(planned.includes(name), planned);
   });
   await assertRecordedFlags(admin);
-  const again = await admin.hakube("apply", "--dry-run");
-  assert.equal(again.code, 0, again.stderr);
+  const again = await admin.succeed("apply", "--dry-run");
   assert.match(`${again.stdout}${again.stderr}`, /already matches/);
   await untilHealthyStatus(admin, 120);
   await assertLogsReadable(admin);
@@ -191,7 +190,7 @@ async function updateFrom(release: Release, addMetric: AddMetric): Promise<void>
 
   // Until `--finish`, `ca.crt` has several certificates. That is when a controller manager can fail.
   const rotate = ["rotate", "ca", "--yes"];
-  await step("all certificates from new CAs", () => expectSuccess(admin.hakube(...rotate)));
+  await step("all certificates from new CAs", () => admin.succeed(...rotate));
   await replaceKubeconfig(admin);
   await assertPodIsReplaced(admin);
   await assertRequestIsSigned(admin);

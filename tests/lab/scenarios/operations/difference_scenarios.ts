@@ -138,8 +138,8 @@ async function repairEach(addMetric: AddMetric): Promise<void> {
     autoscaling: { namePrefix: "auto-" },
     snapshots: { every: "1h", recipient, s3: s3.definition },
   });
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
   await untilHealthyStatus(admin, 60);
 
   const failures: unknown[] = [];
@@ -165,7 +165,7 @@ async function breakAndRepair(
     onMachine(node, "env", "HOME=/root", "bash", "-eo", "pipefail", "-c", commands),
   );
   assert.match((await admin.hakube("status")).stdout, finding);
-  await expectSuccess(admin.hakube(...apply, ...options));
+  await admin.succeed(...apply, ...options);
   const again = await admin.hakube(...apply);
   assert.match(again.stderr, /already matches the definition/);
 }
@@ -175,7 +175,7 @@ async function stopAtFirstNode(admin: Administrator, addMetric: AddMetric): Prom
   const definition = await labDefinition(admin.key, names);
   const change = async (settings: LabSettings) => {
     await admin.define(withSettings(definition, settings));
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
     return await admin.hakube(...apply);
   };
   const client = await ServiceClient.start(admin, "w1");
@@ -234,7 +234,7 @@ async function stopAtFirstNode(admin: Administrator, addMetric: AddMetric): Prom
       ? undefined
       : stdout;
   });
-  await expectSuccess(admin.hakube(...apply));
+  await admin.succeed(...apply);
   const pods = ["get", "nodes", "--output=jsonpath={.items[*].status.capacity.pods}"];
   assert.equal(await expectSuccess(admin.kubectl(...pods)), "123 123 123");
   await untilHealthyStatus(admin, 120);

@@ -67,10 +67,10 @@ async function addDisks(admin: Administrator): Promise<void> {
     );
   }
   await admin.define(withMounts("workers", labDisk(volumes), labDisk("/var/lib/containerd")));
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await until(90, "the API", () => admin.findNodeProblem(2));
-  await expectSuccess(admin.hakube("reset", "w0", "--yes"));
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("reset", "w0", "--yes");
+  await admin.succeed("apply", "--yes");
   await onEach(
     ["w0"],
     `grep precious /var/disks/local-path-provisioner/data ${volumes}/data && ls /var/disks/containerd/*content*/blobs`,
@@ -89,7 +89,7 @@ async function bootWithoutDisk(admin: Administrator): Promise<void> {
   await lab("start", "w0");
   await onEach(["w0"], '! systemctl start containerd && [ -z "$(ls /var/lib/containerd)" ]');
   await onEach(["w0"], "rm /var/disks/containerd && mv /var/disks/away /var/disks/containerd");
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("apply", "--yes");
   await untilHealthyStatus(admin, 120);
 }
 
@@ -105,18 +105,18 @@ async function fillEtcd(admin: Administrator, addMetric: AddMetric): Promise<voi
   const status = async () => (await admin.hakube("status", "--json")).stdout;
   await fill();
   assert.match(await status(), /etcd is full.*hakube etcd defrag/);
-  await expectSuccess(admin.hakube("etcd", "snapshot", "full.db"));
-  await expectSuccess(admin.hakube("etcd", "defrag", "--yes"));
+  await admin.succeed("etcd", "snapshot", "full.db");
+  await admin.succeed("etcd", "defrag", "--yes");
   await untilHealthyStatus(admin, 180);
 
-  assert.match(await expectSuccess(admin.hakube("etcd", "verify", "full.db")), /alarm NOSPACE/);
+  assert.match((await admin.succeed("etcd", "verify", "full.db")).stdout, /alarm NOSPACE/);
   addMetric(
     "restored",
     await measureSeconds(() =>
-      expectSuccess(admin.hakube("etcd", "restore", "full.db", "--confirm", "lab", "--yes"))
+      admin.succeed("etcd", "restore", "full.db", "--confirm", "lab", "--yes")
     ),
   );
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
   await expectSuccess(admin.kubectl("create", "configmap", "after"));
 
   await onEach(["m0"], "! cat /dev/zero >/var/lib/etcd/forgotten");
@@ -125,7 +125,7 @@ async function fillEtcd(admin: Administrator, addMetric: AddMetric): Promise<voi
   const [, search = ""] =
     /disk for etcd is full.*hakube ssh .*?(m0 -- [^"]+)/.exec(await status()) ??
       assert.fail(await status());
-  assert.match(await expectSuccess(admin.hakube("ssh", ...search.split(" "))), /forgotten/);
+  assert.match((await admin.succeed("ssh", ...search.split(" "))).stdout, /forgotten/);
   await onEach(["m0"], "rm /var/lib/etcd/forgotten");
   await untilHealthyStatus(admin, 300);
 }

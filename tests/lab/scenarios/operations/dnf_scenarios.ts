@@ -51,14 +51,14 @@ const all = ["m0", ...withDnf];
 async function replaceAndReset(addMetric: AddMetric): Promise<void> {
   await using admin = await installMixedCluster(labDefinition, addMetric);
   await lab("wipe", "--dnf", "m1");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m1"));
+  await admin.succeed("known-hosts", "forget", "m1");
   const install = ["install", "m1", "--accept-new-host-keys"];
-  const installed = await measureSeconds(() => expectSuccess(admin.hakube(...install)));
+  const installed = await measureSeconds(() => admin.succeed(...install));
   addMetric("m1 reinstalled", installed);
   await assertHealthy(admin, masters, all.length);
 
   const reset = ["reset", "--all", "--confirm", "lab", "--yes", "--purge-packages"];
-  addMetric("all nodes reset", await measureSeconds(() => expectSuccess(admin.hakube(...reset))));
+  addMetric("all nodes reset", await measureSeconds(() => admin.succeed(...reset)));
   for (const name of withDnf) {
     const { stdout } = await onMachine(name, "rpm", "--query", "kubelet", "containerd.io");
     assert.equal(stdout.match(/ is not installed$/gm)?.length, 2, stdout);
@@ -68,8 +68,8 @@ async function replaceAndReset(addMetric: AddMetric): Promise<void> {
 async function upgrade(addMetric: AddMetric): Promise<void> {
   await using admin = await installMixedCluster(oldDefinition, addMetric);
   await admin.define(mixed(await newDefinition(admin.key, all)));
-  await expectSuccess(admin.hakube("render"));
-  const seconds = await measureSeconds(() => expectSuccess(admin.hakube("upgrade", "--yes")));
+  await admin.succeed("render");
+  const seconds = await measureSeconds(() => admin.succeed("upgrade", "--yes"));
   addMetric("complete upgrade", seconds);
   await assertHealthy(admin, masters, all.length);
   for (const name of withDnf) await assertLocked(name);
@@ -88,10 +88,10 @@ async function installAtGuardedSite(addMetric: AddMetric): Promise<void> {
   const apply = async (changes: object, ...command: string[]) => {
     const autoscaling = { namePrefix: "auto-" };
     await admin.define({ ...definition, packageManager: "dnf", autoscaling, ...changes });
-    await expectSuccess(admin.hakube("render"));
-    const seconds = await measureSeconds(() => expectSuccess(admin.hakube(...command)));
+    await admin.succeed("render");
+    const seconds = await measureSeconds(() => admin.succeed(...command));
     const kubeconfig = ["kubeconfig", "--output", "kubeconfig", "--force"];
-    await expectSuccess(admin.hakube(...kubeconfig));
+    await admin.succeed(...kubeconfig);
     await assertHealthy(admin, ["m0"], names.length);
     return seconds;
   };
@@ -103,7 +103,7 @@ async function installAtGuardedSite(addMetric: AddMetric): Promise<void> {
   addMetric("moved to a virtual IP", await apply(shared, "apply", "--yes"));
 
   await addMachines(`${admin.key}.pub`, ["w1"], "--dnf");
-  const userData = await expectSuccess(admin.hakube("user-data"));
+  const userData = (await admin.succeed("user-data")).stdout;
   await Deno.writeTextFile(`${cache}/machines/w1/var/user-data`, userData);
   await expectSuccess(onMachine("w1", "bash", "/var/user-data"));
   const joined = await until(300, "the new worker", () => admin.findNodeProblem(3));
@@ -119,11 +119,11 @@ async function installMixedCluster(
     await addMachines(`${admin.key}.pub`, withDnf, "--dnf");
     await startLoadBalancer();
     await admin.define(mixed(await define(admin.key, all)));
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
     const install = ["install", "--accept-new-host-keys"];
-    const seconds = await measureSeconds(() => expectSuccess(admin.hakube(...install)));
+    const seconds = await measureSeconds(() => admin.succeed(...install));
     addMetric("cluster installed", seconds);
-    await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+    await admin.succeed("kubeconfig", "--output", "kubeconfig");
     await assertHealthy(admin, masters, all.length);
     return admin;
   } catch (error) {

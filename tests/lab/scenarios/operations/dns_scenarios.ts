@@ -32,8 +32,8 @@ const names = ["m0", "w0"];
 
 async function install(admin: Administrator, definition: object): Promise<void> {
   await admin.define(definition);
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
 }
 
 function kubectl(words: string): Promise<string> {

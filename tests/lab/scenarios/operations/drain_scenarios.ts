@@ -45,8 +45,7 @@ spec:
 async function difficultPods(admin: Administrator): Promise<void> {
   await admin.apply([tolerantPod("m0"), tolerantPod("w0"), unmanagedPod].join("---"));
   await untilRunning(admin, 3);
-  const { code, stderr } = await admin.hakube("reboot", "w0", "--yes");
-  assert.equal(code, 6, stderr);
+  const { stderr } = await admin.fail(6, "reboot", "w0", "--yes");
   assert.match(
     stderr,
     /will fail unless this changes:\n +w0: Pod default\/debug has no controller/,
@@ -57,7 +56,7 @@ async function difficultPods(admin: Administrator): Promise<void> {
   assert.equal(await admin.findNodeProblem(2), undefined);
 
   await expectSuccess(admin.kubectl("delete", "pod", "debug", "--request-timeout=60s"));
-  await expectSuccess(admin.hakube("reboot", "--yes"));
+  await admin.succeed("reboot", "--yes");
   await untilRunning(admin, 2);
   await until(60, "all nodes Ready", () => admin.findNodeProblem(2));
 }

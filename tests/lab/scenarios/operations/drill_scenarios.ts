@@ -54,9 +54,9 @@ export const drillScenarios: readonly Scenario[] = [
 /** Asserts that status and verify report no problems. */
 async function assertNoProblems(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await until(180, "all system pods Running", () => admin.findPodProblem());
-  addMetric("status", await measureSeconds(() => expectSuccess(admin.hakube("status"))));
+  addMetric("status", await measureSeconds(() => admin.succeed("status")));
   const verify = await measureSeconds(async () => {
-    const report = await expectSuccess(admin.hakube("verify"));
+    const report = (await admin.succeed("verify")).stdout;
     assert.match(report, /lab: passed, highly available/);
   });
   addMetric("verify", verify);

@@ -54,8 +54,8 @@ async function changeEtcd(admin: Administrator, addMetric: AddMetric): Promise<v
   await assertInEffect();
 
   await lab("wipe", "m2");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m2"));
-  await expectSuccess(admin.hakube("apply", "--yes", "--accept-new-host-keys"));
+  await admin.succeed("known-hosts", "forget", "m2");
+  await admin.succeed("apply", "--yes", "--accept-new-host-keys");
   await assertInEffect();
   await untilHealthyStatus(admin, 120);
 }

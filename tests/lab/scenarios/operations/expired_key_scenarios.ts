@@ -55,13 +55,13 @@ async function installExpiredPack(addMetric: AddMetric): Promise<void> {
   );
 
   await admin.define({ ...definition, workers: [] });
-  await expectSuccess(admin.hakube("render"));
-  const install = () => expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  await admin.succeed("render");
+  const install = () => admin.succeed("install", "--accept-new-host-keys");
   addMetric("master installed", await measureSeconds(install));
   await admin.define(definition);
   addMetric("worker added", await measureSeconds(() => apply(admin)));
   await onEach(["m0", "w0"], hasExpired("apt/kubernetes", "apt/containerd"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await assertHealthy(admin, ["m0"], 2);
   await untilHealthyStatus(admin, 90);
 }
@@ -111,19 +111,19 @@ async function acceptExpiredKey(addMetric: AddMetric): Promise<void> {
   };
   const render = async (changes: object): Promise<void> => {
     await admin.define({ ...definition, ...changes });
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
   };
   await render({});
   const setting = await settingInRefusal(admin, "install");
   await render(setting);
-  const install = () => expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
+  const install = () => admin.succeed("install", "--accept-new-host-keys");
   addMetric("master installed", await measureSeconds(install));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
 
   await render({});
   await untilHealthyStatus(admin, 90);
   assert.match(
-    await expectSuccess(admin.hakube("status")),
+    (await admin.succeed("status")).stdout,
     /Kubernetes packages expired on 2024-11-02/,
   );
   await addMachines(`${admin.key}.pub`, ["w0"], "--dnf");
@@ -135,7 +135,7 @@ async function acceptExpiredKey(addMetric: AddMetric): Promise<void> {
   await onEach(["w0"], hasExpired("dnf/kubernetes"));
 
   await addMachines(`${admin.key}.pub`, ["w1"]);
-  const userData = await expectSuccess(admin.hakube("user-data"));
+  const userData = (await admin.succeed("user-data")).stdout;
   await Deno.writeTextFile(`${cache}/machines/w1/var/user-data`, userData);
   await expectSuccess(onMachine("w1", "bash", "/var/user-data"));
   addMetric(

@@ -43,7 +43,7 @@ async function changeMachines(addMetric: AddMetric): Promise<void> {
   await step("harmful kernel setting undone", tryHarmfulSetting);
   await step("harmful hook undone", tryHarmfulHook);
   await step("entries removed", removeEntries);
-  await expectSuccess(admin.hakube("reset", "--all", "--confirm", "lab", "--yes"));
+  await admin.succeed("reset", "--all", "--confirm", "lab", "--yes");
   await onEach(names, "! find /etc/systemd/system /etc/sysctl.d | grep -E 'hakube|var-lib-etcd'");
   await onEach(["m0"], "! findmnt --types=tmpfs /var/lib/etcd");
 }
@@ -83,9 +83,9 @@ async function installFromPack(admin: Administrator): Promise<Definition> {
   });
   await offlineMachines(admin, names, outside);
   await onEach(["w1"], "echo original >/etc/multipath.conf");
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   return definition as Definition;
 }
 
@@ -126,8 +126,7 @@ async function breakAndRepair(admin: Administrator): Promise<void> {
     `set -e; dpkg --remove open-iscsi; systemctl disable --now rpcbind.socket rpcbind
     sysctl --write ${setting}=5; echo edited >/etc/multipath.conf`,
   );
-  const { code, stdout, stderr } = await admin.hakube("status");
-  assert.equal(code, 7);
+  const { stdout, stderr } = await admin.fail(7, "status");
   for (
     const words of [
       "package open-iscsi is not installed",
@@ -138,7 +137,7 @@ async function breakAndRepair(admin: Administrator): Promise<void> {
   ) {
     assert.ok((stdout + stderr).includes(words), `${words}\n${stdout}${stderr}`);
   }
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("apply", "--yes");
   await assertHasSettings();
   assert.match((await admin.hakube("apply", "--dry-run")).stderr, /already matches/);
 }

@@ -65,7 +65,7 @@ export async function installWithRelease(admin: Administrator, origin: Origin): 
 /** Monitoring, backups and logins work as soon as the program is replaced. */
 export async function assertWorksWithoutRender(admin: Administrator): Promise<void> {
   await untilHealthyStatus(admin, 60);
-  await expectSuccess(admin.hakube("etcd", "snapshot", "new.db"));
+  await admin.succeed("etcd", "snapshot", "new.db");
   await replaceKubeconfig(admin);
 }
 
@@ -73,7 +73,7 @@ export async function assertWorksWithoutRender(admin: Administrator): Promise<vo
 export async function replaceKubeconfig(admin: Administrator): Promise<void> {
   const file = `${admin.directory}/kubeconfig`;
   await Deno.remove(file);
-  await expectSuccess(admin.hakube("kubeconfig", "--output", file));
+  await admin.succeed("kubeconfig", "--output", file);
   await until(60, "all nodes Ready", () => admin.findNodeProblem(inheritedNodes.length));
 }
 
@@ -81,8 +81,8 @@ const applyPlan = z.object({ settings: z.array(z.object({ name: z.string() })) }
 
 /** Runs `render` and `apply`. @returns the names of the settings in the plan */
 export async function renderAndApply(admin: Administrator): Promise<string[]> {
-  await expectSuccess(admin.hakube("render"));
-  const printed = await expectSuccess(admin.hakube("apply", "--yes", "--json"));
+  await admin.succeed("render");
+  const printed = (await admin.succeed("apply", "--yes", "--json")).stdout;
   const documents = printed.trim().split("\n").map((line) => JSON.parse(line));
   const plan = applyPlan.parse(documents.find(({ kind }) => kind === "ApplyPlan"));
   return plan.settings.map(({ name }) => name);

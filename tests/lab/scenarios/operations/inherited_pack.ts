@@ -30,17 +30,17 @@ export async function updatePackedCluster(addMetric: AddMetric): Promise<void> {
   addMetric("old release installs", await measureSeconds(install));
   await outputOf(["cp", "--archive", "assets", "old-assets"], { cwd: admin.directory });
 
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await untilHealthyStatus(admin, 90);
   const before = await lastingState(admin);
   assert.match(before, /m1 example\.com\/gpu/);
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await untilHealthyStatus(admin, 60);
-  addMetric("apply", await measureSeconds(() => expectSuccess(admin.hakube("apply", "--yes"))));
+  addMetric("apply", await measureSeconds(() => admin.succeed("apply", "--yes")));
   await untilHealthyStatus(admin, 90);
   assert.equal(await lastingState(admin), before);
   assert.match(
-    await expectSuccess(admin.hakube("status")),
+    (await admin.succeed("status")).stdout,
     /m0: serving.*m1: serving.*m2: serving/s,
   );
   await expectSuccess(

@@ -53,7 +53,7 @@ async function compromisedWorker(admin: Administrator, addMetric: AddMetric): Pr
   // hakube does not need the machine, so the intruder cannot stop it by refusing the login.
   await expectSuccess(onMachine("w0", "mv", "/home/ubuntu/.ssh", "/home/ubuntu/ssh"));
   const reset = ["reset", "w0", "--no-clean", "--force", "--yes"];
-  await expectSuccess(admin.hakube(...reset));
+  await admin.succeed(...reset);
   await expectSuccess(onMachine("w0", "mv", "/home/ubuntu/ssh", "/home/ubuntu/.ssh"));
   for (const kubeconfig of credentials) {
     await assertRefused(intrude(kubeconfig, "register", "w0"), /was removed from the cluster/);
@@ -68,7 +68,7 @@ async function compromisedWorker(admin: Administrator, addMetric: AddMetric): Pr
   }
   await assertHealthy(admin, ["m0"], 2);
 
-  const again = await measureSeconds(() => expectSuccess(admin.hakube("install", "w0")));
+  const again = await measureSeconds(() => admin.succeed("install", "w0"));
   addMetric("removed worker added again", again);
   await assertHealthy(admin, ["m0"], 3);
   // That is why SECURITY.md recommends another name after an attack.
@@ -88,9 +88,9 @@ async function assertPodsAreLimited(): Promise<void> {
 async function addIntruder(admin: Administrator): Promise<void> {
   await addMachines(`${admin.key}.pub`, ["w0"]);
   await admin.define(await labDefinition(admin.key, ["m0", "w0", "w1"]));
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const waiting = intrude("", "keep_join_credentials");
-  await expectSuccess(admin.hakube("install", "w0", "--accept-new-host-keys"));
+  await admin.succeed("install", "w0", "--accept-new-host-keys");
   await expectSuccess(waiting);
   await expectSuccess(intrude("", "keep_kubelet_credentials"));
   await assertHealthy(admin, ["m0"], 3);

@@ -42,14 +42,14 @@ async function testCluster(families: Families, addMetric: AddMetric): Promise<vo
   await using _mirror = await startIpv6Mirror(admin);
   for (const name of Object.keys(machines)) await addIpv6(name, families);
   await admin.define(await ipv6Definition(admin, families));
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("preflight", "--accept-new-host-keys"));
+  await admin.succeed("render");
+  await admin.succeed("preflight", "--accept-new-host-keys");
   const install = () => admin.hakube("install");
   addMetric("installed", await measureSeconds(() => expectSuccess(install())));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   const host = (name: string) => families === "IPv6" ? `[${ipv6Of(name)}]` : addressOf(name);
   await assertHealthy(admin, masters, 5, host);
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
 
   const { code, stdout, stderr } = await admin.hakube("verify");
   assert.equal(code, 0, `${stderr}${stdout}`);

@@ -101,7 +101,7 @@ export const loadBalancerScenarios: readonly Scenario[] = [
 ];
 
 async function localLoadBalancer(admin: Administrator, addMetric: AddMetric): Promise<void> {
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
 
   await ServiceClient.start(admin);
   const cuts: FailoverTimes[] = [];
@@ -127,10 +127,10 @@ async function listOfMasters(admin: Administrator, addMetric: AddMetric): Promis
   const pods = ["--selector=k8s-app=kube-dns", "--field-selector=spec.nodeName=w1"];
   await admin.kubectl("delete", "pod", "--namespace=kube-system", "--force", ...pods);
   await admin.redefine({ masters: moved });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await addMachines(`${admin.key}.pub`, ["m5"]);
   await startLoadBalancer(["m0", "m1", "m5"]);
-  const install = () => expectSuccess(admin.hakube("install", "m2", "--accept-new-host-keys"));
+  const install = () => admin.succeed("install", "m2", "--accept-new-host-keys");
   addMetric("master replaced at a new address", await measureSeconds(install));
   const all = masters.map(address);
   for (const name of ["m0", "m1", "m5", "w0"]) await assertKnownMasters(name, all);
@@ -145,17 +145,17 @@ async function listOfMasters(admin: Administrator, addMetric: AddMetric): Promis
     return code === 7 && problems === problem ? undefined : stdout;
   });
   assert.match((await admin.hakube("status")).stdout, /match the definition: hakube apply /);
-  await expectSuccess(admin.hakube(...apply));
+  await admin.succeed(...apply);
   await assertKnownMasters("w1", all);
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
   const preflight = await admin.hakube("preflight", "w1");
   assert.doesNotMatch(preflight.stdout + preflight.stderr, /tcp\/7443/);
 
-  await expectSuccess(admin.hakube("reset", "m1", "--yes", "--force"));
+  await admin.succeed("reset", "m1", "--yes", "--force");
   const rest = all.filter((one) => one !== addressOf("m1"));
   for (const name of ["m0", "m5", "w0", "w1"]) await assertKnownMasters(name, rest);
   await assertHealthy(admin, ["m0", "m2"], 4, address);
-  await expectSuccess(admin.hakube("install", "m1"));
+  await admin.succeed("install", "m1");
   for (const name of ["m0", "m1", "m5", "w0", "w1"]) await assertKnownMasters(name, all);
 }
 
@@ -177,7 +177,7 @@ const keepalived = { ...keepalivedCluster.changes };
 
 async function changeDefinition(admin: Administrator, changes: object): Promise<void> {
   await admin.define({ ...await labDefinition(admin.key), ...changes });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
 }
 
 async function moveToLocal(admin: Administrator, addMetric: AddMetric): Promise<void> {
@@ -187,7 +187,7 @@ async function moveToLocal(admin: Administrator, addMetric: AddMetric): Promise<
     await killAtStep(admin, "control-plane", apply, "m1");
     const { stderr } = await admin.hakube("install");
     assert.match(stderr, /the nodes of "lab" reach the API at \S+, but .*\n.* hakube apply /);
-    await expectSuccess(admin.hakube(...apply));
+    await admin.succeed(...apply);
   };
   addMetric("all nodes moved, after an interruption", await measureSeconds(move));
   await stopClient(client, addMetric);
@@ -198,7 +198,7 @@ async function moveToLocal(admin: Administrator, addMetric: AddMetric): Promise<
 async function moveFromLocal(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   await changeDefinition(admin, keepalived);
-  const move = () => expectSuccess(admin.hakube(...apply));
+  const move = () => admin.succeed(...apply);
   addMetric("all nodes moved", await measureSeconds(move));
   await stopClient(client, addMetric);
   const address = `${virtualIp}:6443`;
@@ -207,18 +207,17 @@ async function moveFromLocal(admin: Administrator, addMetric: AddMetric): Promis
 
   const masterLoadBalancerAddress = virtualIp.replace(/\d+$/, "7");
   await changeDefinition(admin, { ...keepalived, masterLoadBalancerAddress });
-  const refused = await admin.hakube(...apply);
-  assert.equal(refused.code, 6, refused.stderr);
+  const refused = await admin.fail(6, ...apply);
   assert.match(refused.stderr, /the virtual IP cannot change from \S+ to \S+ directly/);
   await changeDefinition(admin, keepalived);
   // The assets have recorded the refused address as an unfinished change, which the next scenario must not inherit.
-  await expectSuccess(admin.hakube(...apply));
+  await admin.succeed(...apply);
   await assertMoved(admin, address, Object.keys(machines));
 }
 
 async function moveFromExternalAndBack(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
-  const move = () => expectSuccess(admin.hakube(...apply));
+  const move = () => admin.succeed(...apply);
   await changeDefinition(admin, local);
   addMetric("all nodes moved", await measureSeconds(move));
   await assertMoved(admin, localAddress, Object.keys(machines));
@@ -250,8 +249,8 @@ async function growFromOneMaster(admin: Administrator, addMetric: AddMetric): Pr
   await addMachines(`${admin.key}.pub`, ["m1", "m2"]);
   const names = [...masters, "w0"];
   await admin.define(await labDefinition(admin.key, names));
-  await expectSuccess(admin.hakube("render"));
-  const grow = () => expectSuccess(admin.hakube(...apply, "--accept-new-host-keys"));
+  await admin.succeed("render");
+  const grow = () => admin.succeed(...apply, "--accept-new-host-keys");
   addMetric("from one master to three", await measureSeconds(grow));
   await assertMoved(admin, localAddress, names);
 }
@@ -263,7 +262,7 @@ async function assertMoved(
   names: readonly string[],
 ): Promise<void> {
   const kubeconfig = ["--output", "kubeconfig", "--force"];
-  await expectSuccess(admin.hakube("kubeconfig", ...kubeconfig));
+  await admin.succeed("kubeconfig", ...kubeconfig);
   await assertHealthy(admin, masters, names.length);
   for (const name of names) {
     const show = "grep --no-filename server: /etc/kubernetes/*.conf";

@@ -40,7 +40,7 @@ async function lockOut(admin: Administrator, addMetric: AddMetric): Promise<void
     assert.equal(code, 6, stderr);
     assert.match(stdout + stderr, /could not log in again/);
     assert.equal(await journal(), before);
-    await expectSuccess(admin.hakube("ssh", "w0", "--", "sudo", "-n", "true"));
+    await admin.succeed("ssh", "w0", "--", "sudo", "-n", "true");
   }
   await expectSuccess(applyDefinition(admin, definition));
   await untilHealthyStatus(admin, 60);

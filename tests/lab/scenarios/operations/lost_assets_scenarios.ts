@@ -36,7 +36,7 @@ const kills: readonly (readonly [title: string, step?: string])[] = [
 
 async function recoverAndUse(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await createSecrets(admin);
-  await expectSuccess(admin.hakube("etcd", "snapshot", "old.db"));
+  await admin.succeed("etcd", "snapshot", "old.db");
   await onEach(["m0"], "cp --recursive /etc/etcd/pki /run/old");
   assert.deepEqual(await mastersThatTrustLostCA(), masters);
   const lost = await recordedFacts(admin);
@@ -45,7 +45,7 @@ async function recoverAndUse(admin: Administrator, addMetric: AddMetric): Promis
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   const seconds = await measureSeconds(async () => {
     for (const [title, step] of kills) await killInStage(admin, title, step);
-    await expectSuccess(admin.hakube(...recover));
+    await admin.succeed(...recover);
   });
   addMetric(`recovered, with ${kills.length} interruptions`, seconds);
   const report = await client.stop();
@@ -87,18 +87,18 @@ async function killInStage(
 
 async function useAssets(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const measure = async (name: string, ...words: string[]): Promise<void> =>
-    addMetric(name, await measureSeconds(() => expectSuccess(admin.hakube(...words))));
+    addMetric(name, await measureSeconds(() => admin.succeed(...words)));
   const define = async (...names: string[]): Promise<void> => {
     await admin.redefine({
       workers: names.map((nodeName) => ({ nodeName, privateIP: addressOf(nodeName) })),
     });
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
   };
   await addMachines(`${admin.key}.pub`, ["w1"]);
   await define("w0", "w1");
   await measure("worker joined", "install", "w1", "--accept-new-host-keys");
   await lab("wipe", "m1");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m1"));
+  await admin.succeed("known-hosts", "forget", "m1");
   await measure("master replaced", "install", "m1", "--accept-new-host-keys");
   await assertHealthy(admin, masters, 5);
   await measure("certificates renewed", "certs", "renew", "--force", "--yes");

@@ -33,7 +33,7 @@ async function loseWorker(admin: Administrator): Promise<void> {
   const lines = ["certs renew", "rotate ssh-keys", "rotate ca"];
   for (const line of ["apply", ...lines]) await collectHint(line);
   await admin.define(await labDefinition(admin.key, names, { etcdVersion: newerEtcd }));
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await collectHint("upgrade");
   assert.equal(hints.size, 1, [...hints].join("\n"));
 

@@ -61,7 +61,7 @@ async function testNamedCharts(): Promise<void> {
 }
 
 async function install(admin: Administrator, servers: ChartServers): Promise<void> {
-  const hakube = (line: string) => expectSuccess(admin.hakube(...line.split(" ")));
+  const hakube = (line: string) => admin.succeed(...line.split(" "));
   await servers.publish("shop", "1.0.0", template);
   await outputOf(
     ["sh", "-ec", `cp -p "$0/ca.crt" "$0/login" .; ${localFiles}`, servers.directory],
@@ -77,8 +77,7 @@ async function install(admin: Administrator, servers: ChartServers): Promise<voi
   await hakube("addons add overlay --manifest overlay");
   await hakube("render");
   await Deno.writeTextFile(`${admin.directory}/login`, "lab:mistyped");
-  const refused = await admin.hakube("preflight", "--json");
-  assert.equal(refused.code, 7, refused.stdout);
+  const refused = await admin.fail(7, "preflight", "--json");
   assert.match(
     refused.stdout,
     /index\.yaml: [^\n]*is refused[^]*manifests\/1\.0\.0: [^\n]*is refused/,
@@ -91,7 +90,7 @@ async function install(admin: Administrator, servers: ChartServers): Promise<voi
 async function update(admin: Administrator, servers: ChartServers): Promise<void> {
   await servers.publish("shop", "1.1.0", template);
   assert.match(
-    await expectSuccess(admin.hakube("addons", "outdated")),
+    (await admin.succeed("addons", "outdated")).stdout,
     /classic +1.0.0 +1.1.0\noci +1.0.0 +1.1.0\n/,
   );
   const text = await Deno.readTextFile(admin.definitionFile);
@@ -100,7 +99,7 @@ async function update(admin: Administrator, servers: ChartServers): Promise<void
     text.replaceAll(/(version: "?)1\.0\.0/g, "$11.1.0"),
   );
   await expectWrongChecksum(admin, "1.0.0 first");
-  await expectSuccess(admin.hakube("addons", "pin"));
+  await admin.succeed("addons", "pin");
   await expectApplied(admin, "1.1.0 first");
   const search = ["grep", "--recursive", "--files-with-matches", chartPassword];
   const found = await onMachine("m0", ...search, "/var/log", "/var/lib/hakube", "/etc/hakube");
@@ -114,7 +113,7 @@ async function writePack(admin: Administrator, files: AddonFiles): Promise<void>
     "--architecture=amd64",
     `--distribution-mirror=${files.url}/distribution`,
   ];
-  await expectSuccess(admin.hakube("pack", "--output=site.tar", ...scope));
+  await admin.succeed("pack", "--output=site.tar", ...scope);
 }
 
 async function replaceArchive(admin: Administrator, servers: ChartServers): Promise<void> {
@@ -130,21 +129,20 @@ async function installFromPack(admin: Administrator): Promise<void> {
   const commands = `rm -r assets login
     echo "pack: { file: ./site.tar, sha256: '$(sha256sum <site.tar | cut -c1-64)' }" >>cluster.yaml`;
   await outputOf(["sh", "-ec", commands], { cwd: admin.directory });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await expectApplied(admin, "1.1.0 second");
   await untilHealthyStatus(admin, 90);
 }
 
 async function expectApplied(admin: Administrator, state: string): Promise<void> {
-  await expectSuccess(admin.hakube(...apply));
-  await expectSuccess(admin.hakube("kubeconfig", "--output=kubeconfig", "--force"));
+  await admin.succeed(...apply);
+  await admin.succeed("kubeconfig", "--output=kubeconfig", "--force");
   await expectState(admin, state);
   await expectSuccess(admin.kubectl("get", "configmap", "plain", "not-plain"));
 }
 
 async function expectWrongChecksum(admin: Administrator, state: string): Promise<void> {
-  const { code, stderr } = await admin.hakube(...apply);
-  assert.equal(code, 6, stderr);
+  const { stderr } = await admin.fail(6, ...apply);
   for (const name of ["classic", "oci"]) {
     assert.ok(stderr.includes(`"${name}" has the wrong checksum`), stderr);
   }

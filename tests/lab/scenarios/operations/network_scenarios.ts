@@ -154,7 +154,7 @@ async function assertDirectRoutesReturn(admin: Administrator): Promise<void> {
     const log = await expectSuccess(onMachine("w0", "journalctl", "--unit=hakube-routes"));
     return log.includes("restored") ? undefined : log;
   });
-  await expectSuccess(admin.hakube("status"));
+  await admin.succeed("status");
 }
 
 /** Only pods with the label `access: web` may use the web server. */
@@ -189,12 +189,12 @@ async function testCilium(addMetric: AddMetric): Promise<void> {
     helmVersion: 4,
     mirrors: await mirrorsWithCilium(),
   });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const install = ["install", "--accept-new-host-keys"];
-  addMetric("installed", await measureSeconds(() => expectSuccess(admin.hakube(...install))));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  addMetric("installed", await measureSeconds(() => admin.succeed(...install)));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await assertHealthy(admin, masters, 5);
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
   const client = await ServiceClient.start(admin);
   const isAnswered = async () => {
     const { requests, failed } = await client.since(now() - 3);
@@ -220,7 +220,7 @@ async function testCilium(addMetric: AddMetric): Promise<void> {
   await onEach(["m1"], mountBpf);
 
   const reset = ["reset", "--all", "--confirm", "lab", "--yes"];
-  addMetric("all nodes reset", await measureSeconds(() => expectSuccess(admin.hakube(...reset))));
+  addMetric("all nodes reset", await measureSeconds(() => admin.succeed(...reset)));
   await onEach(Object.keys(machines), assertNothingLeft);
 }
 

@@ -46,13 +46,12 @@ const restore = ["etcd", "restore", "old.db", "--confirm", "lab"];
 const settings = { arguments: { "event-ttl": "2h" }, kubelet: { maxPods: 123 } };
 
 async function restoreRotated(admin: Administrator, addMetric: AddMetric): Promise<void> {
-  const hakube = (...words: string[]) => expectSuccess(admin.hakube(...words));
   await assertRotationsTookSnapshots(admin);
   await change(admin, withSettings(admin.definition, settings));
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
 
   const { differences } = JSON.parse(
-    await hakube("etcd", "verify", "old.db", "--json"),
+    (await admin.succeed("etcd", "verify", "old.db", "--json")).stdout,
   );
   assert.deepEqual(differences, {
     missingKeys: [],
@@ -66,13 +65,13 @@ async function restoreRotated(admin: Administrator, addMetric: AddMetric): Promi
   const seconds = await measureSeconds(async () => {
     await killAtStep(admin, "secrets", restore);
     assert.match((await admin.hakube("status")).stdout, /to finish the restore/);
-    await hakube(...restore);
+    await admin.succeed(...restore);
   });
   addMetric("restore, resumed after it was killed", seconds);
   assert.equal((await client.report()).lost.length, 1);
   await assertSecretsAreCurrent(admin);
   await assertCurrentSettings(admin);
-  await hakube("verify");
+  await admin.succeed("verify");
   const report = await client.stop();
   addClientMetrics(addMetric, report);
   assertNothingLost(report);
@@ -80,8 +79,8 @@ async function restoreRotated(admin: Administrator, addMetric: AddMetric): Promi
 
 async function change(admin: Administrator, definition: object): Promise<void> {
   await admin.define(definition);
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("render");
+  await admin.succeed("apply", "--yes");
 }
 
 async function assertRotationsTookSnapshots(admin: Administrator): Promise<void> {
@@ -89,7 +88,7 @@ async function assertRotationsTookSnapshots(admin: Administrator): Promise<void>
     .map(({ name }) => name).filter((name) => name.endsWith(".db")).sort();
   assert.equal(files.length, 5);
   const verify = ["etcd", "verify", `snapshots/${files.at(-1)}`, "--json"];
-  const { secret, differences } = JSON.parse(await expectSuccess(admin.hakube(...verify)));
+  const { secret, differences } = JSON.parse((await admin.succeed(...verify)).stdout);
   assert.equal(secret.keyName, "key2");
   assert.deepEqual([differences.oldKeys, differences.outdatedTokens, differences.otherCA], [
     [],
@@ -134,7 +133,7 @@ async function assertCurrentSettings(admin: Administrator): Promise<string> {
 
 async function restoreAddress(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const names = ["m0", "w0"];
-  await expectSuccess(admin.hakube("etcd", "snapshot", "old.db"));
+  await admin.succeed("etcd", "snapshot", "old.db");
   const fresh = await admin.hakube(...restore, "--dry-run");
   assert.doesNotMatch(fresh.stderr, /has changed since|cannot read/);
   const masterLoadBalancerAddress = `${addressOf("m0")}:6443`;
@@ -145,15 +144,14 @@ async function restoreAddress(admin: Administrator, addMetric: AddMetric): Promi
     plan.stderr,
     /definition: masterLoadBalancerAddress, --event-ttl, kubelet.maxPods$/m,
   );
-  addMetric("restore", await measureSeconds(() => expectSuccess(admin.hakube(...restore))));
+  addMetric("restore", await measureSeconds(() => admin.succeed(...restore)));
   const stored = await assertCurrentSettings(admin);
   assert.ok(stored.includes(`server: https://${masterLoadBalancerAddress}`), stored);
 
   // With a change that is not applied yet, the restore leaves all settings to apply.
   await admin.define(withSettings(definition, { ...settings, kubelet: { maxPods: 124 } }));
-  await expectSuccess(admin.hakube("render"));
-  const { code, stderr } = await admin.hakube(...restore);
-  assert.equal(code, 0, stderr);
+  await admin.succeed("render");
+  const { stderr } = await admin.succeed(...restore);
   assert.match(
     stderr,
     /settings of the snapshot: hakube apply.*\nUntil then, kube-proxy has the old/,
@@ -167,31 +165,28 @@ async function refuseOldAssets(admin: Administrator, addMetric: AddMetric): Prom
   const publicKey = "/etc/kubernetes/pki/sa.pub";
   const oldKey = await Deno.readTextFile(`${admin.directory}/old-assets/pki/kubernetes/sa.pub`);
   await expectSuccess(onMachine("m2", "bash", "-c", `printf %s "$0" >${publicKey}`, oldKey));
-  const status = await admin.hakube("status");
-  assert.equal(status.code, 7);
+  const status = await admin.fail(7, "status");
   assert.match(status.stdout, /m2: .*has another service account key than other masters/);
   const wrongMaster = await admin.hakube("install", "m2");
   assert.match(
     wrongMaster.stderr,
     /the keys on "m2" are not those of the assets.*\n.*hakube reset/,
   );
-  await expectSuccess(admin.hakube("reset", "m2", "--yes"));
+  await admin.succeed("reset", "m2", "--yes");
 
   await wipe(["m2"]);
   const install = ["install", "m2", "--accept-new-host-keys"];
   const copy = ["--assets-dir", "old-assets"];
   for (const assets of [copy, []]) {
-    await expectSuccess(admin.hakube("known-hosts", "forget", "m2", ...assets));
+    await admin.succeed("known-hosts", "forget", "m2", ...assets);
   }
-  const refused = await admin.hakube(...install, ...copy);
-  assert.equal(refused.code, 4, refused.stderr);
+  const refused = await admin.fail(4, ...install, ...copy);
   assert.match(refused.stderr, /these assets are an old copy.*service account key/);
   assert.equal((await onMachine("m2", "test", "-e", publicKey)).code, 1);
-  const backup = await admin.hakube("etcd", "snapshot", "backup.db", "--quiet", ...copy);
-  assert.equal(backup.code, 0, backup.stderr);
+  const backup = await admin.succeed("etcd", "snapshot", "backup.db", "--quiet", ...copy);
   assert.match(backup.stderr, /^warning: these assets are an old copy/);
   addMetric(
     "master installed",
-    await measureSeconds(() => expectSuccess(admin.hakube(...install))),
+    await measureSeconds(() => admin.succeed(...install)),
   );
 }

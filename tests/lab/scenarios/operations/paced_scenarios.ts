@@ -38,10 +38,10 @@ async function upgradeInParts(admin: Administrator, addMetric: AddMetric): Promi
     kubernetesVersion: defaultKubernetes,
     applicationCheck: { script: "./check.sh", timeout: "15s" },
   });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await expectFailure(admin.hakube("upgrade", "w0"), 7, /upgrade the masters first/);
   assert.match(
-    await expectSuccess(admin.hakube("upgrade", "--dry-run", "--json")),
+    (await admin.succeed("upgrade", "--dry-run", "--json")).stdout,
     /"unread":\[\]/,
   );
 
@@ -54,14 +54,14 @@ async function upgradeInParts(admin: Administrator, addMetric: AddMetric): Promi
   await useHalfUpgraded(admin);
   assert.deepEqual(await upgraded(), [...masters, "w1"]);
 
-  await expectSuccess(admin.hakube("upgrade", "--selector", "disk in (ssd)"));
+  await admin.succeed("upgrade", "--selector", "disk in (ssd)");
   addMetric(
     "rollback of a worker",
-    await measureSeconds(() => expectSuccess(admin.hakube("rollback", "w0"))),
+    await measureSeconds(() => admin.succeed("rollback", "w0")),
   );
   assert.deepEqual(await upgraded(), [...masters, "w1"]);
   await untilHealthyStatus(admin, 120);
-  await expectSuccess(admin.hakube("upgrade"));
+  await admin.succeed("upgrade");
   await rebootIfNeeded(admin);
 
   const report = await client.stop();
@@ -75,14 +75,12 @@ async function useHalfUpgraded(admin: Administrator): Promise<void> {
   const { code, stdout, stderr } = await admin.hakube("status");
   assert.equal(code, 0, stdout + stderr);
   assert.match(stdout + stderr, /the upgrade of w0, w1 remains/);
-  await expectSuccess(admin.hakube("etcd", "snapshot"));
+  await admin.succeed("etcd", "snapshot");
   await lab("wipe", "m2", "w1");
-  for (const name of ["m2", "w1"]) await expectSuccess(admin.hakube("known-hosts", "forget", name));
+  for (const name of ["m2", "w1"]) await admin.succeed("known-hosts", "forget", name);
   await Deno.writeTextFile(`${admin.directory}/motd`, "half upgraded\n");
   await admin.redefine({ host: { files: { "/etc/motd.lab": "./motd" } } });
-  await expectSuccess(
-    admin.hakube("apply", "--render", "--skip-upgrade", "--accept-new-host-keys"),
-  );
+  await admin.succeed("apply", "--render", "--skip-upgrade", "--accept-new-host-keys");
   assert.equal(await expectSuccess(onMachine("w0", "cat", "/etc/motd.lab")), "half upgraded\n");
   await expectFailure(admin.hakube("rollback", "--dry-run"), 7, /a master was replaced/);
 }
@@ -90,7 +88,7 @@ async function useHalfUpgraded(admin: Administrator): Promise<void> {
 async function rebootIfNeeded(admin: Administrator): Promise<void> {
   await onEach(["w1"], "touch /run/reboot-required");
   assert.match(
-    await expectSuccess(admin.hakube("reboot", "--if-needed", "--json")),
+    (await admin.succeed("reboot", "--if-needed", "--json")).stdout,
     /"masters":\[\],"workers":\[\["w1"\]\]/,
   );
   assert.match(

@@ -58,14 +58,14 @@ async function installFromPack(addMetric: AddMetric): Promise<void> {
   // Like a minimal image, it needs packages of the distribution before it can download anything else.
   await onEach(["w0"], "dpkg --purge curl socat conntrack");
   const [, render = [], install = []] = await guideCommands();
-  await expectSuccess(admin.hakube(...render));
-  const run = () => expectSuccess(admin.hakube(...install, "--accept-new-host-keys"));
+  await admin.succeed(...render);
+  const run = () => admin.succeed(...install, "--accept-new-host-keys");
   addMetric("installed, with the upload", await measureSeconds(run));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await until(120, "all pods Running", () => admin.findPodProblem());
   await expectSuccess(admin.kubectl("rollout", "status", "daemonset/web", "--timeout=60s"));
   await onEach(masters, "! systemctl is-enabled nginx && ! systemctl is-active nginx");
-  assert.match(await expectSuccess(admin.hakube("apply", "--yes", "--json")), /"update":\[\]/);
+  assert.match((await admin.succeed("apply", "--yes", "--json")).stdout, /"update":\[\]/);
 
   await setCable("m0", "down");
   await lab("kill", "m0");
@@ -75,12 +75,12 @@ async function installFromPack(addMetric: AddMetric): Promise<void> {
   assert.match((await admin.hakube("status")).stdout, /m0: unknown.*m1: serving.*m2: serving/s);
 
   await lab("wipe", "m0");
-  await expectSuccess(admin.hakube("known-hosts", "forget", "m0"));
-  const replace = () => expectSuccess(admin.hakube("apply", "--yes", "--accept-new-host-keys"));
+  await admin.succeed("known-hosts", "forget", "m0");
+  const replace = () => admin.succeed("apply", "--yes", "--accept-new-host-keys");
   addMetric("master replaced", await measureSeconds(replace));
   await assertHealthy(admin, masters, 5);
   await untilHealthyStatus(admin, 90);
-  assert.match(await expectSuccess(admin.hakube("status")), /mirror on m0: serving/);
+  assert.match((await admin.succeed("status")).stdout, /mirror on m0: serving/);
 }
 
 /** Its manifest and its image come from servers that nothing else uses. */
@@ -152,16 +152,15 @@ async function upgradeWithPack(addMetric: AddMetric): Promise<void> {
   const { kubernetesVersion } = oldRelease;
   await carryPack(outside, admin, await labDefinition(admin.key, names, { kubernetesVersion }));
   await offlineMachines(admin, names, outside);
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("preflight", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("install"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("render");
+  await admin.succeed("preflight", "--accept-new-host-keys");
+  await admin.succeed("install");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
 
   const versions = JSON.parse(await lab("versions"));
   const next = await labDefinition(admin.key, names, versions);
   const definition = await carryPack(outside, admin, next, "debian-12,rhel-9");
-  const apply = () =>
-    expectSuccess(admin.hakube("apply", "--render", "--yes", "--accept-new-host-keys"));
+  const apply = () => admin.succeed("apply", "--render", "--yes", "--accept-new-host-keys");
   addMetric("upgraded, with the upload", await measureSeconds(apply));
   const kubelets = admin.kubectl("get", "nodes", "--output=jsonpath={..kubeletVersion}");
   assert.deepEqual(
@@ -169,13 +168,13 @@ async function upgradeWithPack(addMetric: AddMetric): Promise<void> {
     names.map(() => `v${versions.kubernetesVersion}`),
   );
   await until(120, "all pods Running", () => admin.findPodProblem());
-  const [mirror] = JSON.parse(await expectSuccess(admin.hakube("status", "--json"))).mirrors;
+  const [mirror] = JSON.parse((await admin.succeed("status", "--json")).stdout).mirrors;
   assert.equal(mirror.packs.length, 1);
 
   await Deno.remove(`${admin.directory}/site.tar`);
   await addWorkers(admin, definition, apply);
   await until(240, "the new workers", () => admin.findNodeProblem(4));
-  await expectSuccess(admin.hakube("reset", "--all", "--confirm", "lab", "--yes"));
+  await admin.succeed("reset", "--all", "--confirm", "lab", "--yes");
   await onEach(names, "! ls -d /var/lib/hakube-mirror && ! grep -r Authorization /etc/containerd");
 }
 
@@ -192,11 +191,11 @@ async function rollBackWithPack(addMetric: AddMetric): Promise<void> {
   await offlineMachines(admin, ["m0"], outside);
   await addMachines(`${admin.key}.pub`, ["w0"], "--dnf");
   await lab("serve");
-  await expectSuccess(admin.hakube("install", "--render", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("install", "--render", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await Deno.rename(`${admin.directory}/site.tar`, `${admin.directory}/old.tar`);
   await carry({ kubernetesVersion: defaultKubernetes });
-  await expectSuccess(admin.hakube("upgrade", "--render"));
+  await admin.succeed("upgrade", "--render");
 
   const rollback = () => admin.hakube("rollback", "--render", "--confirm", "lab");
   await expectFailure(rollback(), 7, /write the pack from before the upgrade/);
@@ -223,7 +222,7 @@ async function addWorkers(
     autoscaling: { namePrefix: "auto-" },
   });
   await apply();
-  const userData = await expectSuccess(admin.hakube("user-data"));
+  const userData = (await admin.succeed("user-data")).stdout;
   await Deno.writeTextFile(`${cache}/machines/w1/var/user-data`, userData);
   await expectSuccess(onMachine("w1", "bash", "/var/user-data"));
 }

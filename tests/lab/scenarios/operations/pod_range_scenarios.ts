@@ -22,24 +22,23 @@ export const podRangeScenarios: readonly Scenario[] = [{
 }];
 
 async function restoreRanges(admin: Administrator, addMetric: AddMetric): Promise<void> {
-  const hakube = (...words: string[]) => expectSuccess(admin.hakube(...words));
   const restore = (file: string) =>
-    hakube("etcd", "restore", file, "--confirm", "lab", "--accept-new-host-keys");
+    admin.succeed("etcd", "restore", file, "--confirm", "lab", "--accept-new-host-keys");
   const original = await rangesOf(admin);
-  await hakube("etcd", "snapshot", "original.db");
+  await admin.succeed("etcd", "snapshot", "original.db");
   await swapRanges(admin, original);
   for (const name of workers) await startStaticPod(name);
   await assertPodsAreIn(admin, original.toReversed());
-  await hakube("etcd", "snapshot", "swapped.db");
+  await admin.succeed("etcd", "snapshot", "swapped.db");
 
   addMetric("restore", await measureSeconds(() => restore("original.db")));
   await untilChecksPass(admin);
   await assertPodsAreIn(admin, original);
 
   await lab("wipe", "m0");
-  await hakube("known-hosts", "forget", "m0");
+  await admin.succeed("known-hosts", "forget", "m0");
   await restore("swapped.db");
-  await hakube("install");
+  await admin.succeed("install");
   await untilChecksPass(admin);
   await assertPodsAreIn(admin, original.toReversed());
 }
@@ -62,10 +61,10 @@ async function swapRanges(
   admin: Administrator,
   [first = "", second = ""]: string[],
 ): Promise<void> {
-  await expectSuccess(admin.hakube("reset", ...workers, "--yes", "--force"));
+  await admin.succeed("reset", ...workers, "--yes", "--force");
   await expectSuccess(onMachine("m0", "sh", "-c", "kill $(pidof kube-controller-manager)"));
   for (const name of first > second ? workers : workers.toReversed()) {
-    await expectSuccess(admin.hakube("install", name));
+    await admin.succeed("install", name);
   }
 }
 

@@ -23,9 +23,9 @@ async function haveProblems(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(names);
   const old = await oldDefinition(admin.key, names);
   await admin.define(withUpgradeLimit(old, "1s"));
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await followManyLogs(admin);
   addMetric("logs followed at the same time", "200");
   await upgradeTooSlowly(admin);
@@ -83,7 +83,7 @@ const chattyPods = {
 async function upgradeTooSlowly(admin: Administrator): Promise<void> {
   const current = await newDefinition(admin.key, names);
   await admin.define(withUpgradeLimit(current, "1s"));
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const failed = await admin.hakube("upgrade", "--yes");
   assert.notEqual(failed.code, 0);
   assert.match(failed.stderr, /upgradeManifests/);
@@ -97,8 +97,8 @@ async function upgradeTooSlowly(admin: Administrator): Promise<void> {
     return gitVersion === `v${oldRelease.kubernetesVersion}` ? undefined : gitVersion;
   });
   await admin.define(withUpgradeLimit(current, "10m0s"));
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("upgrade", "--yes"));
+  await admin.succeed("render");
+  await admin.succeed("upgrade", "--yes");
   await until(120, "all nodes Ready", () => admin.findNodeProblem(names.length));
 }
 

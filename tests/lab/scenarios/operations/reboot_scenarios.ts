@@ -59,7 +59,7 @@ async function rebootForUpdates(admin: Administrator, addMetric: AddMetric): Pro
     return (await bootIds(admin)).get("m0") === before.get("m0") ? "the same boot" : undefined;
   });
   const afterKill = await bootIds(admin);
-  const rest = () => expectSuccess(admin.hakube(...reboot(...others)));
+  const rest = () => admin.succeed(...reboot(...others));
   addMetric("three masters and a worker rebooted", await measureSeconds(rest));
   addServiceMetrics(addMetric, await client.assertNoOutage(start));
   assert.equal((await bootIds(admin)).get("m0"), afterKill.get("m0"), "m0 rebooted only once");
@@ -67,7 +67,7 @@ async function rebootForUpdates(admin: Administrator, addMetric: AddMetric): Pro
   await expectSuccess(admin.kubectl("delete", "pod", "client"));
   const otherClient = await ServiceClient.start(admin, "w1");
   const otherStart = now();
-  const last = () => expectSuccess(admin.hakube(...reboot("w0")));
+  const last = () => admin.succeed(...reboot("w0"));
   addMetric("a worker rebooted", await measureSeconds(last));
   await otherClient.assertNoOutage(otherStart);
 
@@ -116,5 +116,5 @@ async function rebootMachines(admin: Administrator, addMetric: AddMetric): Promi
   });
   addMetric("healthy after all machines were off", seconds);
   await assertHealthy(admin, masters, 5);
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
 }

@@ -49,18 +49,17 @@ async function recoverWhileMembersReturn(
     assert.notEqual(stdout, "activating\n", name);
   }
   // This waits until the run of the killed command has finished.
-  const other = await admin.hakube("etcd", "recover", "m1", "--confirm", "lab");
-  assert.equal(other.code, 7, other.stderr);
+  const other = await admin.fail(7, "etcd", "recover", "m1", "--confirm", "lab");
   assert.match(other.stderr, /"m\d" is claimed by "hakube etcd recover"/);
   const install = await admin.hakube("install", ...broken);
   assert.match(install.stderr, /etcd is stopped until hakube etcd recover is complete/);
 
   addMetric(
     "recover, resumed after it was killed",
-    await measureSeconds(() => expectSuccess(admin.hakube(...recover))),
+    await measureSeconds(() => admin.succeed(...recover)),
   );
   assert.equal((await expectSuccess(etcdctl("m0", "member", "list"))).trim().split("\n").length, 1);
-  const join = () => expectSuccess(admin.hakube("install"));
+  const join = () => admin.succeed("install");
   addMetric("two masters added again", await measureSeconds(join));
   await assertOneCluster();
 }
@@ -68,13 +67,11 @@ async function recoverWhileMembersReturn(
 async function renewExpired(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await expectSuccess(etcdctl("m0", "put", "/hakube-test/a", "before"));
   await expireCertificates(admin, masters);
-  const refused = await admin.hakube(...recover);
-  assert.equal(refused.code, 7, refused.stderr);
+  const refused = await admin.fail(7, ...recover);
   assert.match(refused.stderr, /have expired: .*\n.*hakube certs renew/);
-  const snapshot = await admin.hakube("etcd", "snapshot");
-  assert.equal(snapshot.code, 7, snapshot.stderr);
+  const snapshot = await admin.fail(7, "etcd", "snapshot");
   assert.match(snapshot.stderr, /hakube certs renew/);
-  const renew = () => expectSuccess(admin.hakube("certs", "renew", "--yes"));
+  const renew = () => admin.succeed("certs", "renew", "--yes");
   addMetric("expired certificates renewed", await measureSeconds(renew));
   await assertOneCluster();
 }

@@ -40,10 +40,10 @@ async function withTwoApiServersStopped(admin: Administrator): Promise<void> {
   await admin.redefine({
     kubernetesVersion: defaultKubernetes.replace(/\d+$/, (patch) => `${Number(patch) + 1}`),
   });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await assertRefuses(admin, "upgrade", 7, both);
   await admin.define(definition);
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await onEach(["m1", "m2"], "systemctl start kubelet");
   await untilHealthyStatus(admin, 180);
 }
@@ -56,7 +56,7 @@ async function withEditedKubeProxy(admin: Administrator): Promise<void> {
   );
   await expectSuccess(admin.kubectl("rollout", "status", ...daemonSet, "--request-timeout=0"));
   await assertRefuses(admin, "apply", 7, /--v=3 in the DaemonSet kube-proxy/);
-  await expectSuccess(admin.hakube("apply", "--yes", "--remove-settings"));
+  await admin.succeed("apply", "--yes", "--remove-settings");
   assert.doesNotMatch(
     await expectSuccess(admin.kubectl("get", ...daemonSet, "--output=yaml")),
     /--v=3/,
@@ -69,7 +69,7 @@ async function withOldSshKeys(admin: Administrator): Promise<void> {
   );
   const keys = () => expectSuccess(onMachine("w0", "cat", "/home/ubuntu/.ssh/authorized_keys"));
   const old = await keys();
-  await expectSuccess(admin.hakube("rotate", "ssh-keys", "--yes"));
+  await admin.succeed("rotate", "ssh-keys", "--yes");
   const current = await keys();
   assert.notEqual(current, old);
   await assertRefuses(admin, "apply --assets-dir before", 4, /an old copy.*the SSH key of m0/);
@@ -115,12 +115,12 @@ async function withNewAddress(admin: Administrator): Promise<void> {
     ip address add ${address}/24 dev $device && ip address delete ${old}/24 dev $device && systemctl restart kubelet`,
   );
   await admin.redefine({ workers: [{ nodeName: "w0", privateIP: address }] });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   const steps = /w0: has the address .* hakube reset.* w0, then hakube apply/;
   await assertRefuses(admin, "apply --accept-new-host-keys", 7, steps);
   assert.match((await admin.hakube("status")).stdout, steps);
-  await expectSuccess(admin.hakube("reset", "w0", "--yes"));
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("reset", "w0", "--yes");
+  await admin.succeed("apply", "--yes");
   // It starts pods on all nodes, and lets them reach each other.
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
 }

@@ -41,7 +41,7 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
       ...definition,
       mirrors: { ...definition.mirrors, images: { ...images, ...more } },
     });
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
   };
   const preflight = async (password: string) => {
     const login = `${hubLogin.user}:${password}\n`;
@@ -59,14 +59,14 @@ async function installWithLogin(addMetric: AddMetric): Promise<void> {
   assert.deepEqual(await pulls(), { anonymous: 0, member: 0 });
 
   await define({});
-  addMetric("installed", await measureSeconds(() => expectSuccess(admin.hakube("install"))));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  addMetric("installed", await measureSeconds(() => admin.succeed("install")));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await until(120, "all pods Running", () => admin.findPodProblem());
   // The running cluster gets the login for the registry itself.
   await define({ [registry]: access });
   assert.equal((await preflight("mistyped")).code, 7);
   await expectSuccess(preflight(hubLogin.password));
-  await expectSuccess(admin.hakube("install"));
+  await admin.succeed("install");
   await assertPodStarts(admin, "private", "m0");
   const { anonymous, member } = await pulls();
   assert.ok(anonymous === 0 && member > 0, `${anonymous} without the login, ${member} with it`);
@@ -120,23 +120,22 @@ async function joinWithExpiredToken(): Promise<void> {
   await Deno.copyFile(ca, `${admin.directory}/ca.crt`);
   await writeToken(hubLogin.password);
   await admin.define({ ...admin.definition, workers: [], mirrors: { ...mirrors, images } });
-  await expectSuccess(admin.hakube("install", "--render", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("install", "--render", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await assertPodStarts(admin, "strict", "m0");
 
   await writeToken("expired");
   await admin.define({ ...admin.definition, workers });
-  const { code, stdout, stderr } = await admin.hakube(
+  const { stdout, stderr } = await admin.succeed(
     "apply",
     "--render",
     "--yes",
     "--accept-new-host-keys",
   );
-  assert.equal(code, 0, stderr);
   assert.match(stderr + stdout, /the\s+login\s+in\s+"\.\/login"\s+is\s+refused/);
   await assertPodStarts(admin, "library", "w0");
 
   await writeToken(secondHubToken);
-  await expectSuccess(admin.hakube("apply", "--yes"));
+  await admin.succeed("apply", "--yes");
   await assertPodStarts(admin, "private", "w0");
 }

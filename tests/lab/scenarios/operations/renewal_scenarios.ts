@@ -21,18 +21,16 @@ export const renewalScenarios: readonly Scenario[] = [{
 
 async function renew(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await shortenCertificates(admin);
-  const list = await admin.hakube("certs", "list", "--json");
-  assert.equal(list.code, 7, list.stderr);
+  const list = await admin.fail(7, "certs", "list", "--json");
   addMetric("certificates that expire within a day", `${countExpiringSoon(list.stdout)}`);
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
-  const renewAll = () => expectSuccess(admin.hakube("certs", "renew", "--yes"));
+  const renewAll = () => admin.succeed("certs", "renew", "--yes");
   addMetric("all certificates renewed", await measureSeconds(renewAll));
   const report = await client.stop();
   addClientMetrics(addMetric, report);
 
-  const after = await admin.hakube("certs", "list", "--json");
-  assert.equal(after.code, 0, after.stdout);
+  await admin.succeed("certs", "list", "--json");
   for (const master of masters) await assertRenewed(master);
   assertNothingLost(report);
   assert.deepEqual(report.failed, []);
@@ -43,7 +41,7 @@ async function renew(admin: Administrator, addMetric: AddMetric): Promise<void> 
 /** Makes all certificates expire within a day, as they would a year after the installation. */
 async function shortenCertificates(admin: Administrator): Promise<void> {
   await renderOldCertificates(admin, 364);
-  await expectSuccess(admin.hakube("install", ...masters));
+  await admin.succeed("install", ...masters);
   const shortValidity = "s/^kind: ClusterConfiguration$/&\\ncertificateValidityPeriod: 24h0m0s/";
   for (const master of masters) {
     const program = `sed '${shortValidity}' /etc/hakube/kubeadm-init.yaml >/run/day.yaml && ` +

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
+import type { Administrator } from "../../cluster/administrator.ts";
 import {
   addMachines,
   addressOf,
@@ -46,15 +46,15 @@ async function replaceEachMaster(admin: Administrator, addMetric: AddMetric): Pr
     const seconds = await measureSeconds(() => reinstall(admin, name));
     addMetric(`${name} reinstalled`, seconds);
     await assertHealthy(admin, masters, 5);
-    await expectSuccess(admin.hakube("verify"));
+    await admin.succeed("verify");
   }
   const record = await client.assertNoOutage(start);
   addServiceMetrics(addMetric, record);
 }
 
 async function reinstall(admin: Administrator, name: string): Promise<void> {
-  await expectSuccess(admin.hakube("known-hosts", "forget", name));
-  await expectSuccess(admin.hakube("install", name, "--accept-new-host-keys"));
+  await admin.succeed("known-hosts", "forget", name);
+  await admin.succeed("install", name, "--accept-new-host-keys");
 }
 
 const newName = "kube.lab.example";
@@ -65,15 +65,14 @@ async function replaceAtNewAddress(admin: Administrator, addMetric: AddMetric): 
     masterFQDNs: [newName],
     masters: masters.map((nodeName) => ({ nodeName, privateIP: address(nodeName) })),
   });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   await addMachines(`${admin.key}.pub`, ["m5"]);
-  const early = await admin.hakube("install", "m2", "--accept-new-host-keys");
-  assert.equal(early.code, 6, early.stderr);
+  const early = await admin.fail(6, "install", "m2", "--accept-new-host-keys");
   assert.match(early.stderr, /that machine is still up/);
   await lab("kill", "m2");
   await startLoadBalancer(["m0", "m1", "m5"]);
   const api = new ApiClient(admin);
-  const install = () => expectSuccess(admin.hakube("install")).finally(() => api.stop());
+  const install = () => admin.succeed("install").finally(() => api.stop());
   const seconds = await measureSeconds(install);
   const failures = await api.stop();
   addMetric("master replaced and certificates renewed", seconds);

@@ -45,15 +45,13 @@ async function resetAndInstallAgain(admin: Administrator, addMetric: AddMetric):
   for (const name of ["w1", "m1"]) {
     const boot = await bootId(name);
     const reset = await measureSeconds(() =>
-      expectSuccess(
-        admin.hakube("reset", name, "--yes", "--force", "--drain-timeout", "60"),
-      )
+      admin.succeed("reset", name, "--yes", "--force", "--drain-timeout", "60")
     );
     await assertClean(name);
     const others = masters.filter((master) => master !== name);
     await assertHealthy(admin, others, 4);
     await assertNothingToReset(admin, name);
-    const install = await measureSeconds(() => expectSuccess(admin.hakube("install", name)));
+    const install = await measureSeconds(() => admin.succeed("install", name));
     await assertHealthy(admin, masters, 5);
     assert.equal(await bootId(name), boot, `${name} must not reboot`);
     addMetric(`${name} reset`, reset);
@@ -88,8 +86,7 @@ async function assertDrainFails(admin: Administrator): Promise<void> {
     return / Running /.test(stdout) ? undefined : stdout;
   });
   const args = ["reset", "w1", "--yes", "--drain-timeout", "5"];
-  const { code, stderr } = await admin.hakube(...args);
-  assert.equal(code, 6, stderr);
+  const { stderr } = await admin.fail(6, ...args);
   assert.match(stderr, /default\/protected/);
   assert.match(stderr, /kubectl uncordon w1/);
   await expectSuccess(admin.kubectl("uncordon", "w1"));
@@ -98,8 +95,7 @@ async function assertDrainFails(admin: Administrator): Promise<void> {
 
 /** Asserts that a second reset changes nothing. */
 async function assertNothingToReset(admin: Administrator, name: string): Promise<void> {
-  const { code, stdout, stderr } = await admin.hakube("reset", name, "--json");
-  assert.equal(code, 0, stderr);
+  const { stdout } = await admin.succeed("reset", name, "--json");
   assert.equal(stdout.match(/"result":"(changed|failed)"/g), null, stdout);
 }
 
@@ -124,35 +120,32 @@ async function bootId(name: string): Promise<string> {
 
 async function resetOfflineNodes(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await lab("kill", "m2", "w1");
-  const refused = await admin.hakube("reset", "m0", "--yes");
-  assert.equal(refused.code, 5, refused.stderr);
+  const refused = await admin.fail(5, "reset", "m0", "--yes");
   assert.match(refused.stderr, /1 of 2 members would be healthy, 2 are needed/);
   const seconds = await measureSeconds(async () => {
-    const { code, stderr } = await admin.hakube("reset", "m2", "w1", "--yes");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await admin.succeed("reset", "m2", "w1", "--yes");
     assert.match(stderr, /m2: removed from the cluster, but the machine was not cleaned/);
   });
   addMetric("both nodes removed", seconds);
   await assertHealthy(admin, ["m0", "m1"], 3);
   await lab("start", "m2");
-  await expectSuccess(admin.hakube("reset", "m2", "--yes"));
+  await admin.succeed("reset", "m2", "--yes");
   await assertClean("m2");
-  await expectSuccess(admin.hakube("install", "m2"));
+  await admin.succeed("install", "m2");
   await assertHealthy(admin, masters, 4);
   await lab("start", "w1");
-  await expectSuccess(admin.hakube("reset", "w1", "--yes"));
-  await expectSuccess(admin.hakube("install", "w1"));
+  await admin.succeed("reset", "w1", "--yes");
+  await admin.succeed("install", "w1");
 }
 
 async function resetAll(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const before = await expectSuccess(etcdctl("m0", "endpoint", "status", "--write-out=json"));
-  const unconfirmed = await admin.hakube("reset", "--all", "--yes");
-  assert.equal(unconfirmed.code, 2, unconfirmed.stderr);
+  await admin.fail(2, "reset", "--all", "--yes");
   const reset = await measureSeconds(() =>
-    expectSuccess(admin.hakube("reset", "--all", "--confirm", "lab", "--yes"))
+    admin.succeed("reset", "--all", "--confirm", "lab", "--yes")
   );
   for (const name of [...masters, "w0", "w1"]) await assertClean(name);
-  const install = await measureSeconds(() => expectSuccess(admin.hakube("install")));
+  const install = await measureSeconds(() => admin.succeed("install"));
   await assertHealthy(admin, masters, 5);
   const clusterId = (json: string) => /"cluster_id":(\d+)/.exec(json)?.[1];
   const after = await expectSuccess(etcdctl("m0", "endpoint", "status", "--write-out=json"));

@@ -56,7 +56,7 @@ async function rollBackHalfway(admin: Administrator, addMetric: AddMetric): Prom
   await killAtStep(admin, "control-plane", ["upgrade", "--render", "--yes"], "m1");
   await writeAfterUpgrade(admin, "halfway");
   await expectFailure(admin.hakube("rollback", "--yes"), 2, /is lost[^]*add --confirm lab/);
-  addMetric("rollback", await measureSeconds(() => expectSuccess(admin.hakube(...rollback))));
+  addMetric("rollback", await measureSeconds(() => admin.succeed(...rollback)));
   assert.deepEqual(
     parse(await Deno.readTextFile(admin.definitionFile)),
     JSON.parse(JSON.stringify(before)),
@@ -74,7 +74,7 @@ async function rollBackMinor(admin: Administrator, addMetric: AddMetric): Promis
       etcdVersion: newerEtcd,
     }),
   );
-  await expectSuccess(admin.hakube("upgrade", "--render", "--yes", "--max-unavailable", "100%"));
+  await admin.succeed("upgrade", "--render", "--yes", "--max-unavailable", "100%");
   await writeAfterUpgrade(admin, "complete");
 
   // The lab's mirror has its own checksum for each etcd, and the definition still names that of the new one.
@@ -83,7 +83,7 @@ async function rollBackMinor(admin: Administrator, addMetric: AddMetric): Promis
   await admin.define({ ...before, etcdVersion: labVersion("etcd") });
   const seconds = await measureSeconds(async () => {
     await killAtStep(admin, "packages", [...rollback, "--render"], "m1");
-    await expectSuccess(admin.hakube(...rollback));
+    await admin.succeed(...rollback);
   });
   addMetric("rollback", seconds);
   for (const name of masters) {
@@ -96,11 +96,11 @@ async function rollBackMinor(admin: Administrator, addMetric: AddMetric): Promis
 async function rollBackPatch(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   await admin.redefine({ kubernetesVersion: newPatch });
-  await expectSuccess(admin.hakube("upgrade", "--render", "--yes"));
+  await admin.succeed("upgrade", "--render", "--yes");
   assert.deepEqual(await nodesWith(admin, oldPatch), []);
   const seconds = await measureSeconds(async () => {
     await killAtStep(admin, "control-plane", ["rollback", "--yes"], "m1");
-    await expectSuccess(admin.hakube("rollback", "--yes"));
+    await admin.succeed("rollback", "--yes");
   });
   addMetric("rollback", seconds);
   const report = await client.stop();

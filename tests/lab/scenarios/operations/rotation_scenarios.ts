@@ -42,7 +42,7 @@ export const rotationScenarios: readonly Scenario[] = [newKeys, newCAs];
 async function rotate(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   await createSecrets(admin);
-  await expectSuccess(admin.hakube("etcd", "snapshot", "old.db"));
+  await admin.succeed("etcd", "snapshot", "old.db");
   await outputOf(["cp", "--archive", "assets", "old-assets"], { cwd: admin.directory });
   await rotateSshKeys(admin, addMetric);
   await rotateEncryptionKey(admin, addMetric);
@@ -65,9 +65,7 @@ async function rotateCAs(admin: Administrator, addMetric: AddMetric): Promise<vo
   const reports = [await oldClient.stop()];
   assert.deepEqual(await refusedCertificates(), []);
 
-  await expectSuccess(
-    admin.hakube("kubeconfig", "--output", kubeconfig, "--force"),
-  );
+  await admin.succeed("kubeconfig", "--output", kubeconfig, "--force");
   const newClient = await SteadyClient.start(kubeconfig);
   const finish = ["ca", "--finish"];
   await killAtStep(admin, "extension-servers", ["rotate", ...finish, "--yes"]);
@@ -128,14 +126,14 @@ async function assertNothingToDo(admin: Administrator): Promise<void> {
     return stdout.includes("successfully") ? await admin.findPodProblem() : stdout + stderr;
   });
   for (const command of ["status", "verify"]) {
-    await expectSuccess(admin.hakube(command));
+    await admin.succeed(command);
   }
   assert.match((await admin.hakube("render")).stderr, /wrote 0 files/);
   assert.match((await admin.hakube("install")).stderr, /nothing changed/);
 }
 
 function rotateKey(admin: Administrator, ...words: string[]): Promise<number> {
-  return measureSeconds(() => expectSuccess(admin.hakube("rotate", ...words, "--yes")));
+  return measureSeconds(() => admin.succeed("rotate", ...words, "--yes"));
 }
 
 async function rotateSshKeys(admin: Administrator, addMetric: AddMetric): Promise<void> {

@@ -14,9 +14,9 @@ export async function installCluster(
   const admin = await Administrator.withFreshMachines(names);
   try {
     await admin.redefine(changes);
-    await expectSuccess(admin.hakube("render"));
-    await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
-    await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+    await admin.succeed("render");
+    await admin.succeed("install", "--accept-new-host-keys");
+    await admin.succeed("kubeconfig", "--output", "kubeconfig");
     return admin;
   } catch (error) {
     await admin[Symbol.asyncDispose]();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
+import type { Administrator } from "../../cluster/administrator.ts";
 import {
   addMachines,
   externalLoadBalancer,
@@ -52,21 +52,21 @@ async function grow(
   await addMachines(`${admin.key}.pub`, added);
   await setMasters(admin, masters);
   await startLoadBalancer(masters);
-  await expectSuccess(admin.hakube("install", ...added, "--accept-new-host-keys"));
+  await admin.succeed("install", ...added, "--accept-new-host-keys");
   await assertHealthy(admin, masters, masters.length + 2);
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
 }
 
 async function setMasters(admin: Administrator, masters: readonly string[]): Promise<void> {
   const definition = await labDefinition(admin.key, [...masters, "w0", "w1"]);
   await admin.define({ ...definition, ...externalLoadBalancer });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
 }
 
 async function replaceTwoAtOnce(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await lab("wipe", "m3", "m4");
   for (const name of ["m3", "m4"]) {
-    await expectSuccess(admin.hakube("known-hosts", "forget", name));
+    await admin.succeed("known-hosts", "forget", name);
   }
   let waited = 0;
   const seconds = await measureSeconds(async () => {
@@ -83,9 +83,9 @@ async function replaceTwoAtOnce(admin: Administrator, addMetric: AddMetric): Pro
 }
 
 async function shrink(admin: Administrator): Promise<void> {
-  await expectSuccess(admin.hakube("reset", "m3", "m4", "--yes"));
+  await admin.succeed("reset", "m3", "m4", "--yes");
   await setMasters(admin, three);
   await startLoadBalancer(three);
-  await expectSuccess(admin.hakube("install"));
+  await admin.succeed("install");
   await assertHealthy(admin, three, 5);
 }

@@ -74,7 +74,7 @@ async function changeCommonSettings(admin: Administrator, addMetric: AddMetric):
     return pods === "110;110;" ? undefined : pods;
   });
 
-  const defrag = () => expectSuccess(admin.hakube("etcd", "defrag", "--yes"));
+  const defrag = () => admin.succeed("etcd", "defrag", "--yes");
   addMetric("etcd defragmented", await measureSeconds(defrag));
   await assertCleanShutdown(admin);
   await lab("kill", "w0");

@@ -43,7 +43,7 @@ export class SnapshotCluster {
 
   /** Takes a snapshot. @returns the file name */
   async snapshot(): Promise<string> {
-    await expectSuccess(this.admin.hakube("etcd", "snapshot", "snapshot.db", "--force"));
+    await this.admin.succeed("etcd", "snapshot", "snapshot.db", "--force");
     return "snapshot.db";
   }
 
@@ -69,7 +69,7 @@ export class SnapshotCluster {
   /** Removes the known host keys of reinstalled machines. */
   async forgetHostKeys(names: readonly string[]): Promise<void> {
     for (const name of names) {
-      await expectSuccess(this.admin.hakube("known-hosts", "forget", name));
+      await this.admin.succeed("known-hosts", "forget", name);
     }
   }
 }

@@ -64,7 +64,7 @@ async function restoreData(admin: Administrator, addMetric: AddMetric): Promise<
   await killAtStep(cluster.admin, "data", restore);
   addMetric(
     "restore, resumed after it was killed",
-    await measureSeconds(() => expectSuccess(admin.hakube(...restore))),
+    await measureSeconds(() => admin.succeed(...restore)),
   );
   const bump = await revision() - before;
   assert.ok(bump > 900_000_000, `the revision increased by only ${bump}`);
@@ -123,13 +123,12 @@ async function restoreWiped(admin: Administrator, addMetric: AddMetric): Promise
   await cluster.snapshot();
   await wipe(masters);
   await cluster.forgetHostKeys(masters);
-  const refused = await admin.hakube("install", "--accept-new-host-keys");
-  assert.equal(refused.code, 7, refused.stderr);
+  const refused = await admin.fail(7, "install", "--accept-new-host-keys");
   assert.match(refused.stderr, /hakube etcd restore/);
-  addMetric("restore", await measureSeconds(() => expectSuccess(admin.hakube(...restore))));
+  addMetric("restore", await measureSeconds(() => admin.succeed(...restore)));
   addMetric(
     "install after the restore",
-    await measureSeconds(() => expectSuccess(admin.hakube("install"))),
+    await measureSeconds(() => admin.succeed("install")),
   );
   await cluster.assertRestored();
 }
@@ -154,28 +153,27 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
       s3: { url, ca: "./s3/ca.crt", credentialsFile: "./s3/login" },
     };
     await admin.redefine({ snapshots });
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
     return await admin.hakube("apply", "--yes");
   };
   const wrong = await apply(`${s3.definition.url}-typo`);
   assert.equal(wrong.code, 6, wrong.stderr);
   assert.match(wrong.stderr, /bucket does not exist/);
-  assert.equal((await admin.hakube("status")).code, 7);
+  await admin.fail(7, "status");
   const seconds = await measureSeconds(() => expectSuccess(apply(`${s3.definition.url}/prod`)));
   addMetric("first snapshot after the change", seconds);
   assert.match(`${await s3.objects()}`, /^prod\/lab-\w+-m0\.db\.age$/);
   assert.match((await admin.hakube("status")).stdout, /^newest snapshot: .*-m0/m);
-  await expectSuccess(admin.hakube("rotate", "encryption-key"));
+  await admin.succeed("rotate", "encryption-key");
   const [first = "", second] = (await s3.objects()).map((name) => name.replace("prod/", "s3:"));
   const verify = ["etcd", "verify", "s3:latest", "--identity-file", key, "--json"];
-  const report = JSON.parse(await expectSuccess(admin.hakube(...verify)));
+  const report = JSON.parse((await admin.succeed(...verify)).stdout);
   assert.deepEqual([report.snapshot.name, report.secret.keyName], [second, "key2"]);
   await assert.rejects(Deno.stat(`${admin.directory}/snapshots`), Deno.errors.NotFound);
 
   await wipe(masters);
   await cluster.forgetHostKeys(masters);
-  const refused = await admin.hakube("install", "--accept-new-host-keys");
-  assert.equal(refused.code, 7, refused.stderr);
+  await admin.fail(7, "install", "--accept-new-host-keys");
   const options = ["--identity-file", key, "--confirm", "lab"];
   const missing = await admin.hakube(
     "etcd",
@@ -185,34 +183,32 @@ async function restoreFromS3(admin: Administrator, addMetric: AddMetric): Promis
   );
   assert.match(missing.stderr, /has no snapshot "lab.db.age"\n.*available: s3:lab-\d{8}T/);
   const restore = ["etcd", "restore", first, ...options];
-  addMetric("restore", await measureSeconds(() => expectSuccess(admin.hakube(...restore))));
-  await expectSuccess(admin.hakube("install"));
+  addMetric("restore", await measureSeconds(() => admin.succeed(...restore)));
+  await admin.succeed("install");
   await cluster.assertRestored();
   assert.match(await onEtcd("etcdctl get /registry/secrets/default/old"), /secretbox:v1:key2:/);
   await expectSuccess(admin.kubectl("get", "secret", "old"));
   // The S3 server ends with this scenario, and `status` would report each backup that fails after that.
   await admin.redefine({ snapshots: undefined });
-  await expectSuccess(admin.hakube("apply", "--render", "--yes"));
+  await admin.succeed("apply", "--render", "--yes");
 }
 
 async function recoverQuorum(admin: Administrator, addMetric: AddMetric): Promise<void> {
   const cluster = await SnapshotCluster.fill(admin);
   const recover = ["etcd", "recover", "m0", "--confirm", "lab"];
   for (const name of ["m1", "m2"]) await lab("kill", name);
-  const unconfirmed = await admin.hakube(...recover);
-  assert.equal(unconfirmed.code, 2, unconfirmed.stderr);
+  const unconfirmed = await admin.fail(2, ...recover);
   assert.match(unconfirmed.stderr, /add --lost m1,m2/);
   recover.push("--lost", "m1,m2");
-  addMetric("recover", await measureSeconds(() => expectSuccess(admin.hakube(...recover))));
+  addMetric("recover", await measureSeconds(() => admin.succeed(...recover)));
   assert.equal(await onEtcd("etcdctl member list | wc --lines"), "1\n");
-  const again = await admin.hakube(...recover);
-  assert.equal(again.code, 7, again.stderr);
+  await admin.fail(7, ...recover);
   await wipe(["m1", "m2"]);
   await cluster.forgetHostKeys(["m1", "m2"]);
   const install = ["install", "m1", "m2", "--accept-new-host-keys"];
   addMetric(
     "two masters replaced",
-    await measureSeconds(() => expectSuccess(admin.hakube(...install))),
+    await measureSeconds(() => admin.succeed(...install)),
   );
   await cluster.assertRestored();
 }

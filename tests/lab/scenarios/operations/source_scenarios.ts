@@ -36,7 +36,7 @@ async function useRealSources(addMetric: AddMetric): Promise<void> {
   const render = async (changes: object) => {
     const definition = { masters: nodes("m0"), workers: nodes("w0"), mirrors, kubeadm, ...login };
     await admin.define({ ...definition, ...changes });
-    await expectSuccess(admin.hakube("render"));
+    await admin.succeed("render");
   };
 
   await render({ containerdVersion: "2.3.7" });
@@ -58,11 +58,11 @@ async function useRealSources(addMetric: AddMetric): Promise<void> {
 
   await onEach(names, addAutomaticUpdates);
   await onEach(names, startUpdate);
-  const install = () => expectSuccess(admin.hakube("install"));
+  const install = () => admin.succeed("install");
   addMetric("installed during an update", await measureSeconds(install));
   await onEach(names, "journalctl --unit=daily-update | grep 'systemctl restart'");
   await onEach(names, "! test -e /etc/needrestart/conf.d/hakube.conf");
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await assertHealthy(admin, ["m0"], names.length);
   await until(120, "all system pods Running", () => admin.findPodProblem());
   await runDocumentedCommands(admin);

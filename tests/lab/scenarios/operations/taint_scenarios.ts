@@ -63,8 +63,7 @@ async function keepTaints(addMetric: AddMetric): Promise<void> {
 
   const dedicated = { key: "example.com/dedicated", effect: "NoSchedule" };
   await admin.define(await definitionWith(admin, [dedicated], [starting, dedicated]));
-  const { code, stderr } = await admin.hakube("apply", "--render", "--yes");
-  assert.equal(code, 7, stderr);
+  const { stderr } = await admin.fail(7, "apply", "--render", "--yes");
   assert.match(stderr, /no node of "lab" would accept new pods/);
 }
 

@@ -27,13 +27,10 @@ const versions = { kubernetesVersion: defaultKubernetes, etcdVersion: newerEtcd 
 async function upgrade(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines();
   await admin.define(await oldDefinition(admin.key));
-  await expectSuccess(admin.hakube("render"));
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
-  await expectSuccess(
-    admin.hakube("kubeconfig", "--output", "kubeconfig", "--ttl", "30d"),
-  );
-  const nothing = await admin.hakube("upgrade");
-  assert.equal(nothing.code, 0, nothing.stderr);
+  await admin.succeed("render");
+  await admin.succeed("install", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig", "--ttl", "30d");
+  const nothing = await admin.succeed("upgrade");
   assert.match(nothing.stderr, /all nodes already have the versions/);
 
   await admin.define(await labDefinition(admin.key, undefined, versions));
@@ -42,9 +39,8 @@ async function upgrade(addMetric: AddMetric): Promise<void> {
     4,
     "must ask for a render first",
   );
-  await expectSuccess(admin.hakube("render"));
-  const install = await admin.hakube("install");
-  assert.equal(install.code, 7, install.stderr);
+  await admin.succeed("render");
+  const install = await admin.fail(7, "install");
   assert.match(install.stderr, /hakube apply/);
   assert.deepEqual(await plannedNodes(admin), [...masters, ...masters, "w0", "w1"]);
 
@@ -53,7 +49,7 @@ async function upgrade(addMetric: AddMetric): Promise<void> {
     const done = await killDuringUpgrade(admin.directory);
     const left = await plannedNodes(admin);
     assert.ok(left.length > 0 && left.length < 8, `left after ${done}: ${left.join(", ")}`);
-    await expectSuccess(admin.hakube("upgrade", "--yes"));
+    await admin.succeed("upgrade", "--yes");
   });
   addMetric("complete upgrade", seconds);
   const report = await client.stop();
@@ -68,8 +64,7 @@ async function upgrade(addMetric: AddMetric): Promise<void> {
 
 /** Returns the nodes in the planned order of the upgrade. */
 async function plannedNodes(admin: Administrator): Promise<string[]> {
-  const dryRun = await admin.hakube("upgrade", "--dry-run", "--json");
-  assert.equal(dryRun.code, 0, dryRun.stderr);
+  const dryRun = await admin.succeed("upgrade", "--dry-run", "--json");
   // The plan is on the last line, after one event per reachable node.
   const { etcd, masters, workers } = JSON.parse(dryRun.stdout.trim().split("\n").at(-1) ?? "");
   return [etcd, masters, workers].flat(2).map(({ node }) => node);

@@ -28,9 +28,7 @@ const minutes = 5;
 async function joinWithUserData(admin: Administrator, addMetric: AddMetric): Promise<void> {
   await addMachines(`${admin.key}.pub`, ["w1"]);
   await installCloudInit("w1");
-  const userData = await expectSuccess(
-    admin.hakube("user-data", "--ttl", `${minutes}m`),
-  );
+  const userData = (await admin.succeed("user-data", "--ttl", `${minutes}m`)).stdout;
   const expires = now() + minutes * 60;
   await seed("w1", userData);
   await lab("kill", "w1");

@@ -45,7 +45,7 @@ export async function assertRuns(admin: Administrator, version: string): Promise
         (admin.definition as { masters: []; workers: [] }).workers.length + masters.length,
       ),
   );
-  await expectSuccess(admin.hakube("verify"));
+  await admin.succeed("verify");
 }
 
 /** Requires hakube to fail in this way. */

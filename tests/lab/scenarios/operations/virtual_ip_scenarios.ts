@@ -32,11 +32,11 @@ async function replaceHolder(admin: Administrator, addMetric: AddMetric): Promis
   const remaining = ["m0", "m1", "m3"];
   const definition = await labDefinition(admin.key, [...remaining, "w0", "w1"]);
   await admin.define({ ...definition, ...keepalivedCluster.changes });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
   assert.equal(await holders(masters), "m2");
 
   const apply = ["apply", "--remove-nodes", "--accept-new-host-keys", "--yes"];
-  const outage = await longestOutage(() => expectSuccess(admin.hakube(...apply)));
+  const outage = await longestOutage(() => admin.succeed(...apply));
   addMetric("longest time without an answer from the API", outage);
   assert.ok(outage <= 10, `${outage} s`);
   await assertHealthy(admin, remaining, 5);

@@ -34,7 +34,7 @@ async function render(admin: Administrator, trial: ReleaseTrial, versions: Versi
     changes,
   );
   await admin.define({ ...definition, autoscaling: { namePrefix: "auto-" } });
-  await expectSuccess(admin.hakube("render"));
+  await admin.succeed("render");
 }
 
 function change(admin: Administrator, ...command: string[]) {
@@ -76,14 +76,14 @@ async function assertPodsCanTalk(admin: Administrator) {
 
 async function install(admin: Administrator, trial: ReleaseTrial) {
   await render(admin, trial, trial.from);
-  await expectSuccess(admin.hakube("install", "--accept-new-host-keys"));
-  await expectSuccess(admin.hakube("kubeconfig", "--output", "kubeconfig"));
+  await admin.succeed("install", "--accept-new-host-keys");
+  await admin.succeed("kubeconfig", "--output", "kubeconfig");
   await assertVersions(admin, trial, trial.from);
 }
 
 async function snapshot(admin: Administrator) {
   await expectSuccess(admin.kubectl("create", "configmap", "in-the-snapshot"));
-  await expectSuccess(admin.hakube("etcd", "snapshot", "one.db"));
+  await admin.succeed("etcd", "snapshot", "one.db");
   await expectSuccess(run("grep", ["--quiet", "in-the-snapshot", `${admin.directory}/one.db`]));
 }
 
@@ -125,7 +125,7 @@ async function refuseMachine(admin: Administrator) {
 async function reboot(admin: Administrator, trial: ReleaseTrial) {
   const names = mastersOf(trial).length > 1 ? trial.machines : ["w0"];
   const before = await nodeValues(admin, "status.nodeInfo.bootID");
-  await expectSuccess(admin.hakube("reboot", ...names, "--yes"));
+  await admin.succeed("reboot", ...names, "--yes");
   await assertHealthy(admin, mastersOf(trial), trial.machines.length);
   const after = await nodeValues(admin, "status.nodeInfo.bootID");
   assert.equal(after.filter((id) => !before.includes(id)).length, names.length);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
+import { Administrator } from "../../cluster/administrator.ts";
 import { HakubeProcess } from "../../cluster/hakube_process.ts";
 import { cache, machines, masters, onMachine } from "../../cluster/lab.ts";
 import type { Chance } from "../../../support/property/chance.ts";
@@ -36,7 +36,7 @@ export class SoakCluster {
     await this.render();
     await this.hakube("install", "--accept-new-host-keys");
     const kubeconfig = ["kubeconfig", "--output", "kubeconfig", "--ttl", "30d"];
-    await expectSuccess(admin.hakube(...kubeconfig));
+    await admin.succeed(...kubeconfig);
     await untilHealthyStatus(admin, 600);
     this.#client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   }
@@ -61,7 +61,7 @@ export class SoakCluster {
 
   async render(): Promise<void> {
     await this.admin.define(withSettings(this.definition, this.#settings));
-    await expectSuccess(this.admin.hakube("render"));
+    await this.admin.succeed("render");
   }
 
   /** Runs a command that prints its progress. */
@@ -91,7 +91,7 @@ export class SoakCluster {
   async assertIntact(): Promise<void> {
     await untilHealthyStatus(this.admin, 600);
     await assertHealthy(this.admin, masters, Object.keys(machines).length);
-    await expectSuccess(this.admin.hakube("verify"));
+    await this.admin.succeed("verify");
   }
 
   /** @returns what the client measured since the last report */

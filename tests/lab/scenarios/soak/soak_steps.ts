@@ -1,4 +1,4 @@
-import { etcdctl, expectSuccess } from "../../cluster/administrator.ts";
+import { etcdctl } from "../../cluster/administrator.ts";
 import { lab, machines, masters, onMachine } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";
 import { losePackets, setCable } from "../faults/network_faults.ts";
@@ -33,7 +33,7 @@ export const soakSteps: readonly SoakStep[] = [
     run: async (cluster, chance) => {
       const name = await chooseNode(chance, masters);
       await lab("wipe", name);
-      await expectSuccess(cluster.admin.hakube("known-hosts", "forget", name));
+      await cluster.admin.succeed("known-hosts", "forget", name);
       const install = ["install", name, "--accept-new-host-keys"];
       await cluster.hakubeKilledByChance(chance, ...install);
     },
@@ -91,7 +91,7 @@ export const soakSteps: readonly SoakStep[] = [
     what: "take a snapshot",
     run: async ({ admin }) => {
       const snapshot = ["etcd", "snapshot", "snapshot.db", "--force"];
-      await expectSuccess(admin.hakube(...snapshot));
+      await admin.succeed(...snapshot);
     },
   },
   {
