@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { ProgramFiles } from "../support/fakes/cli_context.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
+import { Workstation } from "../support/in_process/workstation.ts";
 
 const path = "/site/cluster.json";
 const assets = "/site/assets";
@@ -11,8 +12,7 @@ async function site(): Promise<ProgramFiles> {
   files.edit("/site/hooks/prepare.sh", "true\n");
   files.edit("/site/hooks/done.sh", "true\n");
   files.edit(path, JSON.stringify(validDefinition()));
-  const { code, stderr } = await runInProcess(["render", path, "--assets-dir", assets], { files });
-  assert.equal(code, 0, stderr);
+  await new Workstation({ files }).succeed("render", path, "--assets-dir", assets);
   const manifest = JSON.parse(
     new TextDecoder().decode(await files.read(`${assets}/manifest.json`)),
   );
@@ -31,11 +31,11 @@ async function site(): Promise<ProgramFiles> {
 
 Deno.test("a restore does not start with expired certificates", async () => {
   const files = await site();
-  const args = ["etcd", "restore", path, "/site/gone.db", "--assets-dir", assets];
-  const later = await runInProcess(args, { files, now: "2028-01-01T00:00:00Z" });
+  files.edit("/site/other.db", "no snapshot");
+  const args = ["etcd", "restore", path, "/site/other.db", "--assets-dir", assets];
+  const later = await new Workstation({ files, now: "2028-01-01T00:00:00Z" }).fail(4, ...args);
   assert.match(later.stderr, /certificates have expired: .*etcd.*\n.*hakube render/);
-  assert.equal(later.code, 4);
-  const today = await runInProcess(args, { files });
-  assert.match(today.stderr, /cannot read .*gone\.db|gone\.db/);
-  assert.doesNotMatch(today.stderr, /have ended/);
+  // With valid certificates, the same command gets as far as the file.
+  const today = await new Workstation({ files }).fail(4, ...args);
+  assert.match(today.stderr, /^error: .*other\.db is damaged or not a snapshot/);
 });
