@@ -1,7 +1,7 @@
 import { Eta } from "eta";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { autoscalingSigner } from "../plan/autoscaling.ts";
-import { clusterPartsOf, partsOf } from "../plan/parts/node_parts.ts";
+import { clusterStepsOf, stepsOf } from "../plan/steps/node_steps.ts";
 import type { ClusterPlan, NodePlan } from "../plan/plan.ts";
 import { removedNodesPolicy } from "../plan/removed_nodes.ts";
 import type { ValueGroup } from "../plan/value_group.ts";
@@ -54,7 +54,7 @@ export function scriptRenderer(
     bootScript(nodePlan, loginPublicKey) {
       const { node, files, secrets } = nodePlan;
       const { role, packageManager, joinsItself } = node;
-      const steps = partsOf(plan.definition, node).map(({ name }) => name);
+      const steps = stepsOf(plan.definition, node).map(({ name }) => name);
       const kind = [role, packageManager, ...steps].join();
       const shared = kinds.get(kind) ?? kindData(plan, nodePlan, templates);
       kinds.set(kind, shared);
@@ -126,8 +126,8 @@ function kindData(
     library: groupsText([{ comment: [], values }]),
     hooks,
     labels: node.role === "master" ? nodeLabels(plan) : [],
-    nodeSteps: stepLines(partsOf(definition, node), definition, node),
-    clusterSteps: stepLines(clusterPartsOf(definition, node), definition, node),
+    nodeSteps: stepLines(stepsOf(definition, node), definition, node),
+    clusterSteps: stepLines(clusterStepsOf(definition, node), definition, node),
   };
 }
 

@@ -10,8 +10,8 @@ import { fileHarms, kernelNeeds, sysctlHarm } from "./harm_at_boot.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { nodePaths } from "./node_paths.ts";
 import { keepsSwap } from "./node_settings.ts";
-import { hostSettings } from "./parts/host_settings.ts";
-import { listOf, writtenPaths } from "./parts/node_parts.ts";
+import { hostSettings } from "./steps/host_settings.ts";
+import { listOf, writtenPaths } from "./steps/node_steps.ts";
 import type { NodePlan } from "./plan.ts";
 import { planCluster } from "./plan_cluster.ts";
 

@@ -3,7 +3,7 @@ import {
   type ClusterDefinition,
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
-import { listOf } from "./parts/node_parts.ts";
+import { listOf } from "./steps/node_steps.ts";
 
 /** Connections that the firewall of a node has to accept. */
 export interface FirewallRule {

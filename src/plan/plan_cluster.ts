@@ -10,7 +10,7 @@ import {
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { newWorker } from "./autoscaling.ts";
-import { listOf, partsOf } from "./parts/node_parts.ts";
+import { listOf, stepsOf } from "./steps/node_steps.ts";
 import type { ClusterPlan, NodePlan, PlannedFile } from "./plan.ts";
 import { planCAs, planCertificates } from "./plan_certificates.ts";
 import { isIssuedPerRun, planSecrets } from "./plan_secrets.ts";
@@ -90,10 +90,10 @@ function withPack(
 function filePlanner(definition: ClusterDefinition): (node: NodeDefinition) => PlannedFile[] {
   const shared = new Map<string, PlannedFile[]>();
   return (node) =>
-    partsOf(definition, node).flatMap((part) => {
-      const kind = `${part.name} ${node.role} ${node.packageManager}`;
-      const files = shared.get(kind) ?? listOf("sharedFiles", definition, node, [part]);
+    stepsOf(definition, node).flatMap((step) => {
+      const kind = `${step.name} ${node.role} ${node.packageManager}`;
+      const files = shared.get(kind) ?? listOf("sharedFiles", definition, node, [step]);
       shared.set(kind, files);
-      return [...files, ...listOf("files", definition, node, [part])];
+      return [...files, ...listOf("files", definition, node, [step])];
     });
 }

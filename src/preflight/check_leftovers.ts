@@ -1,5 +1,5 @@
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import { listOf } from "../plan/parts/node_parts.ts";
+import { listOf } from "../plan/steps/node_steps.ts";
 import { type CheckContext, isPartOfCluster, type NodeMeasurement } from "./measurements.ts";
 import type { NodeFindings } from "./preflight_checks.ts";
 import { quoteForShell } from "../quote_for_shell.ts";

@@ -1,5 +1,5 @@
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import { listOf } from "../plan/parts/node_parts.ts";
+import { listOf } from "../plan/steps/node_steps.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
 import { packedSystem, type PackFacts } from "./check_pack.ts";

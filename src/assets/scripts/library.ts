@@ -3,7 +3,7 @@
  */
 
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { clusterPartsOf, listOf, partsOf } from "../../plan/parts/node_parts.ts";
+import { clusterStepsOf, listOf, stepsOf } from "../../plan/steps/node_steps.ts";
 import type { Files } from "../../ports.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
@@ -112,13 +112,13 @@ function isPart(word: string): boolean {
 
 /** The files of the library that the boot script of a node needs. */
 export function bootParts(definition: ClusterDefinition, node: NodeDefinition): string[] {
-  const parts = [...partsOf(definition, node), ...clusterPartsOf(definition, node)];
+  const steps = [...stepsOf(definition, node), ...clusterStepsOf(definition, node)];
   const names = [
     ...node.joinsItself ? [] : ["load"],
     "environment run shared/wait shared/files",
     `shared/download${definition.pack ? "_from_pack" : ""} shared/hooks`,
     "shared/kubectl shared/kubelet_service steps/ready",
-    ...listOf("library", definition, node, parts),
+    ...listOf("library", definition, node, steps),
   ];
   return [...new Set(names.flatMap((line) => line.split(" ")))].map((name) => `${name}.sh`);
 }

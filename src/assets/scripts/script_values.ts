@@ -15,7 +15,7 @@ import {
   needsKubeProxy,
 } from "../../plan/network/network_providers.ts";
 import { keepsSwap } from "../../plan/node_settings.ts";
-import { listOf, partsByRole } from "../../plan/parts/node_parts.ts";
+import { listOf, stepsByRole } from "../../plan/steps/node_steps.ts";
 import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { removedNodeMessage } from "../../plan/removed_nodes.ts";
@@ -99,7 +99,7 @@ export function removalValues(
   return {
     file_lists: [...new Set(files.map(({ step }) => listName(step, "files")))],
     secret_lists: [...new Set(installed.map(({ step }) => listName(step, "secrets")))],
-    hakube_services: listOf("services", definition, node, partsByRole.master)
+    hakube_services: listOf("services", definition, node, stepsByRole.master)
       .filter(({ name }) => name.startsWith("hakube-"))
       .map(({ name }) => name.includes(".") ? name : `${name}.service`),
   };
@@ -117,7 +117,7 @@ export function operationValues({ definition }: ClusterPlan): ValueGroup[] {
       has_own_patches: yesOrNo(Boolean(kubeadm.initConfiguration["patches"])),
       external_etcd_patch: JSON.stringify({ etcd: { local: null, external: externalEtcd } }),
       removed_node_message: removedNodeMessage,
-      kept_file_lists: partsByRole.master.filter(({ keepsFilesAtReset }) => keepsFilesAtReset).map((
+      kept_file_lists: stepsByRole.master.filter(({ keepsFilesAtReset }) => keepsFilesAtReset).map((
         { name },
       ) => listName(name, "files")),
     }),

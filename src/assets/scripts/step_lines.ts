@@ -1,26 +1,26 @@
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { type NodePart, resolve } from "../../plan/parts/node_part.ts";
+import { type NodeStep, resolve } from "../../plan/steps/node_step.ts";
 
 const secondsEnd = 25;
 const probeWidth = 30;
 
-/** Writes the steps of these parts as a table that bash can run. */
+/** Writes these steps as a table that bash can run. */
 export function stepLines(
-  parts: readonly NodePart[],
+  steps: readonly NodeStep[],
   definition: ClusterDefinition,
   node: NodeDefinition,
 ): string {
-  return parts.map((part) => {
-    const step = resolve(part.step, definition, node);
-    const [kind, functions] = "probe" in step
-      ? ["step", `${step.probe.padEnd(probeWidth)} ${step.action}`]
-      : "wait" in step
-      ? ["wait_step", step.wait]
-      : ["hook", step.hook];
-    const start = `${kind} ${part.name} `;
-    const report = step.report === undefined ? "" : `  report ${step.report}\n`;
+  return steps.map((step) => {
+    const code = resolve(step.code, definition, node);
+    const [kind, functions] = "probe" in code
+      ? ["step", `${code.probe.padEnd(probeWidth)} ${code.action}`]
+      : "wait" in code
+      ? ["wait_step", code.wait]
+      : ["hook", code.hook];
+    const start = `${kind} ${step.name} `;
+    const report = code.report === undefined ? "" : `  report ${code.report}\n`;
     return `  ${start}${
-      `${step.seconds}`.padStart(secondsEnd - start.length)
+      `${code.seconds}`.padStart(secondsEnd - start.length)
     } ${functions}\n${report}`;
   }).join("");
 }

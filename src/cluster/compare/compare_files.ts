@@ -2,7 +2,7 @@ import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import { listOf } from "../../plan/parts/node_parts.ts";
+import { listOf } from "../../plan/steps/node_steps.ts";
 import type { NodePlan, PlannedSecret } from "../../plan/plan.ts";
 import type { NodeFile, NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";

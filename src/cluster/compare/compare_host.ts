@@ -1,6 +1,6 @@
 import { sha256 } from "../../assets/digest.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import { hostEntries, type HostEntry, hostSettings } from "../../plan/parts/host_settings.ts";
+import { hostEntries, type HostEntry, hostSettings } from "../../plan/steps/host_settings.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";

@@ -1,5 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { listOf } from "../../plan/parts/node_parts.ts";
+import { listOf } from "../../plan/steps/node_steps.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";

@@ -1,8 +1,8 @@
 import { kubeletPaths } from "../../plan/kubelet_settings.ts";
 import { networkProviders } from "../../plan/network/network_providers.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import type { HostEntry } from "../../plan/parts/host_settings.ts";
-import { listOf } from "../../plan/parts/node_parts.ts";
+import type { HostEntry } from "../../plan/steps/host_settings.ts";
+import { listOf } from "../../plan/steps/node_steps.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { certificateEnd, parsePairs } from "./master_state.ts";
 import type { StateAnswer } from "./state_protocol.ts";

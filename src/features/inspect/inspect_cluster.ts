@@ -5,9 +5,9 @@
 
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { clusterParts } from "../../plan/parts/cluster_parts.ts";
-import type { NodePart, StepDescription } from "../../plan/parts/node_part.ts";
-import { partsByRole } from "../../plan/parts/node_parts.ts";
+import { clusterSteps } from "../../plan/steps/cluster_steps.ts";
+import type { NodeStep, StepDescription } from "../../plan/steps/node_step.ts";
+import { stepsByRole } from "../../plan/steps/node_steps.ts";
 import {
   type ClusterPlan,
   type NodePlan,
@@ -103,7 +103,7 @@ export async function inspectCluster(
     plan,
     nodes: inspected,
     clusterSteps: scriptSteps(master, "cluster")
-      .map((step) => inspectStep(step, undefined, clusterParts)),
+      .map((step) => inspectStep(step, undefined, clusterSteps)),
     certificates: certificates.filter(isSelected),
     secrets: assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) => ({
       path,
@@ -136,7 +136,7 @@ async function inspectNode(
   return {
     node,
     steps: scriptSteps(text, "node").map((step) => ({
-      ...inspectStep(step, nodePlan, partsByRole[node.role]),
+      ...inspectStep(step, nodePlan, stepsByRole[node.role]),
       hook: hooks[step.name],
     })),
     script: {
@@ -152,9 +152,9 @@ async function inspectNode(
 function inspectStep(
   step: ScriptStep,
   nodePlan: NodePlan | undefined,
-  parts: readonly NodePart[],
+  records: readonly NodeStep[],
 ): InspectedStep {
-  const { does, decides } = parts.find(({ name }) => name === step.name) ?? {};
+  const { does, decides } = records.find(({ name }) => name === step.name) ?? {};
   if (does === undefined) throw new Error(`the step "${step.name}" has no description`);
   return {
     ...step,

@@ -3,7 +3,7 @@ import { findEntry } from "../../cluster/compare/compare_host.ts";
 import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import { hostEntries, type HostEntry } from "../../plan/parts/host_settings.ts";
+import { hostEntries, type HostEntry } from "../../plan/steps/host_settings.ts";
 import type { NodePlan } from "../../plan/plan.ts";
 import type { HostSettings } from "../../definition/host_settings.ts";
 

@@ -8,7 +8,7 @@ import type { Observation } from "../../cluster/observation.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
-import { hostSettings } from "../../plan/parts/host_settings.ts";
+import { hostSettings } from "../../plan/steps/host_settings.ts";
 import { getNodePlan } from "../../plan/plan.ts";
 import type { BootInputs } from "../../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";

@@ -14,8 +14,8 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
-import type { Service } from "../../plan/parts/node_part.ts";
-import { listOf } from "../../plan/parts/node_parts.ts";
+import type { Service } from "../../plan/steps/node_step.ts";
+import { listOf } from "../../plan/steps/node_steps.ts";
 import { linesIf, listNames } from "../../text.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { getNodePlan, type NodePlan, sharedScriptPath } from "../../plan/plan.ts";

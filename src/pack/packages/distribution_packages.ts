@@ -1,7 +1,7 @@
 import type { Architecture } from "../../catalog/etcd.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { neededDistributionPackages } from "../../plan/parts/node_parts.ts";
+import { neededDistributionPackages } from "../../plan/steps/node_steps.ts";
 import { webServerPackages } from "../../plan/sources/packages.ts";
 import type { System } from "../../plan/sources/systems.ts";
 import { ifPresent } from "../../download/download_error.ts";

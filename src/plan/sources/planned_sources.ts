@@ -19,7 +19,7 @@ import { registryApi } from "../containerd_config.ts";
 import { helmDownload, networkFile } from "../network/network_downloads.ts";
 import { findNetworkProvider, networkRelease } from "../network/network_providers.ts";
 import { etcdDownload, packageSources } from "../package_sources.ts";
-import { neededDistributionPackages } from "../parts/node_parts.ts";
+import { neededDistributionPackages } from "../steps/node_steps.ts";
 import type { ClusterPlan } from "../plan.ts";
 import { addonFiles, addonImages, unknownAddonImages } from "./addon_sources.ts";
 import { kubernetesImages } from "./kubernetes_images.ts";

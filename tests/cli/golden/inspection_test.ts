@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ScriptPhase, scriptSteps } from "../../../src/features/inspect/script_code.ts";
-import { clusterParts } from "../../../src/plan/parts/cluster_parts.ts";
-import { partsByRole } from "../../../src/plan/parts/node_parts.ts";
+import { clusterSteps } from "../../../src/plan/steps/cluster_steps.ts";
+import { stepsByRole } from "../../../src/plan/steps/node_steps.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { otherDefinitions } from "../../support/samples/other_definitions.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
@@ -27,10 +27,11 @@ Deno.test("inspect: every step of every sample has a description and functions",
       }
     }
   }
-  // Every part must also be in some script. Only user data has "identity".
-  const namesOf = (parts: readonly { name: string }[]) => new Set(parts.map(({ name }) => name));
-  assert.deepEqual(seen.node.add("identity"), namesOf(Object.values(partsByRole).flat()));
-  assert.deepEqual(seen.cluster, namesOf(clusterParts));
+  // Every step must also be in some script. Only user data has "identity".
+  const namesOf = (records: readonly { name: string }[]) =>
+    new Set(records.map(({ name }) => name));
+  assert.deepEqual(seen.node.add("identity"), namesOf(Object.values(stepsByRole).flat()));
+  assert.deepEqual(seen.cluster, namesOf(clusterSteps));
 });
 
 Deno.test("inspect: every file and secret of a plan belongs to a step of its script", async () => {

@@ -7,7 +7,7 @@ import { programNames } from "../../../src/cluster/facts/control_plane_flags.ts"
 import type { StateAnswer } from "../../../src/cluster/facts/state_protocol.ts";
 import { initDocuments } from "../../../src/plan/kubeadm_documents.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { hostEntries } from "../../../src/plan/parts/host_settings.ts";
+import { hostEntries } from "../../../src/plan/steps/host_settings.ts";
 import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
 import { controlPlaneManifests } from "../samples/observed_masters.ts";
 import { certificateEnding } from "../samples/node_certificate.ts";

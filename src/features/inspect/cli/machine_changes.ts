@@ -3,7 +3,7 @@ import type { ClusterDefinition, NodeDefinition } from "../../../definition/clus
 import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
 import { nodePaths } from "../../../plan/node_paths.ts";
 import { keepsSwap } from "../../../plan/node_settings.ts";
-import { listOf, writtenPaths } from "../../../plan/parts/node_parts.ts";
+import { listOf, writtenPaths } from "../../../plan/steps/node_steps.ts";
 import type { NodePlan } from "../../../plan/plan.ts";
 import {
   containerdPackages,

@@ -3,14 +3,14 @@ import { nodePaths } from "../node_paths.ts";
 import { bucketLists, snapshotFiles, snapshotTurns } from "../scheduled_snapshots.ts";
 import { distributionPackages } from "../sources/packages.ts";
 import { group, type ValueGroup } from "../value_group.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
-export const scheduledSnapshots: NodePart = {
+export const scheduledSnapshots: NodeStep = {
   name: "snapshots",
   does: "Installs a timer that backs up etcd to S3.",
   decides: "The masters take turns. If one is down, the next one takes over.",
   appliesTo: ({ snapshots }) => snapshots !== undefined,
-  step: { seconds: 900, probe: "snapshots_are_scheduled", action: "schedule_snapshots" },
+  code: { seconds: 900, probe: "snapshots_are_scheduled", action: "schedule_snapshots" },
   library: ["steps/snapshots services/scheduled_snapshot"],
   sharedFiles: snapshotFiles,
   values: snapshotValues,

@@ -2,18 +2,18 @@ import { apiFailoverUnit, apiProxyConfiguration, apiProxyUnit } from "../api_pro
 import { nodePaths } from "../node_paths.ts";
 import { loadBalancerPackages } from "../sources/packages.ts";
 import { group } from "../value_group.ts";
-import { type NodePart, plannedFile } from "./node_part.ts";
+import { type NodeStep, plannedFile } from "./node_step.ts";
 
-const loadBalancer: NodePart = {
+const loadBalancer: NodeStep = {
   name: "load-balancer",
   does: "Installs what leads this node to an API server that is ready. This is haproxy on every " +
     "node, or keepalived on the masters, which moves a virtual IP between them. With haproxy, a " +
     "second service moves the node's pods away from a master that does not answer.",
   decides: "haproxy asks all masters. With keepalived, the masters decide together (VRRP).",
-  step: { seconds: 300, probe: "load_balancer_runs", action: "start_load_balancer" },
+  code: { seconds: 300, probe: "load_balancer_runs", action: "start_load_balancer" },
 };
 
-export const haproxy: NodePart = {
+export const haproxy: NodeStep = {
   ...loadBalancer,
   appliesTo: ({ loadBalancer: { type } }) => type === "local",
   library: ["steps/haproxy services/api_failover"],
@@ -36,7 +36,7 @@ export const haproxy: NodePart = {
   ) => [{ port: `tcp/${port}`, process: "hakube-api-proxy" }],
 };
 
-export const keepalived: NodePart = {
+export const keepalived: NodeStep = {
   ...loadBalancer,
   appliesTo: ({ loadBalancer: { type } }) => type === "keepalived",
   library: ["steps/keepalived"],
@@ -55,12 +55,12 @@ export const keepalived: NodePart = {
   services: [{ name: "keepalived", reads: [nodePaths.keepalived] }],
 };
 
-export const knownMasters: NodePart = {
+export const knownMasters: NodeStep = {
   name: "known-masters",
   does: "Writes the masters that this node's load balancer knows into an annotation of the node, " +
     "so that `hakube status` finds old lists.",
   appliesTo: ({ loadBalancer: { type } }, { role }) =>
     type === "local" || type === "keepalived" && role === "master",
-  step: { seconds: 120, probe: "known_masters_are_reported", action: "report_known_masters" },
+  code: { seconds: 120, probe: "known_masters_are_reported", action: "report_known_masters" },
   library: ["steps/known_masters"],
 };

@@ -1,48 +1,48 @@
 import { allNodes } from "../../definition/cluster_definition.ts";
 import { coreDNSPatch, usesCoreDNS } from "../core_dns.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
 /** The steps that one master runs after all nodes are done, in their order. */
-export const clusterParts: readonly NodePart[] = [
+export const clusterSteps: readonly NodeStep[] = [
   {
     name: "api-server",
     does: "Waits until the API server on this master is ready.",
-    step: { seconds: 300, wait: "wait_for_api_server" },
+    code: { seconds: 300, wait: "wait_for_api_server" },
   },
   {
     name: "labels",
     does: "Sets the nodes' labels. A kubelet is not allowed to set every label on its own node.",
     appliesTo: (definition) =>
       allNodes(definition).some(({ labels }) => Object.keys(labels).length > 0),
-    step: { seconds: 120, probe: "labels_are_set", action: "set_labels" },
+    code: { seconds: 120, probe: "labels_are_set", action: "set_labels" },
     library: ["steps/labels"],
   },
   {
     name: "cloud",
     does: "Waits until the cloud-controller-manager has initialized every node.",
     appliesTo: ({ hooks }) => hooks.cloudControllerManager !== undefined,
-    step: { seconds: 300, wait: "wait_for_cloud" },
+    code: { seconds: 300, wait: "wait_for_cloud" },
     library: ["steps/dns"],
   },
   {
     name: "dns-rules",
     does: "Gives CoreDNS the rules that keep its pods on different nodes.",
     appliesTo: (definition) => coreDNSPatch(definition) !== undefined,
-    step: { seconds: 60, probe: "dns_has_rules", action: "add_dns_rules" },
+    code: { seconds: 60, probe: "dns_has_rules", action: "add_dns_rules" },
     library: ["steps/dns_rules"],
   },
   {
     name: "dns",
     does: "Spreads CoreDNS over several nodes, so that DNS survives the loss of one.",
     appliesTo: usesCoreDNS,
-    step: { seconds: 900, probe: "dns_is_spread", action: "spread_dns" },
+    code: { seconds: 900, probe: "dns_is_spread", action: "spread_dns" },
     library: ["steps/dns"],
   },
   {
     name: "join-tokens",
     does: "Removes the permissions of kubeadm's join tokens. With such a token, a node could " +
       "take the name of any other node.",
-    step: { seconds: 60, probe: "join_tokens_are_disabled", action: "disable_join_tokens" },
+    code: { seconds: 60, probe: "join_tokens_are_disabled", action: "disable_join_tokens" },
     library: ["steps/join_tokens"],
   },
 ];

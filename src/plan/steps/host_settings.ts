@@ -2,16 +2,16 @@ import { programsUsing } from "../../definition/host_mounts.ts";
 import type { HostSettings } from "../../definition/host_settings.ts";
 import { nodePaths } from "../node_paths.ts";
 import type { PlannedFile } from "../plan.ts";
-import { type NodePart, plannedFile } from "./node_part.ts";
+import { type NodeStep, plannedFile } from "./node_step.ts";
 
-export const hostSettings: NodePart = {
+export const hostSettings: NodeStep = {
   name: "host-settings",
   does:
     "Gives the machine the packages, files, kernel modules, sysctls, mounts and services of the key " +
     "host. It undoes the change if hakube cannot log in again, or if a node that has joined does not work afterwards.",
   decides: "In a running cluster, hakube lets one node try a change before the others get it.",
   appliesTo: (_, { host }) => host !== undefined,
-  step: (_, { joinsItself }) =>
+  code: (_, { joinsItself }) =>
     joinsItself
       ? { seconds: 900, hook: "set_up_host" }
       : { seconds: 1800, probe: "host_has_settings", action: "apply_host_settings" },

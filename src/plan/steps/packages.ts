@@ -7,14 +7,14 @@ import { dnfOptionsPath } from "../site/pack_mirror.ts";
 import { proxyEnvironment } from "../site/proxy.ts";
 import { distributionPackages } from "../sources/packages.ts";
 import { group, type ValueGroup } from "../value_group.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
-export const packages: NodePart = {
+export const packages: NodeStep = {
   name: "packages",
   does: "Adds the repositories of containerd and Kubernetes, and checks the fingerprints of " +
     "their signing keys. Installs exactly the versions in the cluster definition, and holds the " +
     "packages so that updates do not change them.",
-  step: { seconds: 900, probe: "packages_are_installed", action: "install_packages" },
+  code: { seconds: 900, probe: "packages_are_installed", action: "install_packages" },
   keepsFilesAtReset: true,
   library: (definition, { packageManager }) => [
     `steps/packages steps/${packageManager} steps/signing_keys`,

@@ -6,13 +6,13 @@ import { getRelease } from "../release_catalog.ts";
 import { kubernetesImages } from "../sources/kubernetes_images.ts";
 import { knownNetworkImages } from "../sources/network_sources.ts";
 import { group } from "../value_group.ts";
-import { type NodePart, plannedFile } from "./node_part.ts";
+import { type NodeStep, plannedFile } from "./node_step.ts";
 
-export const containerd: NodePart = {
+export const containerd: NodeStep = {
   name: "containerd",
   does: "Configures containerd, including the mirrors of image registries. Restarts it if it " +
     "started with an older configuration.",
-  step: (_, { joinsItself }) => ({
+  code: (_, { joinsItself }) => ({
     seconds: 240,
     probe: "containerd_is_configured",
     action: joinsItself ? "configure_containerd" : "update_containerd",
@@ -41,11 +41,11 @@ export const containerd: NodePart = {
   },
 };
 
-export const images: NodePart = {
+export const images: NodeStep = {
   name: "images",
   does: "Pulls the pause image first, which shows that the registry answers. Pulls the other " +
     "images in the background during the next steps.",
-  step: { seconds: 300, probe: "pause_image_is_present", action: "pull_images" },
+  code: { seconds: 300, probe: "pause_image_is_present", action: "pull_images" },
   library: ["steps/images"],
   sharedValues(definition, { role }) {
     const plan = { definition, release: getRelease(definition) };

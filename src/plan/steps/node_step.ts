@@ -19,18 +19,18 @@ export interface StepDescription {
 }
 
 /** One step of the boot scripts, and all that it puts on a node. */
-export interface NodePart extends StepDescription, Partial<PartLists> {
+export interface NodeStep extends StepDescription, Partial<StepLists> {
   /** The name of the step. */
   readonly name: string;
-  /** Without it, every node of the role has the part. */
+  /** Without it, every node of the role has the step. */
   readonly appliesTo?: (definition: ClusterDefinition, node: NodeDefinition) => boolean;
-  readonly step: ForNode<Step>;
+  readonly code: ForNode<StepCode>;
   /** `hakube reset` does not delete its files, for example because they belong to a package that stays. */
   readonly keepsFilesAtReset?: true;
 }
 
 /** The time limit and the functions of a step. `lib/run.sh` explains the three kinds. */
-export type Step =
+export type StepCode =
   & { readonly seconds: number; readonly report?: string }
   & (
     | { readonly probe: string; readonly action: string }
@@ -39,10 +39,10 @@ export type Step =
   );
 
 /**
- * The entries of each list of a part. A cluster can have thousands of nodes, so hakube asks for `library`,
+ * The entries of each list of a step. A cluster can have thousands of nodes, so hakube asks for `library`,
  * `sharedFiles` and `sharedValues` only once for all nodes with the same role and package manager.
  */
-export interface PartEntries {
+export interface StepEntries {
   /** Files in `lib/`, without `.sh`, separated by spaces. */
   readonly library: string;
   readonly sharedFiles: PlannedFile;
@@ -58,7 +58,7 @@ export interface PartEntries {
   readonly ports: NodePort;
 }
 
-export type PartLists = { readonly [Name in keyof PartEntries]: List<PartEntries[Name]> };
+export type StepLists = { readonly [Name in keyof StepEntries]: List<StepEntries[Name]> };
 
 /** A systemd unit that has to run. */
 export interface Service {

@@ -1,6 +1,6 @@
 /**
- * This folder has one record for each part of a node. `render`, `inspect`, `status`, `preflight`, `pack` and `reset`
- * read these records, so none of them has to know a part by its name.
+ * This folder has one record for each step of a node. `render`, `inspect`, `status`, `preflight`, `pack` and `reset`
+ * read these records, so none of them has to know a step by its name.
  */
 
 import {
@@ -12,7 +12,7 @@ import {
 import { newWorker } from "../autoscaling.ts";
 import type { NodePlan } from "../plan.ts";
 import { autoscaling, cloud } from "./cloud.ts";
-import { clusterParts } from "./cluster_parts.ts";
+import { clusterSteps } from "./cluster_steps.ts";
 import { containerd, images } from "./containerd.ts";
 import { administrator, apiCertificate, controlPlane } from "./control_plane.ts";
 import { etcd, pki, quorum } from "./etcd.ts";
@@ -22,15 +22,15 @@ import { fileModes, identity, join, nodeCertificate, ownKubelet, ready } from ".
 import { haproxy, keepalived, knownMasters } from "./load_balancer.ts";
 import { mirrorClient, mirrorServer, oldPacks } from "./mirror.ts";
 import { network, routes } from "./network.ts";
-import { type NodePart, type PartEntries, type PartLists, resolve } from "./node_part.ts";
+import { type NodeStep, resolve, type StepEntries, type StepLists } from "./node_step.ts";
 import { packages } from "./packages.ts";
 import { scheduledSnapshots } from "./snapshots.ts";
 import { access, host, trust } from "./system.ts";
 
 const runtime = [trust, packages, hostSettings, containerd, images, ownKubelet];
 
-/** All parts that a node of each role can have, in the order of their steps. */
-export const partsByRole: Readonly<Record<NodeDefinition["role"], readonly NodePart[]>> = {
+/** All steps that a node of each role can have, in their order. */
+export const stepsByRole: Readonly<Record<NodeDefinition["role"], readonly NodeStep[]>> = {
   master: [
     ...[preinstall, host, mirrorServer, ...runtime, pki, haproxy, keepalived, etcd, quorum],
     ...[nodeCertificate, controlPlane, apiCertificate, network, cloud, routes, fileModes],
@@ -43,30 +43,30 @@ export const partsByRole: Readonly<Record<NodeDefinition["role"], readonly NodeP
   ],
 };
 
-/** Selects the parts that this node has. */
-export function partsOf(
+/** Selects the steps that this node has. */
+export function stepsOf(
   definition: ClusterDefinition,
   node: NodeDefinition,
-  among: readonly NodePart[] = partsByRole[node.role],
-): NodePart[] {
+  among: readonly NodeStep[] = stepsByRole[node.role],
+): NodeStep[] {
   return among.filter(({ appliesTo }) => appliesTo?.(definition, node) ?? true);
 }
 
 /** Selects the steps that this node runs if it is the one that finishes the cluster. */
-export function clusterPartsOf(definition: ClusterDefinition, node: NodeDefinition): NodePart[] {
-  return node.role === "master" ? partsOf(definition, node, clusterParts) : [];
+export function clusterStepsOf(definition: ClusterDefinition, node: NodeDefinition): NodeStep[] {
+  return node.role === "master" ? stepsOf(definition, node, clusterSteps) : [];
 }
 
-/** Joins one list of all parts of a node, for example their ports. */
-export function listOf<Name extends keyof PartEntries>(
+/** Joins one list of all steps of a node, for example their ports. */
+export function listOf<Name extends keyof StepEntries>(
   name: Name,
   definition: ClusterDefinition,
   node: NodeDefinition,
-  parts: readonly Partial<PartLists>[] = partsOf(definition, node),
-): PartEntries[Name][] {
-  return parts
-    .flatMap((part) =>
-      resolve<readonly (PartEntries[Name] | false)[]>(part[name] ?? [], definition, node)
+  steps: readonly Partial<StepLists>[] = stepsOf(definition, node),
+): StepEntries[Name][] {
+  return steps
+    .flatMap((step) =>
+      resolve<readonly (StepEntries[Name] | false)[]>(step[name] ?? [], definition, node)
     )
     .filter((entry) => entry !== false);
 }

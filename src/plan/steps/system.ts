@@ -4,14 +4,14 @@ import {
   networkManagerSettings,
   trustedCAFiles,
 } from "../node_settings.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
-export const host: NodePart = {
+export const host: NodeStep = {
   name: "host",
   does: "Waits until cloud-init and other installations of packages have finished. Loads kernel " +
     "modules, sets sysctls, turns swap off permanently, and waits up to a minute until the clock " +
     "is synchronized. Removes what only an earlier definition had, such as a proxy or snapshots.",
-  step: { seconds: 900, probe: "host_is_prepared", action: "prepare_host" },
+  code: { seconds: 900, probe: "host_is_prepared", action: "prepare_host" },
   library: (definition, { joinsItself }) => [
     "steps/host",
     !keepsSwap(definition) && "steps/swap",
@@ -28,22 +28,22 @@ export const host: NodePart = {
   ) => ["/var/lib/hakube/", "/var/log/hakube/", !keepsSwap(definition) && "/etc/fstab"],
 };
 
-export const trust: NodePart = {
+export const trust: NodeStep = {
   name: "trust",
   does: "Adds your site's CAs to the CAs that the operating system trusts.",
   appliesTo: ({ trustedCAs }) => trustedCAs.length > 0,
-  step: { seconds: 120, probe: "cas_are_trusted", action: "trust_cas" },
+  code: { seconds: 120, probe: "cas_are_trusted", action: "trust_cas" },
   keepsFilesAtReset: true,
   library: ["steps/trust"],
   sharedFiles: (definition, { packageManager }) => trustedCAFiles(definition, packageManager),
 };
 
-export const access: NodePart = {
+export const access: NodeStep = {
   name: "access",
   does: "Adds the cluster's SSH key for this node to the login user's authorized keys. Existing " +
     "keys stay.",
   appliesTo: (_, { joinsItself }) => !joinsItself,
-  step: { seconds: 120, probe: "login_user_has_access", action: "give_login_user_access" },
+  code: { seconds: 120, probe: "login_user_has_access", action: "give_login_user_access" },
   library: ["steps/access shared/authorized_keys shared/user_home"],
   otherPaths: ["~/.ssh/authorized_keys"],
 };

@@ -7,14 +7,14 @@ import { findNetworkProvider, hasNetwork } from "../network/network_providers.ts
 import { nodePaths } from "../node_paths.ts";
 import { curlOptions } from "../site/mirror_access.ts";
 import type { ValueGroup } from "../value_group.ts";
-import { type NodePart, plannedFile } from "./node_part.ts";
+import { type NodeStep, plannedFile } from "./node_step.ts";
 
-export const network: NodePart = {
+export const network: NodeStep = {
   name: "network",
   does: "Installs the pod network, once for the whole cluster.",
   decides: "The first master to reach this step installs it, under a lock in etcd.",
   appliesTo: hasNetwork,
-  step: { seconds: 300, probe: "network_is_applied", action: "apply_network" },
+  code: { seconds: 300, probe: "network_is_applied", action: "apply_network" },
   library: (definition) => [
     `steps/network steps/network_${findNetworkProvider(definition) ? "bundled" : "hook"}`,
     helmDownload(definition) !== undefined && "shared/helm",
@@ -27,12 +27,12 @@ export const network: NodePart = {
   otherPaths: [`${nodePaths.network}/`],
 };
 
-export const routes: NodePart = {
+export const routes: NodeStep = {
   name: "routes",
   does: "Starts hakube-routes. It puts the direct routes to the pods of other nodes back if they " +
     "vanish, for example when systemd-networkd restarts.",
   appliesTo: hasDirectRoutes,
-  step: { seconds: 60, probe: "routes_are_kept", action: "keep_routes" },
+  code: { seconds: 60, probe: "routes_are_kept", action: "keep_routes" },
   library: ["steps/routes services/routes"],
   sharedFiles: directRouteFiles,
   services: [{

@@ -6,22 +6,22 @@ import { nodePaths } from "../node_paths.ts";
 import type { PlannedFile } from "../plan.ts";
 import { getRelease } from "../release_catalog.ts";
 import { toYaml } from "../yaml_documents.ts";
-import { type NodePart, type NodePort, plannedFile } from "./node_part.ts";
+import { type NodePort, type NodeStep, plannedFile } from "./node_step.ts";
 
-export const ownKubelet: NodePart = {
+export const ownKubelet: NodeStep = {
   name: "kubelet",
   does: "Gives a new node the settings that only its own kubelet has.",
   appliesTo: (definition, node) => kubeletFiles(definition, node).length > 0,
-  step: { seconds: 60, probe: "kubelet_is_prepared", action: "prepare_kubelet" },
+  code: { seconds: 60, probe: "kubelet_is_prepared", action: "prepare_kubelet" },
   library: ["steps/kubelet"],
   files: kubeletFiles,
 };
 
-export const identity: NodePart = {
+export const identity: NodeStep = {
   name: "identity",
   does: "Asks the masters for the certificates with which this machine joins by itself.",
   appliesTo: (_, { joinsItself }) => joinsItself ?? false,
-  step: { seconds: 900, probe: "has_identity", action: "request_identity" },
+  code: { seconds: 900, probe: "has_identity", action: "request_identity" },
   library: ["steps/identity"],
 };
 
@@ -33,11 +33,11 @@ export const kubernetesPaths: readonly string[] = [
   "/opt/cni/bin/",
 ];
 
-export const join: NodePart = {
+export const join: NodeStep = {
   name: "join",
   does: "Waits until the cluster is initialized, then runs kubeadm join. The certificate for " +
     "joining is valid only for this node's name, and expires after two hours.",
-  step: { seconds: 2400, probe: "node_has_joined", action: "join_cluster" },
+  code: { seconds: 2400, probe: "node_has_joined", action: "join_cluster" },
   library: ["steps/join"],
   files: (definition, node) => joinAndUpgradeFiles("join", definition, node),
   otherPaths: kubernetesPaths,
@@ -45,27 +45,27 @@ export const join: NodePart = {
   ports: kubernetesPorts,
 };
 
-export const nodeCertificate: NodePart = {
+export const nodeCertificate: NodeStep = {
   name: "node-certificate",
   does: "Installs the certificate with which the kubelet identifies itself to the API servers, " +
     "if it is missing or expires soon.",
-  step: { seconds: 60, probe: "node_certificate_is_valid", action: "install_node_certificate" },
+  code: { seconds: 60, probe: "node_certificate_is_valid", action: "install_node_certificate" },
   library: ["steps/node_certificate"],
 };
 
-export const fileModes: NodePart = {
+export const fileModes: NodeStep = {
   name: "file-modes",
   does: "Makes the kubelet's unit and configuration readable only by root.",
-  step: { seconds: 30, probe: "kubelet_files_are_private", action: "make_kubelet_files_private" },
+  code: { seconds: 30, probe: "kubelet_files_are_private", action: "make_kubelet_files_private" },
   library: ["steps/file_modes"],
 };
 
-export const ready: NodePart = {
+export const ready: NodeStep = {
   name: "ready",
   does:
     "Waits until the kubelet reports that the node can run pods, and until flannel has started.",
   appliesTo: hasNetwork,
-  step: (definition, node) => ({
+  code: (definition, node) => ({
     seconds: 660,
     wait: waitsForFlannel(definition, node) ? "wait_for_node_and_flannel" : "wait_for_node",
   }),

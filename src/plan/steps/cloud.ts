@@ -4,16 +4,16 @@ import { cloudFiles } from "../cloud/cloud_files.ts";
 import { nodePaths } from "../node_paths.ts";
 import { leafValidityHours } from "../plan_certificates.ts";
 import { group } from "../value_group.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
-export const cloud: NodePart = {
+export const cloud: NodeStep = {
   name: "cloud",
   does: "Installs the cloud-controller-manager and stores the cloud configuration as a Secret, " +
     "if the cluster definition has them.",
   decides: "The first master to reach this step installs them, under a lock in etcd.",
   appliesTo: ({ hooks }) =>
     hooks.cloudControllerManager !== undefined || hooks.cloudProviderConfig !== undefined,
-  step: { seconds: 120, probe: "cloud_is_applied", action: "apply_cloud" },
+  code: { seconds: 120, probe: "cloud_is_applied", action: "apply_cloud" },
   library: ["steps/cloud"],
   sharedFiles: cloudFiles,
   sharedValues({ hooks: { cloudControllerManager: manager, cloudProviderConfig } }) {
@@ -28,11 +28,11 @@ export const cloud: NodePart = {
   },
 };
 
-export const autoscaling: NodePart = {
+export const autoscaling: NodeStep = {
   name: "autoscaling",
   does: "Installs a service that lets machines join with the output of `hakube user-data`.",
   appliesTo: (definition) => definition.autoscaling !== undefined,
-  step: { seconds: 60, probe: "machines_may_join", action: "let_machines_join" },
+  code: { seconds: 60, probe: "machines_may_join", action: "let_machines_join" },
   library: ["steps/autoscaling services/autoscaling"],
   sharedFiles: autoscalingFiles,
   sharedValues: (definition) => [group("Machines that join by themselves", {

@@ -15,9 +15,9 @@ import { curlOptions } from "../site/mirror_access.ts";
 import { group, type ValueGroup, yesOrNo } from "../value_group.ts";
 import { toYaml } from "../yaml_documents.ts";
 import { joinAndUpgradeFiles, kubernetesPaths, kubernetesPorts } from "./kubelet.ts";
-import { type NodePart, plannedFile } from "./node_part.ts";
+import { type NodeStep, plannedFile } from "./node_step.ts";
 
-export const controlPlane: NodePart = {
+export const controlPlane: NodeStep = {
   name: "control-plane",
   does: "Runs kubeadm init on all masters of a new cluster at the same time. Later masters run " +
     "kubeadm join. If an earlier attempt was interrupted, its remains are removed first.",
@@ -25,7 +25,7 @@ export const controlPlane: NodePart = {
     "The first master that finishes kubeadm init also stores the settings of the cluster and " +
     "installs CoreDNS and kube-proxy, under a lock in etcd. A key in etcd, written last, shows " +
     "that the cluster is initialized.",
-  step: {
+  code: {
     seconds: 2400,
     probe: "control_plane_is_running",
     action: "start_control_plane",
@@ -48,19 +48,19 @@ export const controlPlane: NodePart = {
   ],
 };
 
-export const apiCertificate: NodePart = {
+export const apiCertificate: NodeStep = {
   name: "api-certificate",
   does: "Renews the API server's certificate if the cluster definition has a name or address " +
     "that the certificate lacks.",
-  step: { seconds: 900, probe: "api_certificate_has_all_names", action: "renew_api_certificate" },
+  code: { seconds: 900, probe: "api_certificate_has_all_names", action: "renew_api_certificate" },
   library: ["steps/api_certificate repair/api_certificate"],
 };
 
-export const administrator: NodePart = {
+export const administrator: NodeStep = {
   name: "administrator",
   does: "Makes `sudo kubectl` work. Removes super-admin.conf, which kubeadm init leaves, and " +
     "which bypasses RBAC.",
-  step: { seconds: 60, probe: "root_is_administrator", action: "make_root_administrator" },
+  code: { seconds: 60, probe: "root_is_administrator", action: "make_root_administrator" },
   library: ["steps/administrator"],
   otherPaths: ["~root/.kube/config"],
 };

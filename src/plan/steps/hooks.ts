@@ -1,10 +1,10 @@
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
-export const preinstall: NodePart = {
+export const preinstall: NodeStep = {
   name: "preinstall",
   does: "Runs the preinstall hook every time, even if it ran before.",
   appliesTo: ({ hooks }) => hooks.preinstall !== undefined,
-  step: { seconds: 900, hook: "preinstall_hook" },
+  code: { seconds: 900, hook: "preinstall_hook" },
   library: ({ hooks: { preinstall: hook } }, { joinsItself }) => [
     hook?.source === "bundled" ? `steps/${hook.reference}` : !joinsItself && "repair/hook_trial",
   ],
@@ -14,10 +14,10 @@ export const preinstall: NodePart = {
       : [],
 };
 
-export const postinstall: NodePart = {
+export const postinstall: NodeStep = {
   name: "postinstall",
   does: "Runs the postinstall hook every time, even if it ran before.",
   appliesTo: ({ hooks }) => hooks.postinstall !== undefined,
-  step: { seconds: 900, hook: "postinstall_hook" },
+  code: { seconds: 900, hook: "postinstall_hook" },
   library: (_, { joinsItself }) => [!joinsItself && "repair/hook_trial"],
 };

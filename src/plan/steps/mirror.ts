@@ -4,16 +4,16 @@ import { mirrorFiles, mirrorUrls } from "../site/pack_mirror.ts";
 import { mirrorPort } from "../site/pack_server.ts";
 import { webServerPackages } from "../sources/packages.ts";
 import { group, type ValueGroup } from "../value_group.ts";
-import type { NodePart } from "./node_part.ts";
+import type { NodeStep } from "./node_step.ts";
 
 /** Workers only use the mirrors of the masters. */
-export const mirrorClient: NodePart = {
+export const mirrorClient: NodeStep = {
   name: "mirror",
   does: "Installs the CA and the login for the masters' mirrors. A master starts nginx, which " +
     "serves the pack. A worker waits until one of them answers.",
   decides: "hakube uploads the pack to the masters before their scripts start.",
   appliesTo: hasPack,
-  step: { seconds: 900, probe: "mirror_is_usable", action: "use_mirrors" },
+  code: { seconds: 900, probe: "mirror_is_usable", action: "use_mirrors" },
   library: (_, { role, packageManager }) => [
     "steps/mirror",
     packageManager === "apt" && "steps/mirror_apt",
@@ -24,7 +24,7 @@ export const mirrorClient: NodePart = {
   otherPaths: [`${nodePaths.mirrorAccess}/`],
 };
 
-export const mirrorServer: NodePart = {
+export const mirrorServer: NodeStep = {
   ...mirrorClient,
   otherPaths: [`${nodePaths.mirrorAccess}/`, `${nodePaths.mirrorStore}/`],
   packages: (_, { packageManager }) => [webServerPackages[packageManager]],
@@ -32,12 +32,12 @@ export const mirrorServer: NodePart = {
   ports: [{ port: `tcp/${mirrorPort}`, process: "nginx", isForNodes: true }],
 };
 
-export const oldPacks: NodePart = {
+export const oldPacks: NodeStep = {
   name: "old-packs",
   does: "Deletes earlier packs, unless a kubelet has their version or a workload names one of " +
     "their images.",
   appliesTo: hasPack,
-  step: { seconds: 300, probe: "no_pack_is_unused", action: "remove_unused_packs" },
+  code: { seconds: 300, probe: "no_pack_is_unused", action: "remove_unused_packs" },
   library: ["steps/old_packs"],
 };
 
