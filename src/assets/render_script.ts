@@ -10,7 +10,7 @@ import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { addonFiles } from "./scripts/addon_files.ts";
 import { groupsText } from "./scripts/assignments.ts";
-import { bootParts, libraryDigest } from "./scripts/library.ts";
+import { bootLibrary, libraryDigest } from "./scripts/library.ts";
 import { listName } from "./scripts/list_names.ts";
 import {
   nodeValues,
@@ -73,7 +73,7 @@ export function scriptRenderer(
       });
     },
     sharedFiles: new Map([
-      ...[...templates.library].map(([part, text]) => [`lib/${part}`, text] as const),
+      ...[...templates.library].map(([libraryFile, text]) => [`lib/${libraryFile}`, text] as const),
       [operationValuesFile, operations],
       ...addonFiles(plan.definition),
       ...check ? [[applicationCheckFile, check.text] as const] : [],
@@ -112,7 +112,7 @@ function kindData(
   const { node } = nodePlan;
   const { joinsItself } = node;
   const hooks = userHooks(definition, node.role);
-  const parts = bootParts(definition, node);
+  const libraryFiles = bootLibrary(definition, node);
   const others: ValueGroup = {
     comment: ["The hooks and the lists below, and all services that hakube can install"],
     values: {
@@ -120,7 +120,10 @@ function kindData(
       ...(joinsItself ? { autoscaling_signer: autoscalingSigner } : removalValues(plan, nodePlan)),
     },
   };
-  const values = { library_parts: parts, library_sha256: libraryDigest(library, parts) };
+  const values = {
+    library_parts: libraryFiles,
+    library_sha256: libraryDigest(library, libraryFiles),
+  };
   return {
     values: groupsText([...sharedValues(plan, node), others], !joinsItself),
     library: groupsText([{ comment: [], values }]),

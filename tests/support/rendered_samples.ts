@@ -4,7 +4,7 @@ import { structuredPatch } from "diff";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import { createEd25519KeyFile, extractPublicKey } from "../../src/assets/openssh_key.ts";
 import { operationValuesFile, scriptRenderer } from "../../src/assets/render_script.ts";
-import { partsOfScript, partText, readLibrary } from "../../src/assets/scripts/library.ts";
+import { libraryFilesOf, libraryText, readLibrary } from "../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import type { ClusterPlan, NodePlan, PlannedSecret } from "../../src/plan/plan.ts";
@@ -112,7 +112,7 @@ export async function completeScripts(plan: ClusterPlan): Promise<Map<string, st
   const library = await readLibrary(denoFiles);
   return new Map([...await sampleScripts(plan)].map(([name, script]) => [
     name,
-    script + partsOfScript(script).map((part) => partText(library, part)).join(""),
+    script + libraryFilesOf(script).map((part) => libraryText(library, part)).join(""),
   ]));
 }
 

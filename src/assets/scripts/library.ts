@@ -8,43 +8,49 @@ import type { Files } from "../../ports.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
 
-/** The shell code that is the same for every cluster: the text of each part by its path in `lib/`, such as `steps/etcd.sh`. */
+/** The shell code that is the same for every cluster: the text of each library file by its path in `lib/`, such as `steps/etcd.sh`. */
 export type Library = ReadonlyMap<string, string>;
 
-/** Reads the library that ships with hakube. @param parts by default all */
+/** Reads the library that ships with hakube. @param libraryFiles by default all */
 export async function readLibrary(
   files: Pick<Files, "read" | "list">,
-  parts?: readonly string[],
+  libraryFiles?: readonly string[],
 ): Promise<Library> {
-  const texts = (parts ?? await listParts(files, "")).map(async (part) =>
-    [part, await readBundledText(files, `templates/lib/${part}`)] as const
+  const texts = (libraryFiles ?? await listLibraryFiles(files, "")).map(async (libraryFile) =>
+    [libraryFile, await readBundledText(files, `templates/lib/${libraryFile}`)] as const
   );
   return new Map(await Promise.all(texts));
 }
 
-async function listParts(files: Pick<Files, "list">, folder: string): Promise<string[]> {
-  const parts: string[] = [];
+async function listLibraryFiles(files: Pick<Files, "list">, folder: string): Promise<string[]> {
+  const libraryFiles: string[] = [];
   for (const name of await listBundled(files, `templates/lib/${folder}`)) {
-    if (/^\w+\.sh$/.test(name)) parts.push(folder + name);
-    else if (/^\w+$/.test(name)) parts.push(...await listParts(files, `${folder}${name}/`));
+    if (/^\w+\.sh$/.test(name)) libraryFiles.push(folder + name);
+    else if (/^\w+$/.test(name)) {
+      libraryFiles.push(...await listLibraryFiles(files, `${folder}${name}/`));
+    }
   }
-  return parts;
+  return libraryFiles;
 }
 
-/** The text of a part. @throws Error if there is none */
-export function partText(library: Library, part: string): string {
-  const text = library.get(part);
-  if (text === undefined) throw new Error(`the library has no part "${part}"`);
+/** The text of a library file. @throws Error if there is none */
+export function libraryText(library: Library, libraryFile: string): string {
+  const text = library.get(libraryFile);
+  if (text === undefined) throw new Error(`the library has no part "${libraryFile}"`);
   return text;
 }
 
-/** What `sha256sum PART... | sha256sum` prints in `lib/`. */
-export function libraryDigest(library: Library, parts: readonly string[]): string {
-  return sha256(parts.map((part) => `${sha256(partText(library, part))}  ${part}\n`).join(""));
+/** What `sha256sum FILE... | sha256sum` prints in `lib/`. */
+export function libraryDigest(library: Library, libraryFiles: readonly string[]): string {
+  return sha256(
+    libraryFiles.map((libraryFile) =>
+      `${sha256(libraryText(library, libraryFile))}  ${libraryFile}\n`
+    ).join(""),
+  );
 }
 
-/** Programs that hakube starts as the command of an SSH session, with their parts in the order in which bash reads them. */
-export const programParts = {
+/** Programs that hakube starts as the command of an SSH session, with their library files in the order in which bash reads them. */
+export const programLibraries = {
   launcher: [
     "sessions/shared_keys.sh",
     "sessions/state/in_effect.sh",
@@ -74,11 +80,11 @@ export const programParts = {
   authorize_key: ["sessions/authorize_key.sh"],
 } satisfies Readonly<Record<string, readonly string[]>>;
 
-export type ProgramName = keyof typeof programParts;
+export type ProgramName = keyof typeof programLibraries;
 
 /** The text of a program, as hakube sends it. */
 export function programText(name: ProgramName, library: Library): string {
-  return programParts[name].map((part) => partText(library, part)).join("");
+  return programLibraries[name].map((libraryFile) => libraryText(library, libraryFile)).join("");
 }
 
 /** Gives the texts of programs, from the assets or from the binary. */
@@ -89,19 +95,19 @@ export interface Programs {
 /** The programs that ship with hakube. Commands that only read use these. */
 export function builtInPrograms(files: Pick<Files, "read" | "list">): Programs {
   return {
-    program: async (name) => programText(name, await readLibrary(files, programParts[name])),
+    program: async (name) => programText(name, await readLibrary(files, programLibraries[name])),
   };
 }
 
-/** The parts that a boot script names. @returns none for the script of an earlier hakube, which has all its functions */
-export function partsOfScript(script: string): string[] {
+/** The library files that a boot script names. @returns none for the script of an earlier hakube, which has all its functions */
+export function libraryFilesOf(script: string): string[] {
   // Hooks and files come before it, and can contain any text.
   const list = [...script.matchAll(/^library_parts=\(([^)]*)\)/gm)].at(-1)?.[1];
   return list?.split(/\s+/).filter(isPart) ?? [];
 }
 
-/** The parts that a text loads with `use`. */
-export function usedParts(text: string): string[] {
+/** The library files that a text loads with `use`. */
+export function usedLibraryFiles(text: string): string[] {
   return [...text.matchAll(/^use (.+)$/gm)].flatMap(([, words = ""]) => words.split(" "))
     .filter(isPart);
 }
@@ -111,7 +117,7 @@ function isPart(word: string): boolean {
 }
 
 /** The files of the library that the boot script of a node needs. */
-export function bootParts(definition: ClusterDefinition, node: NodeDefinition): string[] {
+export function bootLibrary(definition: ClusterDefinition, node: NodeDefinition): string[] {
   const steps = [...stepsOf(definition, node), ...clusterStepsOf(definition, node)];
   const names = [
     ...node.joinsItself ? [] : ["load"],

@@ -14,7 +14,13 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import { operationValuesFile, scriptRenderer } from "../render_script.ts";
 import { readTemplates } from "../templates.ts";
 import { addonFiles } from "./addon_files.ts";
-import { bootParts, partsOfScript, partText, programParts, usedParts } from "./library.ts";
+import {
+  bootLibrary,
+  libraryFilesOf,
+  libraryText,
+  programLibraries,
+  usedLibraryFiles,
+} from "./library.ts";
 import { calledFunctions, onlyCode, type ShellPiece, shellPieces } from "./shell_functions.ts";
 
 /** shellcheck sees one file at a time. These tests check that the files of a run fit together. */
@@ -34,7 +40,7 @@ interface Run {
   readonly title: string;
   readonly phase: string;
   readonly isMaster: boolean;
-  readonly parts: readonly string[];
+  readonly libraryFiles: readonly string[];
   /** Without comments, and without the content of files. */
   readonly texts: readonly string[];
 }
@@ -61,28 +67,32 @@ function runsOf(plan: ClusterPlan): Run[] {
     if (hasOperations) phases.push(...isMaster ? operationNames : workerOperations);
     return phases.map((phase) => {
       const isBoot = phase === "node" || phase === "cluster";
-      const parts = new Set([
-        ...partsOfScript(script),
+      const libraryFiles = new Set([
+        ...libraryFilesOf(script),
         ...isBoot ? [] : [`operations/${phase}.sh`],
       ]);
-      for (const part of parts) usedParts(partText(library, part)).forEach((one) => parts.add(one));
-      const loaded = [...parts].filter((part) => !part.startsWith("services/"));
+      for (const libraryFile of libraryFiles) {
+        usedLibraryFiles(libraryText(library, libraryFile)).forEach((one) => libraryFiles.add(one));
+      }
+      const loaded = [...libraryFiles].filter((libraryFile) =>
+        !libraryFile.startsWith("services/")
+      );
       const own = [script, isBoot ? "" : values, phase === "addons" ? addonValues : ""].map((
         text,
       ) => onlyCode(text.replaceAll(/<<'(END_OF_FILE_*)'\n[^]*?^\1\n/gm, "\n")));
-      const texts = [...own, ...loaded.map((part) => code.get(part) ?? "")];
+      const texts = [...own, ...loaded.map((libraryFile) => code.get(libraryFile) ?? "")];
       return {
         title: `${phase} on ${nodePlan.node.nodeName}`,
         phase,
         isMaster,
-        parts: [...parts],
+        libraryFiles: [...libraryFiles],
         texts,
       };
     });
   });
 }
 
-const code = new Map([...library].map(([part, text]) => [part, onlyCode(text)]));
+const code = new Map([...library].map(([libraryFile, text]) => [libraryFile, onlyCode(text)]));
 const runs = plans.flatMap(runsOf);
 
 const knownPieces = new Map<string, ShellPiece[]>();
@@ -121,12 +131,12 @@ function reachedText({ texts, phase }: Run): string {
     .map((name) => functions.get(name)).join("");
 }
 
-Deno.test("each part of the library is used, and each operation has a part", () => {
+Deno.test("each file of the library is used, and each operation has one", () => {
   const { definition } = plans[0] as ClusterPlan;
   const used = new Set([
-    ...runs.flatMap(({ parts }) => parts),
-    ...Object.values(programParts).flat(),
-    ...bootParts(definition, {
+    ...runs.flatMap(({ libraryFiles }) => libraryFiles),
+    ...Object.values(programLibraries).flat(),
+    ...bootLibrary(definition, {
       ...newWorker(definition),
       ...completeHost({ fileText: () => "" }, { packages: ["jq"] }),
     }),
@@ -135,12 +145,12 @@ Deno.test("each part of the library is used, and each operation has a part", () 
 });
 
 Deno.test("the library has no template tags, and shellPieces() loses none of its text", () => {
-  for (const [part, text] of library) {
-    assert.doesNotMatch(text, /<%/, part);
+  for (const [libraryFile, text] of library) {
+    assert.doesNotMatch(text, /<%/, libraryFile);
     const pieces = shellPieces(text);
-    assert.equal(pieces.map((piece) => piece.text).join(""), text, part);
+    assert.equal(pieces.map((piece) => piece.text).join(""), text, libraryFile);
     const defined = text.replaceAll(/<<END\n[^]*?^END/gm, "").match(/^\w+(?=\(\) [{(])/gm);
-    assert.deepEqual(pieces.flatMap(({ name }) => name ?? []), defined ?? [], part);
+    assert.deepEqual(pieces.flatMap(({ name }) => name ?? []), defined ?? [], libraryFile);
   }
 });
 

@@ -5,7 +5,7 @@ import { planNewWorker } from "../../plan/plan_cluster.ts";
 import { hakubeVersion } from "../../version.ts";
 import { scriptRenderer, templateRenderer } from "../render_script.ts";
 import type { Templates } from "../templates.ts";
-import { bootParts, type Library, partText } from "./library.ts";
+import { bootLibrary, type Library, libraryText } from "./library.ts";
 import {
   calledFunctions,
   onlyCode,
@@ -40,7 +40,7 @@ export function renderUserData(
   const texts = new Map([...templates.texts].map(([name, text]) => [name, withoutComments(text)]));
   const script = scriptRenderer(plan, { ...templates, texts })
     .bootScript({ node, secrets, files: written }, "");
-  const library = usedCode(templates.library, bootParts(plan.definition, node), script);
+  const library = usedCode(templates.library, bootLibrary(plan.definition, node), script);
   const pieces = shellPieces(script);
   const textOf = (hooks: boolean): string =>
     pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)
@@ -72,11 +72,16 @@ function withShortComment(file: PlannedFile): PlannedFile {
   return { ...file, content };
 }
 
-/** These parts as one text, without comments, and without the functions that neither the script nor its hooks call. */
-export function usedCode(library: Library, parts: readonly string[], script: string): string {
-  const code = (part: string): string => onlyCode(partText(library, part));
-  const services = parts.filter((part) => part.startsWith("services/"));
-  const loaded = parts.filter((part) => !services.includes(part)).map(code).join("");
+/** These library files as one text, without comments, and without the functions that neither the script nor its hooks call. */
+export function usedCode(
+  library: Library,
+  libraryFiles: readonly string[],
+  script: string,
+): string {
+  const code = (libraryFile: string): string => onlyCode(libraryText(library, libraryFile));
+  const services = libraryFiles.filter((libraryFile) => libraryFile.startsWith("services/"));
+  const loaded = libraryFiles.filter((libraryFile) => !services.includes(libraryFile)).map(code)
+    .join("");
   const pieces = shellPieces(loaded);
   const outside = pieces.filter(({ name }) => name === undefined).map(({ text }) => text);
   const called = calledFunctions([script, "run", ...outside].join("\n"), shellFunctions(loaded));
@@ -84,9 +89,9 @@ export function usedCode(library: Library, parts: readonly string[], script: str
   const kept = pieces.filter(({ name }) =>
     name === undefined || (called.includes(name) && name !== "print_service")
   );
-  const service = (part: string): string => withoutLayout(code(part));
-  const cases = services.map((part) =>
-    `${basename(part)}) cat <<'END_OF_SERVICE'\n${service(part)}END_OF_SERVICE\n;;\n`
+  const service = (libraryFile: string): string => withoutLayout(code(libraryFile));
+  const cases = services.map((libraryFile) =>
+    `${basename(libraryFile)}) cat <<'END_OF_SERVICE'\n${service(libraryFile)}END_OF_SERVICE\n;;\n`
   );
   const printer = cases.length === 0
     ? ""

@@ -15,11 +15,11 @@ import { addonFiles } from "./addon_files.ts";
 import {
   type Library,
   libraryDigest,
-  partsOfScript,
+  libraryFilesOf,
+  programLibraries,
   type ProgramName,
-  programParts,
   programText,
-  usedParts,
+  usedLibraryFiles,
 } from "./library.ts";
 import { nodeValues, sharedValues } from "./script_values.ts";
 
@@ -43,8 +43,8 @@ export function hasLibrary(
   { definition }: ClusterPlan,
   library: Library,
 ): boolean {
-  return library.entries().every(([part, text]) =>
-    files[sharedScriptPath(definition, `lib/${part}`)] === sha256(text)
+  return library.entries().every(([libraryFile, text]) =>
+    files[sharedScriptPath(definition, `lib/${libraryFile}`)] === sha256(text)
   );
 }
 
@@ -105,7 +105,7 @@ export class RunnableScripts {
 
   /** The text of a program for an SSH session. */
   async program(name: ProgramName): Promise<string> {
-    return programText(name, await this.#readParts(programParts[name], this.source));
+    return programText(name, await this.#readLibraryFiles(programLibraries[name], this.source));
   }
 
   async #filesOfUser(operation: OperationName): Promise<[path: string, text: string][]> {
@@ -123,7 +123,7 @@ export class RunnableScripts {
   async #scriptOf(nodeName: string): Promise<string> {
     const stored = this.source === "assets" ? await this.assets.script(nodeName) : "";
     // `render --no-overwrite-scripts` can keep the script of an earlier hakube.
-    if (partsOfScript(stored).length > 0) return stored;
+    if (libraryFilesOf(stored).length > 0) return stored;
     return this.#builtIn.bootScript(getNodePlan(this.plan, nodeName), "");
   }
 
@@ -136,24 +136,24 @@ export class RunnableScripts {
     others: readonly string[],
     source: ScriptSource,
   ): Promise<Map<string, string>> {
-    const parts = partsOfScript(script);
-    const library = await this.#readParts([...parts, ...others], source);
-    const files = new Map([...library].map(([part, text]) => [`lib/${part}`, text]));
+    const libraryFiles = libraryFilesOf(script);
+    const library = await this.#readLibraryFiles([...libraryFiles, ...others], source);
+    const files = new Map([...library].map(([libraryFile, text]) => [`lib/${libraryFile}`, text]));
     // The user has allowed these edits, so the script must not refuse them.
-    if (source === "assets" && this.assets.edited.length > 0 && parts.length > 0) {
-      files.set("values/library_sha256", `${libraryDigest(library, parts)}\n`);
+    if (source === "assets" && this.assets.edited.length > 0 && libraryFiles.length > 0) {
+      files.set("values/library_sha256", `${libraryDigest(library, libraryFiles)}\n`);
     }
     return files;
   }
 
-  /** Also reads the parts that these use. */
-  async #readParts(parts: readonly string[], source: ScriptSource): Promise<Library> {
+  /** Also reads the library files that these use. */
+  async #readLibraryFiles(libraryFiles: readonly string[], source: ScriptSource): Promise<Library> {
     const library = new Map<string, string>();
-    const wanted = new Set(parts);
-    for (const part of wanted) {
-      const text = await this.#read(`lib/${part}`, source);
-      library.set(part, text);
-      for (const used of usedParts(text)) wanted.add(used);
+    const wanted = new Set(libraryFiles);
+    for (const libraryFile of wanted) {
+      const text = await this.#read(`lib/${libraryFile}`, source);
+      library.set(libraryFile, text);
+      for (const used of usedLibraryFiles(text)) wanted.add(used);
     }
     return library;
   }

@@ -1,7 +1,7 @@
 import { describeEdits, editedError, type UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { sharedScripts } from "../../assets/manifest.ts";
-import { programParts, readLibrary } from "../../assets/scripts/library.ts";
+import { programLibraries, readLibrary } from "../../assets/scripts/library.ts";
 import { hasLibrary, RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { readTemplates } from "../../assets/templates.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
@@ -43,7 +43,7 @@ export async function noteBuiltInPrograms(
   options: NoteOptions,
   context: CommandContext,
 ): Promise<void> {
-  const parts = new Set(Object.values(programParts).flat());
+  const parts = new Set(Object.values(programLibraries).flat());
   const library = await readLibrary(context.ports.files, [...parts]);
   if (!hasLibrary(manifest, plan, library)) return note(otherRelease(directory), options, context);
   const edited: string[] = [];

@@ -1,4 +1,4 @@
-import { partsOfScript } from "../../assets/scripts/library.ts";
+import { libraryFilesOf } from "../../assets/scripts/library.ts";
 import { calledFunctions, shellFunctions } from "../../assets/scripts/shell_functions.ts";
 
 /** A step as the boot script lists it. */
@@ -54,7 +54,7 @@ export class ScriptCode {
 
   /** @param sharedFiles texts by their path next to the script */
   constructor(name: string, script: string, readonly sharedFiles: ReadonlyMap<string, string>) {
-    const loaded = partsOfScript(script).filter((part) => !part.startsWith("services/"))
+    const loaded = libraryFilesOf(script).filter((part) => !part.startsWith("services/"))
       .map((part) => [`lib/${part}`, sharedFiles.get(`lib/${part}`) ?? ""] as const);
     for (const [file, text] of [...loaded, [name, script] as const]) {
       for (const [called, code] of shellFunctions(text)) {

@@ -5,7 +5,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { scriptRenderer } from "../../../src/assets/render_script.ts";
 import { usedCode } from "../../../src/assets/scripts/render_user_data.ts";
 import { type RunCode, RunnableScripts } from "../../../src/assets/scripts/runnable_scripts.ts";
-import { bootParts, partText } from "../../../src/assets/scripts/library.ts";
+import { bootLibrary, libraryText } from "../../../src/assets/scripts/library.ts";
 import { withoutLayout } from "../../../src/assets/scripts/shell_functions.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { newWorker } from "../../../src/plan/autoscaling.ts";
@@ -118,9 +118,9 @@ Deno.test("an operation gets the values and files of another plan as data", asyn
 
 Deno.test("the functions in user data are those of the library", async () => {
   for (const packageManager of ["apt", "dnf"] as const) {
-    const parts = bootParts(plan.definition, { ...newWorker(plan.definition), packageManager })
+    const parts = bootLibrary(plan.definition, { ...newWorker(plan.definition), packageManager })
       .filter((part) => !part.startsWith("services/"));
-    const whole = parts.map((part) => partText(templates.library, part)).join("");
+    const whole = parts.map((part) => libraryText(templates.library, part)).join("");
     // As if the script called all of them.
     const short = withoutLayout(usedCode(templates.library, parts, whole));
     const parsed = await Promise.all([whole, short].map(async (text) => {
@@ -138,7 +138,7 @@ Deno.test("the services in user data are those of the library", async () => {
   for (const part of parts) {
     const short = await runShellProgram("bash", ["-c", `${code}print_service ${basename(part)}`]);
     const parsed = await Promise.all(
-      [partText(templates.library, part), short.stdout].map(async (text) => {
+      [libraryText(templates.library, part), short.stdout].map(async (text) => {
         const { stdout } = await runShellProgram("bash", ["-c", `all() {\n${text}}\ndeclare -f`]);
         return stdout.replaceAll(/\s+/g, " ");
       }),

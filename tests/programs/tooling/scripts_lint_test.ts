@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { operationValuesFile, scriptRenderer } from "../../../src/assets/render_script.ts";
 import {
+  programLibraries,
   type ProgramName,
-  programParts,
   programText,
 } from "../../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
@@ -102,7 +102,7 @@ Deno.test("bash and shellcheck accept the scripts of other definitions", async (
 Deno.test("bash and shellcheck accept the programs that hakube sends as one text", async () => {
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   try {
-    for (const name of Object.keys(programParts) as ProgramName[]) {
+    for (const name of Object.keys(programLibraries) as ProgramName[]) {
       // Together, the parts must define all their variables, and use them.
       const text = programText(name, templates.library);
       await Deno.writeTextFile(path, text.replaceAll(/^# shellcheck shell=.*\n/gm, ""));
