@@ -2,8 +2,8 @@ import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
 import type { Servers } from "../../src/download/servers.ts";
 import { DownloadDirectory } from "../../src/pack/download_directory.ts";
-import { repositoryParts } from "../../src/pack/packages/cluster_packages.ts";
-import type { Part } from "../../src/pack/parts.ts";
+import { repositoryEntries } from "../../src/pack/packages/cluster_packages.ts";
+import type { PackEntry } from "../../src/pack/entries.ts";
 import { signedText } from "./gpg.ts";
 import type { PackagesCheck } from "./source_checks.ts";
 import { SourceError } from "./source_error.ts";
@@ -14,20 +14,20 @@ import { SourceError } from "./source_error.ts";
  * @throws SourceError, HakubeError
  */
 export async function checkPackages(check: PackagesCheck, servers: Servers): Promise<void> {
-  const parts = await findParts(check, servers);
-  if (check.hasSignedList) await assertSigned(check, parts, servers);
-  for (const part of parts.filter((one) => "url" in one)) {
+  const entries = await findParts(check, servers);
+  if (check.hasSignedList) await assertSigned(check, entries, servers);
+  for (const entry of entries.filter((one) => "url" in one)) {
     // Servers behind redirects often refuse HEAD, so this starts a download.
-    using _ = await servers.retry(() => servers.open(part, {}));
+    using _ = await servers.retry(() => servers.open(entry, {}));
   }
 }
 
-async function findParts(check: PackagesCheck, servers: Servers): Promise<Part[]> {
+async function findParts(check: PackagesCheck, servers: Servers): Promise<PackEntry[]> {
   const deps = { files: denoFiles, servers, stop: new AbortController().signal };
   await using downloads = await DownloadDirectory.open(await Deno.makeTempDir(), deps);
   try {
     const silent = { say: (): void => {}, warn: (): void => {} };
-    return await repositoryParts(check, check.kind, {
+    return await repositoryEntries(check, check.kind, {
       ...deps,
       ...silent,
       clock: denoClock,
@@ -38,13 +38,13 @@ async function findParts(check: PackagesCheck, servers: Servers): Promise<Part[]
   }
 }
 
-/** The parts in memory are the list of lists, and then its signature if that is a file of its own. */
+/** The entries in memory are the list of lists, and then its signature if that is a file of its own. */
 async function assertSigned(
   { keyUrl, mirror }: PackagesCheck,
-  parts: readonly Part[],
+  entries: readonly PackEntry[],
   servers: Servers,
 ): Promise<void> {
-  const [list, signature] = parts.filter((part) => "content" in part);
+  const [list, signature] = entries.filter((entry) => "content" in entry);
   const key = await servers.read({ url: keyUrl, mirror });
   if (
     list === undefined ||

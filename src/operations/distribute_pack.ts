@@ -8,7 +8,7 @@ import { PackOffer } from "../pack/upload/pack_offer.ts";
 import {
   openPackSession,
   type PackSession,
-  type StoredParts,
+  type StoredEntries,
 } from "../pack/upload/pack_session.ts";
 import { planTransfers, type StoredPack } from "../pack/upload/stored_pack.ts";
 import { resumeHint, uploadPack } from "../pack/upload/upload_pack.ts";
@@ -17,10 +17,10 @@ import { mirrorPort } from "../plan/site/pack_server.ts";
 import { ConnectedNode } from "../runs/connect_nodes.ts";
 import { mirrorLoginText } from "../runs/mirror_login.ts";
 
-/** A master that lacks the pack, or parts of it. */
+/** A master that lacks the pack, or entries of it. */
 export interface Receiver {
   readonly master: ConnectedNode;
-  readonly stored: StoredParts;
+  readonly stored: StoredEntries;
 }
 
 type Pack = StoredPack & { readonly sha256: string };
@@ -29,7 +29,7 @@ type Pack = StoredPack & { readonly sha256: string };
 const pauses = [1, 5, 15];
 
 /**
- * Brings a pack to the masters that lack it. One master has it, or gets it from hakube. The others copy each part as soon
+ * Brings a pack to the masters that lack it. One master has it, or gets it from hakube. The others copy each entry as soon
  * as it is there, and get from hakube what they cannot copy.
  */
 export async function distributePack(
@@ -73,7 +73,7 @@ export async function distributePack(
 /** The master that the others copy from. */
 interface Source {
   readonly offer: PackOffer | undefined;
-  /** For each part that it lacks at the start: whether it has got it. */
+  /** For each entry that it lacks at the start: whether it has got it. */
   readonly arrivals: ReadonlyMap<string, PromiseWithResolvers<boolean>>;
 }
 

@@ -6,7 +6,7 @@ import {
   type MirrorSurvey,
   openPackSession,
   type PackSession,
-  type StoredParts,
+  type StoredEntries,
   surveyMirror,
 } from "../pack/upload/pack_session.ts";
 import { localPack, uploadedPack } from "../pack/upload/readable_pack.ts";
@@ -34,7 +34,7 @@ export interface PackServiceOptions {
 interface Mirror extends MirrorSurvey {
   readonly master: ConnectedNode;
   readonly session: PackSession;
-  readonly stored: StoredParts;
+  readonly stored: StoredEntries;
 }
 
 /**

@@ -5,7 +5,7 @@ import { digestOf, type ManifestStore } from "../download/repository.ts";
 import type { Servers } from "../download/servers.ts";
 import { UsageError } from "../errors.ts";
 import type { Files, Lock } from "../ports.ts";
-import type { RemotePart } from "./parts.ts";
+import type { RemoteEntry } from "./entries.ts";
 
 /** A complete download with the right checksum. */
 export interface Downloaded {
@@ -58,12 +58,12 @@ export class DownloadDirectory implements AsyncDisposable, ManifestStore {
     ]);
   }
 
-  /** Downloads what is missing of a part. @throws DownloadError; PreconditionError for a wrong checksum */
-  get(part: RemotePart, onProgress: OnProgress = () => {}): Promise<Downloaded> {
-    const download = this.#started.get(part.checksum) ?? this.#complete(part, onProgress);
-    this.#started.set(part.checksum, download);
+  /** Downloads what is missing of an entry. @throws DownloadError; PreconditionError for a wrong checksum */
+  get(entry: RemoteEntry, onProgress: OnProgress = () => {}): Promise<Downloaded> {
+    const download = this.#started.get(entry.checksum) ?? this.#complete(entry, onProgress);
+    this.#started.set(entry.checksum, download);
     // Another server may have the same file.
-    download.catch(() => this.#started.delete(part.checksum));
+    download.catch(() => this.#started.delete(entry.checksum));
     return download;
   }
 
@@ -101,36 +101,36 @@ export class DownloadDirectory implements AsyncDisposable, ManifestStore {
     return join(this.path, checksum.replace(":", "-"));
   }
 
-  async #complete(part: RemotePart, onProgress: OnProgress): Promise<Downloaded> {
+  async #complete(entry: RemoteEntry, onProgress: OnProgress): Promise<Downloaded> {
     const { files, servers } = this.deps;
-    const file = this.#fileOf(part.checksum);
+    const file = this.#fileOf(entry.checksum);
     // Only a regular file can be an earlier download.
     if ((await files.stat(file))?.kind === "symlink") await files.remove(file);
-    const earlier = await files.stat(file) && await this.#measure(file, part);
-    if (earlier?.checksum === part.checksum) return earlier;
+    const earlier = await files.stat(file) && await this.#measure(file, entry);
+    if (earlier?.checksum === entry.checksum) return earlier;
     let reached = 0;
     let attempts = 0;
     const attempt = (): Promise<void> => {
       attempts++;
-      return this.#append(part, file, (bytes) => onProgress(reached = bytes));
+      return this.#append(entry, file, (bytes) => onProgress(reached = bytes));
     };
     await servers.retry(attempt, () => reached);
-    let found = await this.#measure(file, part);
-    if (found.checksum !== part.checksum && (earlier !== undefined || attempts > 1)) {
+    let found = await this.#measure(file, entry);
+    if (found.checksum !== entry.checksum && (earlier !== undefined || attempts > 1)) {
       // The fault may be in the first piece, for example after a power cut.
       await files.remove(file);
       await servers.retry(attempt, () => reached);
-      found = await this.#measure(file, part);
+      found = await this.#measure(file, entry);
     }
-    if (found.checksum === part.checksum) return found;
+    if (found.checksum === entry.checksum) return found;
     await files.remove(file);
-    throw checksumError(part.url, found.checksum, part.checksum);
+    throw checksumError(entry.url, found.checksum, entry.checksum);
   }
 
-  async #append(part: RemotePart, file: string, onProgress: OnProgress): Promise<void> {
+  async #append(entry: RemoteEntry, file: string, onProgress: OnProgress): Promise<void> {
     const { files, servers } = this.deps;
     let size = (await files.stat(file))?.size ?? 0;
-    using response = await servers.open(part, size === 0 ? {} : { range: `bytes=${size}-` })
+    using response = await servers.open(entry, size === 0 ? {} : { range: `bytes=${size}-` })
       .catch((error) => {
         // The file is as long as the server's, or longer.
         if (size > 0 && error instanceof DownloadError && error.request.status === 416) {
@@ -149,20 +149,20 @@ export class DownloadDirectory implements AsyncDisposable, ManifestStore {
         await appender.write(chunk);
         onProgress(size += chunk.length);
         // An answer without an end must not fill the disk.
-        if (size > (part.size ?? maxUnknownSize)) return;
+        if (size > (entry.size ?? maxUnknownSize)) return;
       }
     } finally {
       await appender.close();
     }
     // Without a length in the answer, a lost connection looks like its end.
-    if (size < (part.size ?? 0) && !response.headers.has("content-length")) {
-      const reason = `it ends after ${size} of ${part.size} bytes`;
-      throw downloadError(part.url, { reason, isTemporary: true });
+    if (size < (entry.size ?? 0) && !response.headers.has("content-length")) {
+      const reason = `it ends after ${size} of ${entry.size} bytes`;
+      throw downloadError(entry.url, { reason, isTemporary: true });
     }
   }
 
-  async #measure(file: string, part: RemotePart): Promise<Downloaded & { checksum: string }> {
-    const [algorithm = ""] = part.checksum.split(":");
+  async #measure(file: string, entry: RemoteEntry): Promise<Downloaded & { checksum: string }> {
+    const [algorithm = ""] = entry.checksum.split(":");
     const other = algorithm === "sha256" ? undefined : createHash(algorithm);
     const hash = createHash("sha256");
     let size = 0;

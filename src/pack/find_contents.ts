@@ -6,12 +6,12 @@ import { type Download, plannedSources } from "../plan/sources/planned_sources.t
 import { systemRepositories } from "../plan/sources/system_repositories.ts";
 import type { System } from "../plan/sources/systems.ts";
 import { DownloadError } from "../download/download_error.ts";
-import { imageParts, type PackedImage } from "./image_parts.ts";
+import { imageEntries, type PackedImage } from "./image_entries.ts";
 import type { PackContext } from "./pack_context.ts";
-import { repositoryParts } from "./packages/cluster_packages.ts";
-import { distributionParts, type PackedSuite } from "./packages/distribution_packages.ts";
-import { keyParts } from "./packages/signing_keys.ts";
-import { listedPart, type Part, pathOf } from "./parts.ts";
+import { repositoryEntries } from "./packages/cluster_packages.ts";
+import { distributionEntries, type PackedSuite } from "./packages/distribution_packages.ts";
+import { keyEntries } from "./packages/signing_keys.ts";
+import { listedEntry, type PackEntry, pathOf } from "./entries.ts";
 import { downloadPinned } from "../download/addon_file.ts";
 
 /** The nodes that a pack is for. */
@@ -25,7 +25,7 @@ export interface PackScope {
 /** Everything that nodes download. */
 export interface PackContents {
   /** A path can occur more than once. */
-  readonly parts: readonly Part[];
+  readonly entries: readonly PackEntry[];
   readonly images: readonly PackedImage[];
   readonly suites: readonly PackedSuite[];
 }
@@ -44,68 +44,72 @@ export async function findContents(
     if (systems.some((system) => system.packageManager === packageManager)) continue;
     context.warn(`the pack does not include packages for the nodes with ${packageManager}`);
   }
-  const parts = await fileParts(sources.files, scope, context);
+  const entries = await fileEntries(sources.files, scope, context);
   const suites: PackedSuite[] = [];
   try {
     context.say("reading the lists of packages");
-    parts.push(...await packageParts(definition, scope, context));
+    entries.push(...await packageEntries(definition, scope, context));
     context.say(`reading the manifests of ${sources.images.length} images`);
-    const images = await imageParts(plan, sources.images, architectures, context);
+    const images = await imageEntries(plan, sources.images, architectures, context);
     for (const system of systems) {
       if (system.packageManager !== "apt" || urls.length === 0) continue;
-      const packed = await distributionParts(definition, { system, architectures, urls }, context);
-      parts.push(...packed.parts);
+      const packed = await distributionEntries(
+        definition,
+        { system, architectures, urls },
+        context,
+      );
+      entries.push(...packed.entries);
       suites.push(...packed.suites);
     }
-    return { parts: [...parts, ...images.flatMap(({ parts }) => parts)], images, suites };
+    return { entries: [...entries, ...images.flatMap(({ entries }) => entries)], images, suites };
   } catch (error) {
     throw withScopeHint(error, scope);
   }
 }
 
-async function fileParts(
+async function fileEntries(
   files: readonly Download[],
   { architectures }: PackScope,
   { warn, servers }: PackContext,
-): Promise<Part[]> {
+): Promise<PackEntry[]> {
   for (const [what, versions] of Map.groupBy(files, ({ what }) => what)) {
     for (const wanted of architectures) {
       if (versions.some(({ architecture = wanted }) => architecture === wanted)) continue;
       warn(`the pack does not include ${what} for ${wanted}: the definition has no sha256 for it`);
     }
   }
-  const parts: Part[] = [];
+  const entries: PackEntry[] = [];
   for (const { architecture, url, mirror, origin, packedAs = origin, lookup, sha256 } of files) {
     if (architecture !== undefined && !architectures.includes(architecture)) continue;
     const path = pathOf(packedAs);
-    parts.push(
+    entries.push(
       lookup === undefined
-        ? listedPart({ url, mirror, path }, `sha256:${sha256}`)
+        ? listedEntry({ url, mirror, path }, `sha256:${sha256}`)
         : { path, content: await downloadPinned({ url, mirror, lookup, sha256 }, servers) },
     );
   }
-  return parts;
+  return entries;
 }
 
-async function packageParts(
+async function packageEntries(
   definition: ClusterDefinition,
   { systems, architectures }: PackScope,
   context: PackContext,
-): Promise<Part[]> {
-  const parts: Part[] = [];
+): Promise<PackEntry[]> {
+  const entries: PackEntry[] = [];
   const seen = new Set<string>();
   const isNew = (key: string): boolean => !seen.has(key) && Boolean(seen.add(key));
   for (const system of systems) {
     for (const architecture of architectures) {
       for (const repository of systemRepositories(definition, system, architecture)) {
         const { keyUrl, url, suite } = repository;
-        if (isNew(keyUrl)) parts.push(...await keyParts(repository, definition, context));
+        if (isNew(keyUrl)) entries.push(...await keyEntries(repository, definition, context));
         if (!isNew(`${url} ${suite} ${architecture}`)) continue;
-        parts.push(...await repositoryParts(repository, system.packageManager, context));
+        entries.push(...await repositoryEntries(repository, system.packageManager, context));
       }
     }
   }
-  return parts;
+  return entries;
 }
 
 /** Mirrors often have only what their site needs. */

@@ -2,7 +2,7 @@ import type { Clock, Files } from "../ports.ts";
 import type { DownloadDirectory } from "./download_directory.ts";
 import type { Servers } from "../download/servers.ts";
 
-/** What the code needs that finds the parts of a pack. */
+/** What the code needs that finds the entries of a pack. */
 export interface PackContext {
   readonly files: Files;
   readonly clock: Clock;

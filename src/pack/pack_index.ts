@@ -2,7 +2,7 @@ import { z } from "zod";
 import { PreconditionError } from "../errors.ts";
 import { isObject } from "../json.ts";
 import { parseJson } from "../formats/read_json.ts";
-import { type LoadedPart, textPart } from "./parts.ts";
+import { type LoadedEntry, textEntry } from "./entries.ts";
 
 /** The name of the index. It is the first entry of the tar file, so a reader can refuse a file without reading on. */
 export const indexPath = "hakube-pack.json";
@@ -31,6 +31,7 @@ export const packIndexShape = z.object({
     components: z.array(z.string()).readonly(),
   })).readonly(),
   /** Every file but the index and `SHA256SUMS`. In the tar file, a repeated content is a hard link. */
+  /** The entries. Their name in this file and on the masters is fixed. */
   parts: z.array(z.object({
     path: z.string(),
     size: z.int().min(0),
@@ -58,9 +59,9 @@ export function parseIndex(content: Uint8Array, name: string): PackIndex {
 }
 
 /** The index, and the same checksums for `sha256sum --check`. */
-export function indexFiles(index: PackIndex): LoadedPart[] {
+export function indexFiles(index: PackIndex): LoadedEntry[] {
   return [
-    textPart(indexPath, `${JSON.stringify(index, undefined, 2)}\n`),
-    textPart("SHA256SUMS", index.parts.map(({ sha256, path }) => `${sha256}  ${path}\n`).join("")),
+    textEntry(indexPath, `${JSON.stringify(index, undefined, 2)}\n`),
+    textEntry("SHA256SUMS", index.parts.map(({ sha256, path }) => `${sha256}  ${path}\n`).join("")),
   ];
 }

@@ -5,9 +5,9 @@ import { parseImageName } from "../definition/image_name.ts";
 import { originalMirrors } from "../plan/sources/original_mirrors.ts";
 import type { Files } from "../ports.ts";
 import type { PackContents } from "./find_contents.ts";
-import { registryPath } from "./image_parts.ts";
+import { registryPath } from "./image_entries.ts";
 import type { PackedSuite } from "./packages/distribution_packages.ts";
-import { type LoadedPart, pathOf, textPart } from "./parts.ts";
+import { type LoadedEntry, pathOf, textEntry } from "./entries.ts";
 
 /** Stands for the URL of the web server, which is only known at the site. */
 const site = "PACK_URL";
@@ -15,37 +15,37 @@ const site = "PACK_URL";
 /** The files that help to serve a pack, and to point the nodes at it. */
 export async function siteFiles(
   definition: ClusterDefinition,
-  { parts, images, suites }: PackContents,
+  { entries, images, suites }: PackContents,
   files: Pick<Files, "read">,
-): Promise<LoadedPart[]> {
+): Promise<LoadedEntry[]> {
   const registries = new Set(images.map(({ image }) => parseImageName(image).registry));
   const types = new Map(
-    parts.flatMap(({ path, mediaType }) => mediaType ? [[path, mediaType]] : []),
+    entries.flatMap(({ path, mediaType }) => mediaType ? [[path, mediaType]] : []),
   );
   const nginx = await readTextTemplate(files, "pack/nginx.conf.eta");
   const sources = await readTextTemplate(files, "pack/apt.sources.eta");
   return [
-    textPart("mirrors.yaml", stringify({ mirrors: mirrorSettings(definition, [...registries]) })),
-    textPart("nginx.conf", nginx({ types })),
+    textEntry("mirrors.yaml", stringify({ mirrors: mirrorSettings(definition, [...registries]) })),
+    textEntry("nginx.conf", nginx({ types })),
     // skopeo and crane ask for /v2/ before anything else.
-    textPart("v2/index.html", "{}\n"),
+    textEntry("v2/index.html", "{}\n"),
     ...Array.from(
       Map.groupBy(suites, ({ system }) => system),
-      ([system, own]) => textPart(`${system}.sources`, sources(sourcesFields(own))),
+      ([system, own]) => textEntry(`${system}.sources`, sources(sourcesFields(own))),
     ),
   ];
 }
 
 function sourcesFields(suites: readonly PackedSuite[]): object {
   // Both architectures share an entry if they can. Each node reads only its own.
-  const entries = Map.groupBy(
+  const groups = Map.groupBy(
     suites,
     ({ path, suite, components }) => `${path} ${suite} ${components}`,
   );
   return {
     site,
     distribution: suites[0]?.system.split("-")[0],
-    entries: Array.from(entries.values(), (same) => ({
+    entries: Array.from(groups.values(), (same) => ({
       ...same[0],
       architectures: same.map(({ architecture }) => architecture),
     })),

@@ -18,7 +18,7 @@ import { Servers } from "../download/servers.ts";
 import { findContents, type PackContents, type PackScope } from "./find_contents.ts";
 import { type PackContext, parallelRequests } from "./pack_context.ts";
 import { indexFiles, type PackIndex } from "./pack_index.ts";
-import type { LoadedPart, Part } from "./parts.ts";
+import type { LoadedEntry, PackEntry } from "./entries.ts";
 import { siteFiles } from "./site_files.ts";
 import { tarChunks, type TarEntry } from "./tar_file.ts";
 
@@ -39,7 +39,7 @@ export interface WrittenPack {
   readonly sha256: string;
 }
 
-type Entry = TarEntry & Pick<Part, "mediaType">;
+type Entry = TarEntry & Pick<PackEntry, "mediaType">;
 
 /**
  * Downloads everything that the nodes need into a tar file. The file gets its name when it is complete.
@@ -63,8 +63,8 @@ export async function writePack(
   try {
     const context = { files, clock, servers, downloads, say, warn };
     const contents = await findContents(plan, options, context);
-    const parts = [...await siteFiles(plan.definition, contents, files), ...contents.parts];
-    const entries = await downloadParts(distinct(parts), downloads, deps);
+    const wanted = [...await siteFiles(plan.definition, contents, files), ...contents.entries];
+    const entries = await downloadEntries(distinct(wanted), downloads, deps);
     const index = packIndex(plan, options, contents, entries, clock.now());
     const written = await writeTar(
       [...indexFiles(index).map(loadedEntry), ...entries],
@@ -84,10 +84,11 @@ export async function writePack(
   }
 }
 
-/** Sorts parts by path. @throws PreconditionError if a path has two contents */
-function distinct(parts: readonly Part[]): Part[] {
-  const checksum = (part: Part): string => "content" in part ? sha256(part.content) : part.checksum;
-  const byPath = Map.groupBy(parts, ({ path }) => path);
+/** Sorts entries by path. @throws PreconditionError if a path has two contents */
+function distinct(entries: readonly PackEntry[]): PackEntry[] {
+  const checksum = (entry: PackEntry): string =>
+    "content" in entry ? sha256(entry.content) : entry.checksum;
+  const byPath = Map.groupBy(entries, ({ path }) => path);
   return [...byPath.keys()].sort().flatMap((path) => {
     const same = byPath.get(path) ?? [];
     if (new Set(same.map(checksum)).size === 1) return same.slice(0, 1);
@@ -97,12 +98,14 @@ function distinct(parts: readonly Part[]): Part[] {
   });
 }
 
-async function downloadParts(
-  parts: readonly Part[],
+async function downloadEntries(
+  entries: readonly PackEntry[],
   downloads: DownloadDirectory,
   deps: PackDeps,
 ): Promise<Entry[]> {
-  const remote = new Map(parts.flatMap((part) => "content" in part ? [] : [[part.checksum, part]]));
+  const remote = new Map(
+    entries.flatMap((entry) => "content" in entry ? [] : [[entry.checksum, entry]]),
+  );
   const received = new Map<string, number>();
   const report = transferProgress("pack", deps);
   const onProgress = (checksum: string, bytes: number): void => {
@@ -112,11 +115,11 @@ async function downloadParts(
     report("downloading", sum(received.values()), sum(sizes));
   };
   deps.say(`downloading ${remote.size} files to ${downloads.path}`);
-  return await mapLimit(parts, parallelRequests, async (part): Promise<Entry> => {
-    if ("content" in part) return loadedEntry(part);
-    const { path, checksum } = part;
+  return await mapLimit(entries, parallelRequests, async (entry): Promise<Entry> => {
+    if ("content" in entry) return loadedEntry(entry);
+    const { path, checksum } = entry;
     const { file, size, sha256 } = await downloads.get(
-      part,
+      entry,
       (bytes) => onProgress(checksum, bytes),
     );
     onProgress(checksum, size);
@@ -124,7 +127,7 @@ async function downloadParts(
   });
 }
 
-function loadedEntry({ path, content, mediaType }: LoadedPart): Entry {
+function loadedEntry({ path, content, mediaType }: LoadedEntry): Entry {
   return { path, size: content.length, sha256: sha256(content), mediaType, read: () => [content] };
 }
 
@@ -147,7 +150,7 @@ function packIndex(
     systems: systems.map(({ name }) => name),
     images: images.map(({ image, digest }) => ({ image, digest })),
     suites,
-    parts: entries.map(({ read: _, ...part }) => part),
+    parts: entries.map(({ read: _, ...entry }) => entry),
   };
 }
 

@@ -1,12 +1,18 @@
 import { ifPresent, unusableError } from "../../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";
-import { below, type Directory, listedPart, type LoadedPart, type RemotePart } from "../parts.ts";
+import {
+  below,
+  type Directory,
+  listedEntry,
+  type LoadedEntry,
+  type RemoteEntry,
+} from "../entries.ts";
 import { readEntries } from "./list_entries.ts";
 
 /** A suite of an apt repository: wiki.debian.org/DebianRepository/Format */
 export interface AptSuite {
   /** `InRelease`, or `Release` and its signature. */
-  readonly signed: readonly LoadedPart[];
+  readonly signed: readonly LoadedEntry[];
   /** The directory of these files. */
   readonly directory: Directory;
   /** The files that they list, by relative path. */
@@ -37,8 +43,8 @@ export async function readSuite(
   };
 }
 
-async function readSigned(directory: Directory, { servers }: PackContext): Promise<LoadedPart[]> {
-  const read = async (name: string): Promise<LoadedPart> => {
+async function readSigned(directory: Directory, { servers }: PackContext): Promise<LoadedEntry[]> {
+  const read = async (name: string): Promise<LoadedEntry> => {
     const file = below(directory, name);
     return { path: file.path, content: (await servers.read(file)).content };
   };
@@ -55,12 +61,12 @@ export async function downloadListed(
   { directory, files }: AptSuite,
   name: string,
   { downloads }: PackContext,
-): Promise<RemotePart | undefined> {
+): Promise<RemoteEntry | undefined> {
   for (const path of compressions.map((suffix) => name + suffix)) {
     const { sha256, size } = files.get(path) ?? {};
     if (sha256 === undefined) continue;
-    const part = listedPart(below(directory, path), `sha256:${sha256}`, size);
-    if (await ifPresent(downloads.get(part))) return part;
+    const packEntry = listedEntry(below(directory, path), `sha256:${sha256}`, size);
+    if (await ifPresent(downloads.get(packEntry))) return packEntry;
   }
   return undefined;
 }
@@ -75,12 +81,12 @@ export async function readPackages(
   { component, architecture }: { component: string | undefined; architecture: string },
   context: PackContext,
   onPackage: (entry: string) => void,
-): Promise<RemotePart[]> {
+): Promise<RemoteEntry[]> {
   const names = component === undefined
     ? ["Packages"]
     : [architecture, ...(suite.hasListForAll ? ["all"] : [])]
       .map((one) => `${component}/binary-${one}/Packages`);
-  const lists: RemotePart[] = [];
+  const lists: RemoteEntry[] = [];
   for (const name of names) {
     const list = await downloadListed(suite, name, context);
     if (list === undefined) break;
@@ -103,7 +109,7 @@ export function field(entry: string, name: string): string {
 }
 
 /** The file of a package. */
-export function packagePart(repository: Directory, entry: string): RemotePart {
+export function packageEntry(repository: Directory, entry: string): RemoteEntry {
   const file = below(repository, field(entry, "Filename"));
-  return listedPart(file, `sha256:${field(entry, "SHA256")}`, field(entry, "Size"));
+  return listedEntry(file, `sha256:${field(entry, "SHA256")}`, field(entry, "Size"));
 }

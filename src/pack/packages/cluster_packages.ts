@@ -4,34 +4,34 @@ import type { PackageManager } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { SystemRepository } from "../../plan/sources/system_repositories.ts";
 import type { PackContext } from "../pack_context.ts";
-import { type Directory, type Part, pathOf, type RemotePart } from "../parts.ts";
-import { downloadListed, field, packagePart, readPackages, readSuite } from "./apt_suite.ts";
+import { type Directory, type PackEntry, pathOf, type RemoteEntry } from "../entries.ts";
+import { downloadListed, field, packageEntry, readPackages, readSuite } from "./apt_suite.ts";
 import { comparePackageVersions, newest } from "./package_versions.ts";
 import { readRpmRepository } from "./rpm_repository.ts";
 
 interface ListedPackage {
   readonly name: string;
   readonly version: string;
-  readonly part: () => RemotePart;
+  readonly packEntry: () => RemoteEntry;
 }
 
-type OnPackage = (name: string, version: string, part: () => RemotePart) => void;
+type OnPackage = (name: string, version: string, packEntry: () => RemoteEntry) => void;
 
 /**
  * Finds the packages that nodes install from the repository of Kubernetes or containerd. The repository's lists stay
  * unchanged, so that their signatures stay valid.
  * @throws PreconditionError if a version is missing
  */
-export async function repositoryParts(
+export async function repositoryEntries(
   repository: SystemRepository,
   packageManager: PackageManager,
   context: PackContext,
-): Promise<Part[]> {
+): Promise<PackEntry[]> {
   const { url, origin, mirror, packages } = repository;
   const read = packageManager === "apt" ? readAptRepository : readRpmRepository;
   const listed: ListedPackage[] = [];
-  const onPackage: OnPackage = (name, version, part) => {
-    if (packages.some((one) => one.name === name)) listed.push({ name, version, part });
+  const onPackage: OnPackage = (name, version, packEntry) => {
+    if (packages.some((one) => one.name === name)) listed.push({ name, version, packEntry });
   };
   const lists = await read({ url, mirror, path: pathOf(origin) }, repository, context, onPackage);
   return [
@@ -41,7 +41,7 @@ export async function repositoryParts(
       // Nodes install the highest revision.
       const found = newest(versions.filter((one) => one.version.startsWith(version.slice(0, -1))));
       if (found === undefined) throw missingError(repository, `${name} ${version}`, versions);
-      return found.part();
+      return found.packEntry();
     }),
   ];
 }
@@ -51,14 +51,14 @@ async function readAptRepository(
   { suite: name, architecture }: SystemRepository,
   context: PackContext,
   onPackage: OnPackage,
-): Promise<Part[]> {
+): Promise<PackEntry[]> {
   const suite = await readSuite(directory, name, context);
   const component = name === undefined ? undefined : "stable";
   const lists = await readPackages(suite, { component, architecture }, context, (entry) => {
     onPackage(
       field(entry, "Package"),
       field(entry, "Version"),
-      () => packagePart(directory, entry),
+      () => packageEntry(directory, entry),
     );
   });
   // apt fails if it wants one of these, the suite lists it, and the server does not have it.

@@ -6,8 +6,8 @@ import { webServerPackages } from "../../plan/sources/packages.ts";
 import type { System } from "../../plan/sources/systems.ts";
 import { ifPresent } from "../../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";
-import { type Directory, type Part, pathOf } from "../parts.ts";
-import { type AptSuite, packagePart, readPackages, readSuite } from "./apt_suite.ts";
+import { type Directory, type PackEntry, pathOf } from "../entries.ts";
+import { type AptSuite, packageEntry, readPackages, readSuite } from "./apt_suite.ts";
 import { type Closure, PackageCatalog } from "./package_catalog.ts";
 
 /** A suite of a distribution in a pack, as apt's sources name it. */
@@ -23,7 +23,7 @@ export interface PackedSuite {
 /** The packages of a distribution in a pack. */
 export interface PackedDistribution {
   readonly suites: readonly PackedSuite[];
-  readonly parts: readonly Part[];
+  readonly entries: readonly PackEntry[];
 }
 
 interface FoundSuite extends AptSuite {
@@ -42,7 +42,7 @@ const components: Readonly<Record<string, readonly string[]>> = {
  * @param urls mirrors of distributions. Each is asked for the release, its updates and its security updates
  * @throws PreconditionError if they lack a package
  */
-export async function distributionParts(
+export async function distributionEntries(
   definition: ClusterDefinition,
   { system, architectures, urls }: {
     readonly system: System;
@@ -54,7 +54,7 @@ export async function distributionParts(
   const found = await findSuites(definition, system, urls, context);
   const names = neededDistributionPackages(definition, "apt");
   const suites: PackedSuite[] = [];
-  const parts: Part[] = [];
+  const entries: PackEntry[] = [];
   for (const architecture of architectures) {
     context.say(`reading the lists of ${system.name} for ${architecture}`);
     const { catalog, ...lists } = await readCatalog(found, system, architecture, context);
@@ -76,13 +76,13 @@ export async function distributionParts(
       );
     }
     suites.push(...lists.suites);
-    parts.push(...lists.parts);
+    entries.push(...lists.entries);
     for (const [index, { repository }] of found.entries()) {
       const own = packages.filter(({ suite }) => suite === index);
-      parts.push(...own.map(({ entry }) => packagePart(repository, entry)));
+      entries.push(...own.map(({ entry }) => packageEntry(repository, entry)));
     }
   }
-  return { suites, parts };
+  return { suites, entries };
 }
 
 /** A site with its own web server does not need one in the pack. */
@@ -125,7 +125,7 @@ async function readCatalog(
 ): Promise<PackedDistribution & { readonly catalog: PackageCatalog }> {
   const catalog = new PackageCatalog();
   const suites: PackedSuite[] = [];
-  const parts: Part[] = [];
+  const entries: PackEntry[] = [];
   for (const [index, suite] of found.entries()) {
     if (suites.some((earlier) => earlier.suite === suite.name)) continue;
     const present: string[] = [];
@@ -133,13 +133,13 @@ async function readCatalog(
       const add = (entry: string): void => catalog.add(index, entry);
       const lists = await readPackages(suite, { component, architecture }, context, add);
       if (lists.length > 0) present.push(component);
-      parts.push(...lists);
+      entries.push(...lists);
     }
     // Ubuntu has arm64 on another server, but the same signed list on both.
     if (present.length === 0) continue;
-    parts.push(...suite.signed);
+    entries.push(...suite.signed);
     const { repository: { path }, name } = suite;
     suites.push({ system: system.name, architecture, path, suite: name, components: present });
   }
-  return { catalog, suites, parts };
+  return { catalog, suites, entries };
 }

@@ -1,7 +1,7 @@
 import { HakubeError } from "../../errors.ts";
 import type { PackContext } from "../pack_context.ts";
 import { unusableError } from "../../download/download_error.ts";
-import type { RemotePart } from "../parts.ts";
+import type { RemoteEntry } from "../entries.ts";
 import { decompress } from "../../formats/read_archive.ts";
 
 /** In characters. The longest entry in Debian's list has less than 100,000. */
@@ -13,7 +13,7 @@ const maxEntryLength = 4 * 2 ** 20;
  * @throws DownloadError, PreconditionError
  */
 export async function readEntries(
-  list: RemotePart,
+  list: RemoteEntry,
   separator: string,
   { downloads, files }: PackContext,
   onEntry: (entry: string) => void,

@@ -5,8 +5,8 @@
  */
 export function comparePackageVersions(one: string, other: string): number {
   const [first, second] = [split(one), split(other)];
-  return first.epoch - second.epoch || compareParts(first.upstream, second.upstream) ||
-    compareParts(first.revision, second.revision);
+  return first.epoch - second.epoch || compareSegments(first.upstream, second.upstream) ||
+    compareSegments(first.revision, second.revision);
 }
 
 /** The newest of some packages; the first one if several have that version. */
@@ -23,7 +23,7 @@ function split(version: string): { epoch: number; upstream: string; revision: st
 }
 
 /** Texts and numbers take turns. */
-function compareParts(one: string, other: string): number {
+function compareSegments(one: string, other: string): number {
   const [first, second] = [one.split(/(\d+)/), other.split(/(\d+)/)];
   for (let index = 0; index < Math.max(first.length, second.length); index++) {
     const [left, right] = [first[index] ?? "", second[index] ?? ""];

@@ -1,6 +1,12 @@
 import { ifPresent, unusableError } from "../../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";
-import { below, type Directory, listedPart, type Part, type RemotePart } from "../parts.ts";
+import {
+  below,
+  type Directory,
+  listedEntry,
+  type PackEntry,
+  type RemoteEntry,
+} from "../entries.ts";
 import { readEntries } from "./list_entries.ts";
 
 /**
@@ -11,8 +17,8 @@ export async function readRpmRepository(
   repository: Directory,
   { architecture, hasSignedList }: { architecture: string; hasSignedList: boolean },
   context: PackContext,
-  onPackage: (name: string, version: string, part: () => RemotePart) => void,
-): Promise<Part[]> {
+  onPackage: (name: string, version: string, packEntry: () => RemoteEntry) => void,
+): Promise<PackEntry[]> {
   const file = below(repository, "repodata/repomd.xml");
   const { content } = await context.servers.read(file);
   const signatureFile = below(repository, "repodata/repomd.xml.asc");
@@ -20,7 +26,7 @@ export async function readRpmRepository(
   const signature = await (hasSignedList ? reading : ifPresent(reading));
   const lists = new Map(
     [...new TextDecoder().decode(content).matchAll(/<data type="([^"]*)">(.*?)<\/data>/gs)]
-      .map(([, type, entry = ""]) => [type, entryPart(repository, entry, /<size>(\d+)</)]),
+      .map(([, type, entry = ""]) => [type, listedPackage(repository, entry, /<size>(\d+)</)]),
   );
   const primary = lists.get("primary");
   if (primary === undefined) throw unusableError(repository.url, "it is no rpm repository");
@@ -28,8 +34,9 @@ export async function readRpmRepository(
     if (![architecture, "noarch"].includes(find(entry, /<arch>(.*?)</))) return;
     const version = [/<version [^>]*\bver="(.*?)"/, /<version [^>]*\brel="(.*?)"/]
       .map((pattern) => find(entry, pattern)).join("-");
-    const part = (): RemotePart => entryPart(repository, entry, /<size [^>]*\bpackage="(\d+)"/);
-    onPackage(find(entry, /<name>(.*?)</), version, part);
+    const packEntry = (): RemoteEntry =>
+      listedPackage(repository, entry, /<size [^>]*\bpackage="(\d+)"/);
+    onPackage(find(entry, /<name>(.*?)</), version, packEntry);
   });
   return [
     { path: file.path, content },
@@ -38,11 +45,11 @@ export async function readRpmRepository(
   ];
 }
 
-function entryPart(repository: Directory, entry: string, size: RegExp): RemotePart {
+function listedPackage(repository: Directory, entry: string, size: RegExp): RemoteEntry {
   const file = below(repository, find(entry, /<location [^>]*?\bhref="([^"]*)"/));
   const algorithm = find(entry, /<checksum [^>]*?\btype="(\w+)"/).replace(/^sha$/, "sha1");
   const checksum = `${algorithm}:${find(entry, /<checksum [^>]*>(\w+)/)}`;
-  return listedPart(file, checksum, find(entry, size));
+  return listedEntry(file, checksum, find(entry, size));
 }
 
 function find(text: string, pattern: RegExp): string {

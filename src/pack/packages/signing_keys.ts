@@ -11,7 +11,7 @@ import {
 } from "../../preflight/key_end.ts";
 import { ifPresent } from "../../download/download_error.ts";
 import type { PackContext } from "../pack_context.ts";
-import { type LoadedPart, pathOf } from "../parts.ts";
+import { type LoadedEntry, pathOf } from "../entries.ts";
 
 /** Sites also use a pack as a mirror, where dates count. So it gets a newer copy of a key that is still valid. */
 const renewalTime = 365 * 24 * 3600 * 1000;
@@ -21,11 +21,11 @@ const renewalTime = 365 * 24 * 3600 * 1000;
  * check of a key's date for a pack: nodes accept it for ever.
  * @throws PreconditionError if the key is wrong, revoked or expired
  */
-export async function keyParts(
+export async function keyEntries(
   { keyUrl, keyOrigin, keyFingerprint: fingerprint, mirror, name }: SystemRepository,
   definition: ClusterDefinition,
   { servers, clock, warn }: PackContext,
-): Promise<LoadedPart[]> {
+): Promise<LoadedEntry[]> {
   const own = keyCopy(keyUrl, (await servers.read({ url: keyUrl, mirror })).content, fingerprint);
   const now = clock.now().getTime();
   const urls = newerKeyUrls(keyUrl);

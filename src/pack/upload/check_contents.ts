@@ -14,7 +14,7 @@ import type { KeyFinding, PackedSystem, PackFacts } from "../../preflight/check_
 import { decisiveCopy, describeEnd, keyCopy } from "../../preflight/key_end.ts";
 import { hakubeVersion } from "../../version.ts";
 import type { PackIndex } from "../pack_index.ts";
-import { pathOf } from "../parts.ts";
+import { pathOf } from "../entries.ts";
 import type { ReadablePack } from "./readable_pack.ts";
 import { helmSource } from "../../plan/helm.ts";
 
@@ -82,7 +82,7 @@ async function checkKey(
 ): Promise<KeyFinding[]> {
   const [path = "", ...urls] = [keyOrigin, ...newerKeyUrls(keyOrigin)].map(pathOf);
   const readPacked = async (wanted: string): Promise<Uint8Array | undefined> =>
-    index.parts.some((part) => part.path === wanted) ? await read(wanted) : undefined;
+    index.parts.some((entry) => entry.path === wanted) ? await read(wanted) : undefined;
   const now = date.getTime();
   const own = keyCopy(path, await readPacked(path) ?? new Uint8Array(), fingerprint);
   const key = own && await decisiveCopy(own, { fingerprint, urls, until: now, read: readPacked });

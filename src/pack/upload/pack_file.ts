@@ -8,7 +8,7 @@ import type { Files } from "../../ports.ts";
 import { indexPath, type PackIndex, parseIndex } from "../pack_index.ts";
 import { ArchiveError, openTar, type TarEntry } from "../../formats/read_archive.ts";
 
-/** A file whose checksums are right. hakube reads parts from it, and never unpacks it. */
+/** A file whose checksums are right. hakube reads entries from it, and never unpacks it. */
 export interface PackFile {
   readonly path: string;
   readonly index: PackIndex;
@@ -26,10 +26,10 @@ interface Entry {
 const maxIndexBytes = 32 * 2 ** 20;
 
 /**
- * The checksum of the file covers all parts, and each master checks every part again. So larger parts than this get their
+ * The checksum of the file covers all entries, and each master checks every entry again. So larger entries than this get their
  * own check here only to explain why the file's checksum is wrong. That halves the work.
  */
-const smallPartBytes = 4 * 2 ** 20;
+const smallEntryBytes = 4 * 2 ** 20;
 
 /**
  * Reads a whole pack, and checks it against the definition and its own index.
@@ -47,9 +47,9 @@ export async function checkPackFile(
       "copy the file that hakube pack wrote to this path, or correct pack.file in the definition",
     ]);
   }
-  let reader = new PackReader(path, smallPartBytes);
+  let reader = new PackReader(path, smallEntryBytes);
   const sha256 = await reader.read(info.size, context);
-  if (sha256 !== expectedSha256 && reader.index?.parts.some(({ size }) => size > smallPartBytes)) {
+  if (sha256 !== expectedSha256 && reader.index?.parts.some(({ size }) => size > smallEntryBytes)) {
     reader = new PackReader(path, Infinity);
     await reader.read(info.size, context);
   }
@@ -85,7 +85,7 @@ class PackReader {
   index: PackIndex | undefined;
   readonly entries = new Map<string, Entry>();
 
-  /** @param maxHashedBytes a larger part gets the checksum that the index has for it */
+  /** @param maxHashedBytes a larger entry gets the checksum that the index has for it */
   constructor(readonly path: string, readonly maxHashedBytes: number) {}
 
   /** @returns the SHA-256 of the file */
@@ -112,7 +112,7 @@ class PackReader {
         await new Promise<void>((resolve) => wake = resolve);
       }
       archive.end(undefined);
-      // The parts that are missing then say more than the library's error.
+      // The entries that are missing then say more than the library's error.
       const error = await reading;
       if (error instanceof HakubeError) throw error;
       if (error instanceof ArchiveError) throw refusal(this.path, "was not written by hakube pack");

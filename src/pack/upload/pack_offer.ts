@@ -4,11 +4,11 @@ import { ConnectionError } from "../../errors.ts";
 import type { PackSession } from "./pack_session.ts";
 import type { Content } from "./stored_pack.ts";
 
-/** How one master serves its parts, and how the others reach it. */
+/** How one master serves its entries, and how the others reach it. */
 export interface OfferAccess {
   /** `ADDRESS:PORT` of its mirror. */
   readonly address: string;
-  /** A random path. Until the mirror runs, nothing else keeps strangers from the parts. */
+  /** A random path. Until the mirror runs, nothing else keeps strangers from the entries. */
   readonly secretName: string;
   /** With its key. */
   readonly certificate: string;
@@ -27,7 +27,7 @@ const causes: Readonly<Record<number, string>> = {
   127: "curl is not installed",
 };
 
-/** One master hands the parts of a pack to the others, so that they cross the administrator's connection only once. */
+/** One master hands the entries of a pack to the others, so that they cross the administrator's connection only once. */
 export class PackOffer implements AsyncDisposable {
   readonly #timer: ReturnType<typeof setInterval>;
   /** On a new master, the server answers one request at a time. */
@@ -53,7 +53,7 @@ export class PackOffer implements AsyncDisposable {
     }
   }
 
-  /** Lets another master download a part. @returns why that has failed, or undefined */
+  /** Lets another master download an entry. @returns why that has failed, or undefined */
   async copy({ sha256, size }: Content, to: PackSession): Promise<string | undefined> {
     const { address, secretName, ca, login } = this.access;
     const configuration = `${login}url = "https://${address}/offer-${secretName}/${sha256}"\n`;

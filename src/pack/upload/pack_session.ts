@@ -58,11 +58,11 @@ export type PackSession = RequestSession<typeof answers>;
 export type MirrorSurvey = z.infer<typeof answers.survey>;
 
 /** The files in a master's store. */
-export type StoredParts = z.infer<typeof answers.parts>;
+export type StoredEntries = z.infer<typeof answers.parts>;
 
 /**
  * @param text of the program `pack`
- * @param answerSeconds a slow disk needs minutes to read all parts
+ * @param answerSeconds a slow disk needs minutes to read all entries
  * @throws ConnectionError `sudo`, `lost`
  */
 export function openPackSession(

@@ -3,7 +3,7 @@ import type { Files } from "../../ports.ts";
 import { indexPath, type PackIndex, parseIndex } from "../pack_index.ts";
 import type { PackFile } from "./pack_file.ts";
 import type { PackSession } from "./pack_session.ts";
-import { readPart } from "./stored_pack.ts";
+import { readEntry } from "./stored_pack.ts";
 
 /** A pack on this machine or on a master. */
 export interface ReadablePack {
@@ -15,8 +15,8 @@ export interface ReadablePack {
 /** Reads from the file. */
 export function localPack(file: PackFile, files: Pick<Files, "open">): ReadablePack {
   const read = async (path: string): Promise<Uint8Array> => {
-    const part = file.index.parts.find((one) => one.path === path);
-    return Buffer.concat(part ? await Array.fromAsync(readPart(file, part, 0, files)) : []);
+    const entry = file.index.parts.find((one) => one.path === path);
+    return Buffer.concat(entry ? await Array.fromAsync(readEntry(file, entry, 0, files)) : []);
   };
   return { index: file.index, read };
 }

@@ -3,7 +3,7 @@ import { manifestSuffixes } from "../../plan/site/pack_server.ts";
 import type { Files } from "../../ports.ts";
 import { indexFiles, indexPath } from "../pack_index.ts";
 import type { PackFile } from "./pack_file.ts";
-import type { StoredParts } from "./pack_session.ts";
+import type { StoredEntries } from "./pack_session.ts";
 
 /** A content that a master stores once, whatever its paths are. */
 export interface Content {
@@ -46,7 +46,7 @@ export function storedPack(file: PackFile, files: Pick<Files, "open">): StoredPa
   const description = loaded(new TextEncoder().encode(`${lines.join("\n")}\n`));
   const parts = new Map(index.parts.map(({ sha256, size }): [string, Content] => [
     sha256,
-    { sha256, size, read: (from) => readPart(file, { sha256, size }, from, files) },
+    { sha256, size, read: (from) => readEntry(file, { sha256, size }, from, files) },
   ]));
   return { contents: [...parts.values(), packIndex, description], description: description.sha256 };
 }
@@ -55,8 +55,8 @@ function loaded(bytes: Uint8Array): Content {
   return { sha256: sha256(bytes), size: bytes.length, read: (from) => [bytes.subarray(from)] };
 }
 
-/** Reads a part of the file. If that has become shorter, zeros follow, and the checksum is wrong. */
-export async function* readPart(
+/** Reads an entry of the file. If that has become shorter, zeros follow, and the checksum is wrong. */
+export async function* readEntry(
   { path, offsets }: PackFile,
   { sha256, size }: Pick<Content, "sha256" | "size">,
   from: number,
@@ -73,7 +73,7 @@ export async function* readPart(
 /** Finds what a master lacks. An interrupted content continues where it ends. */
 export function planTransfers(
   { contents }: StoredPack,
-  { parts, damaged }: StoredParts,
+  { parts, damaged }: StoredEntries,
 ): Transfer[] {
   return contents
     .filter(({ sha256, size }) => parts.get(sha256) !== size || damaged.includes(sha256))

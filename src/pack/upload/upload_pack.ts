@@ -1,18 +1,18 @@
-/** This folder checks a pack, and uploads the parts of it that a master lacks. */
+/** This folder checks a pack, and uploads the entries of it that a master lacks. */
 
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { transferProgress } from "../../snapshots/transfer_progress.ts";
 import { InterruptedError, PreconditionError } from "../../errors.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
-import type { PackSession, StoredParts } from "./pack_session.ts";
+import type { PackSession, StoredEntries } from "./pack_session.ts";
 import { planTransfers, sizeOf, type StoredPack, type Transfer } from "./stored_pack.ts";
 import { mapLimit } from "../../concurrency.ts";
 
 /** What must stay free on a master, whose etcd may use the same disk. */
 const reserveBytes = 2 ** 30;
 
-/** A pack has many small parts. If each waited for the answer to the last one, a distant connection would be idle. */
-const partsInFlight = 16;
+/** A pack has many small entries. If each waited for the answer to the last one, a distant connection would be idle. */
+const entriesInFlight = 16;
 
 /** The hint for each upload that ends early. */
 export const resumeHint = "run the same command again: it continues where the upload has stopped";
@@ -26,7 +26,7 @@ export function mebibytes(bytes: number): string {
 export function assertRoom(
   nodeName: string,
   transfers: readonly Transfer[],
-  { free }: StoredParts,
+  { free }: StoredEntries,
 ): void {
   const needed = sizeOf(transfers) + reserveBytes;
   if (transfers.length === 0 || free >= needed) return;
@@ -62,7 +62,7 @@ export async function uploadPack(
       report("uploading the pack", Math.min(sent += chunk.length, total), total);
     }
   }
-  await mapLimit(transfers, partsInFlight, async (transfer) => {
+  await mapLimit(transfers, entriesInFlight, async (transfer) => {
     // A power cut may have damaged what had arrived before, so the second attempt sends all of it.
     const isStored = await put(session, transfer, chunksOf) ||
       await put(session, { ...transfer, offset: 0 }, chunksOf);

@@ -14,7 +14,7 @@ download_once() {
   return 1
 }
 
-# path_in_pack URL: prints its host and its path, as pathOf() in src/pack/parts.ts does
+# path_in_pack URL: prints its host and its path, as pathOf() in src/pack/entries.ts does
 path_in_pack() {
   [[ $1 =~ ^(https?)://([^/?#]+)([^?#]*) ]]
   local host=${BASH_REMATCH[2],,}

@@ -9,7 +9,7 @@ import type { ClusterPlan } from "../plan/plan.ts";
 import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
 import { type ContainerImage, imageLocation } from "../plan/sources/planned_sources.ts";
 import { type PackContext, parallelRequests } from "./pack_context.ts";
-import { below, listedPart, type Part, textPart } from "./parts.ts";
+import { below, listedEntry, type PackEntry, textEntry } from "./entries.ts";
 
 /** An image in a pack. */
 export interface PackedImage {
@@ -17,7 +17,7 @@ export interface PackedImage {
   readonly image: string;
   /** What its tag or its pin led to at the registry. */
   readonly digest: string;
-  readonly parts: readonly Part[];
+  readonly entries: readonly PackEntry[];
 }
 
 /** An image, and the way to its server. */
@@ -35,7 +35,7 @@ export function registryPath(registry: string): string {
  * other platforms are left out.
  * @throws PreconditionError if an image lacks an architecture
  */
-export async function imageParts(
+export async function imageEntries(
   plan: ClusterPlan,
   images: readonly ContainerImage[],
   architectures: readonly Architecture[],
@@ -48,25 +48,29 @@ export async function imageParts(
     const repository = new Repository(place, context.servers, context.downloads);
     const origin = { ...source, repository };
     try {
-      const { top, manifests, parts } = await neededParts(origin, architectures);
-      if (source.image === pause) parts.push(...await otherPlatforms(origin, top, manifests));
-      return { origin, digest: top.digest, manifests, parts };
+      const { top, manifests, entries } = await neededEntries(origin, architectures);
+      if (source.image === pause) entries.push(...await otherPlatforms(origin, top, manifests));
+      return { origin, digest: top.digest, manifests, entries };
     } catch (error) {
       throw error instanceof DownloadError ? withHints(error, source, architectures) : error;
     }
   });
   // Signatures come last, because they count as pulls too, and nodes work without them.
-  return await mapLimit(found, parallelRequests, async ({ origin, digest, manifests, parts }) => ({
-    image: origin.image,
-    digest,
-    parts: [...parts, ...await signatures(origin, manifests, context)],
-  }));
+  return await mapLimit(
+    found,
+    parallelRequests,
+    async ({ origin, digest, manifests, entries }) => ({
+      image: origin.image,
+      digest,
+      entries: [...entries, ...await signatures(origin, manifests, context)],
+    }),
+  );
 }
 
-async function neededParts(
+async function neededEntries(
   origin: Origin,
   architectures: readonly Architecture[],
-): Promise<{ top: Manifest; manifests: Manifest[]; parts: Part[] }> {
+): Promise<{ top: Manifest; manifests: Manifest[]; entries: PackEntry[] }> {
   const { tag } = imageLocation(origin);
   const top = await origin.repository.manifest(origin.digest ?? tag);
   const byDigest = new Map([[top.digest, top]]);
@@ -82,15 +86,15 @@ async function neededParts(
   const manifests = [...byDigest.values()];
   const isSingle = "config" in top.fields && origin.digest === undefined;
   const tagged = isSingle ? indexFor(top, architectures) : top;
-  const parts = [tagged, ...manifests].flatMap((manifest) => partsOf(origin, manifest));
-  return { top, manifests, parts: [...partsOf(origin, tagged, tag), ...parts] };
+  const entries = [tagged, ...manifests].flatMap((manifest) => entriesOf(origin, manifest));
+  return { top, manifests, entries: [...entriesOf(origin, tagged, tag), ...entries] };
 }
 
 /** Every tag in a pack leads to an index. Then a web server needs only one Content-Type for containerd. */
 function indexFor(manifest: Manifest, [architecture]: readonly Architecture[]): Manifest {
   const { mediaType, digest, content: { length: size } } = manifest;
   const manifests = [{ mediaType, digest, size, platform: { architecture, os: "linux" } }];
-  const { content } = textPart(
+  const { content } = textEntry(
     "",
     JSON.stringify({ schemaVersion: 2, mediaType: ociIndex, manifests }),
   );
@@ -98,7 +102,7 @@ function indexFor(manifest: Manifest, [architecture]: readonly Architecture[]): 
 }
 
 /** A manifest under a tag or its digest, and its blobs. */
-function partsOf(origin: Origin, manifest: Manifest, reference = manifest.digest): Part[] {
+function entriesOf(origin: Origin, manifest: Manifest, reference = manifest.digest): PackEntry[] {
   const { content, mediaType, fields } = manifest;
   const { url, name } = imageLocation(origin);
   const directory = { url, mirror: undefined, path: `${registryPath(origin.registry)}/${name}` };
@@ -107,7 +111,7 @@ function partsOf(origin: Origin, manifest: Manifest, reference = manifest.digest
     { path: below(directory, `manifests/${reference}`).path, content, mediaType },
     ...blobs.map(({ digest, size }) => {
       const { path } = below(directory, `blobs/${digest}`);
-      return listedPart({ ...origin.repository.source("blobs", digest), path }, digest, size);
+      return listedEntry({ ...origin.repository.source("blobs", digest), path }, digest, size);
     }),
   ];
 }
@@ -122,15 +126,15 @@ async function otherPlatforms(
   origin: Origin,
   { fields }: Manifest,
   known: readonly Manifest[],
-): Promise<Part[]> {
-  const parts: Part[] = [];
+): Promise<PackEntry[]> {
+  const entries: PackEntry[] = [];
   for (const { digest } of "config" in fields ? [] : fields.manifests) {
     if (known.some((one) => one.digest === digest)) continue;
     const other = await ifPresent(origin.repository.manifest(digest));
     if (other === undefined) continue;
-    parts.push(...partsOf(origin, { ...other, fields: { ...other.fields, layers: [] } }));
+    entries.push(...entriesOf(origin, { ...other, fields: { ...other.fields, layers: [] } }));
   }
-  return parts;
+  return entries;
 }
 
 /** Nodes do not verify signatures, so one that cannot be downloaded is left out with a warning. */
@@ -138,13 +142,13 @@ async function signatures(
   origin: Origin,
   manifests: readonly Manifest[],
   { downloads, warn }: PackContext,
-): Promise<Part[]> {
-  const all: Part[] = [];
+): Promise<PackEntry[]> {
+  const all: PackEntry[] = [];
   for (const manifest of manifests) {
     try {
-      const parts = await signature(origin, manifest);
-      for (const part of parts) if (!("content" in part)) await downloads.get(part);
-      all.push(...parts);
+      const entries = await signature(origin, manifest);
+      for (const entry of entries) if (!("content" in entry)) await downloads.get(entry);
+      all.push(...entries);
     } catch (error) {
       if (!(error instanceof DownloadError || error instanceof PreconditionError)) throw error;
       const reason = error instanceof DownloadError ? error.request.reason : error.message;
@@ -156,11 +160,11 @@ async function signatures(
 }
 
 /** cosign keeps the signature of a manifest under a tag. Most registries have none. */
-async function signature(origin: Origin, { digest }: Manifest): Promise<Part[]> {
+async function signature(origin: Origin, { digest }: Manifest): Promise<PackEntry[]> {
   const tag = `${digest.replace(":", "-")}.sig`;
   try {
     const manifest = await origin.repository.download(tag);
-    return [...partsOf(origin, manifest, tag), ...partsOf(origin, manifest)];
+    return [...entriesOf(origin, manifest, tag), ...entriesOf(origin, manifest)];
   } catch (error) {
     // Registries refuse an unknown tag with many different codes.
     const { status, isTemporary, limit } = error instanceof DownloadError ? error.request : {};

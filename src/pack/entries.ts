@@ -7,7 +7,7 @@ export interface Directory extends Source {
   readonly path: string;
 }
 
-interface PartBase {
+interface EntryBase {
   /** Relative to the root of the site. */
   readonly path: string;
   /** The Content-Type, for the manifests of images: clients do not work with another one. */
@@ -15,12 +15,12 @@ interface PartBase {
 }
 
 /** A small file that hakube has read or written already. */
-export interface LoadedPart extends PartBase {
+export interface LoadedEntry extends EntryBase {
   readonly content: Uint8Array;
 }
 
 /** A file with a known checksum. It can be too large for memory. */
-export interface RemotePart extends PartBase, Source {
+export interface RemoteEntry extends EntryBase, Source {
   /** `ALGORITHM:HEX` */
   readonly checksum: string;
   /** In bytes; undefined if its list does not say. */
@@ -28,10 +28,10 @@ export interface RemotePart extends PartBase, Source {
 }
 
 /** A file in a pack. */
-export type Part = LoadedPart | RemotePart;
+export type PackEntry = LoadedEntry | RemoteEntry;
 
-/** A part with text. */
-export function textPart(path: string, text: string): LoadedPart {
+/** An entry with text. */
+export function textEntry(path: string, text: string): LoadedEntry {
   return { path, content: new TextEncoder().encode(text) };
 }
 
@@ -57,7 +57,11 @@ export function below({ url, mirror, path }: Directory, name: string): Directory
 }
 
 /** A file that a list names. @throws PreconditionError if the list has no checksum for it */
-export function listedPart(file: Directory, checksum: string, size?: string | number): RemotePart {
+export function listedEntry(
+  file: Directory,
+  checksum: string,
+  size?: string | number,
+): RemoteEntry {
   if (!/^(sha1:[0-9a-f]{40}|sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$/.test(checksum)) {
     throw unusableError(file.url, "its list has no checksum for it");
   }
