@@ -19,10 +19,16 @@ const settingsSchema: z.ZodType<ClusterSettings> = z.record(z.string(), z.json()
 /** The format that this hakube writes. Format 1 has no `formatVersion`. */
 const recordFormat = 2;
 
-/** The steps of `hakube assets recover`, in their order. */
-export const recoverySteps = ["assets", "snapshot", "trust", "certificates", "old-cas"] as const;
+/** The stages of `hakube assets recover`, in their order. */
+export const recoveryStageNames = [
+  "assets",
+  "snapshot",
+  "trust",
+  "certificates",
+  "old-cas",
+] as const;
 
-export type RecoveryStep = (typeof recoverySteps)[number];
+export type RecoveryStageName = (typeof recoveryStageNames)[number];
 
 const lastUpgradeSchema = z.looseObject({
   from: versionsSchema,
@@ -85,8 +91,8 @@ const clusterRecordSchema = z.looseObject({
   hasHadAddons: z.literal(true).optional(),
   /** The user has let hakube add rules to the firewalls, so `hakube apply` keeps them complete. */
   opensFirewall: z.literal(true).optional(),
-  /** The step with which `hakube assets recover` continues. */
-  recovery: z.enum(recoverySteps).optional(),
+  /** The stage with which `hakube assets recover` continues. */
+  recovery: z.enum(recoveryStageNames).optional(),
   /** SHA-256 of the Kubernetes CAs at each recovery. They identify snapshots that have the ID of the lost assets. */
   recoveredCAs: z.array(z.string()).optional(),
 });
@@ -308,7 +314,7 @@ export async function recordOpenFirewall(
 /** Whether a recovery has put CAs into the assets that some masters may not trust yet. */
 export function hasUntrustedCAs(record: ClusterRecord | undefined): boolean {
   return record?.recovery !== undefined &&
-    recoverySteps.indexOf(record.recovery) <= recoverySteps.indexOf("trust");
+    recoveryStageNames.indexOf(record.recovery) <= recoveryStageNames.indexOf("trust");
 }
 
 /** Records that all masters have restarted with the CAs of the assets, which an unfinished recovery waits for. */

@@ -7,9 +7,9 @@ import { splitCertificates } from "./pki/certificate_facts.ts";
 import { generateKeyPair, keyPairFromPem, privateKeyToPem } from "./pki/key_pair.ts";
 import { certificateToPem, certifyCA, findCertificate, readCA } from "./pki/x509_certificates.ts";
 import {
-  nextStage,
-  type RotationStage,
-  rotationStages,
+  nextState,
+  type RotationState,
+  rotationStates,
   SharedKeyAssets,
 } from "./rotate_shared_keys.ts";
 
@@ -18,28 +18,28 @@ import {
  * everything that nodes accept. Its first certificate belongs to the key, which issues all new certificates.
  */
 export class CAAssets extends SharedKeyAssets {
-  /** After an interruption the CAs may be at different stages. Then the earliest one counts. */
-  async stage(): Promise<RotationStage | undefined> {
+  /** After an interruption the CAs may be in different states. Then the earliest one counts. */
+  async state(): Promise<RotationState | undefined> {
     const { cas } = this.options.plan;
     const positions = await Promise.all(cas.map((ca) => this.#position(ca)));
-    return rotationStages[Math.min(...positions)];
+    return rotationStates[Math.min(...positions)];
   }
 
-  /** @returns the index of the CA's stage; -1 if its new certificate is missing; infinity if it has no new key */
+  /** @returns the index of the CA's state; -1 if its new certificate is missing; infinity if it has no new key */
   async #position({ keyPath, certificatePath }: CAPlan): Promise<number> {
     const newKey = await this.newSecrets.read(keyPath);
     if (newKey === undefined) return Infinity;
     const certificates = splitCertificates(await this.newSecrets.readCurrent(certificatePath));
     if (await findCertificate(certificates, newKey) === undefined) return -1;
     if (await this.newSecrets.readCurrent(keyPath) !== newKey) {
-      return rotationStages.indexOf("accepted");
+      return rotationStates.indexOf("accepted");
     }
-    return rotationStages.indexOf(certificates.length > 1 ? "used" : "only");
+    return rotationStates.indexOf(certificates.length > 1 ? "used" : "only");
   }
 
-  async advance(): Promise<RotationStage> {
+  async advance(): Promise<RotationState> {
     const { plan, directory, ports } = this.options;
-    const stage = nextStage(await this.stage());
+    const state = nextState(await this.state());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
     const newKeys = new Map<CAPlan, string>();
     for (const ca of plan.cas) {
@@ -47,9 +47,9 @@ export class CAAssets extends SharedKeyAssets {
     }
     await changeAssets(plan, directory, ports, async (secrets) => {
       for (const [ca, newKey] of newKeys) {
-        if (stage === "used") await secrets.writer.put(ca.keyPath, newKey, secretMode);
+        if (state === "used") await secrets.writer.put(ca.keyPath, newKey, secretMode);
         else {
-          const accepted = await this.#acceptedCertificates(ca, newKey, stage);
+          const accepted = await this.#acceptedCertificates(ca, newKey, state);
           await secrets.writer.put(ca.certificatePath, accepted, publicMode);
         }
       }
@@ -57,7 +57,7 @@ export class CAAssets extends SharedKeyAssets {
       const { byName } = await ensureCAs(secrets, plan, ports);
       await ensureLeafCertificates(secrets, plan, byName, ports);
     });
-    return stage;
+    return state;
   }
 
   async finish(): Promise<void> {
@@ -67,11 +67,11 @@ export class CAAssets extends SharedKeyAssets {
   async #acceptedCertificates(
     ca: CAPlan,
     newKey: string,
-    stage: "accepted" | "only",
+    state: "accepted" | "only",
   ): Promise<string> {
     const text = await this.newSecrets.readCurrent(ca.certificatePath);
     const own = await findCertificate(splitCertificates(text), newKey);
-    if (own !== undefined) return stage === "only" ? own : text;
+    if (own !== undefined) return state === "only" ? own : text;
     return `${text.trimEnd()}\n${await this.#certifyNewCA(ca, text, newKey)}`;
   }
 

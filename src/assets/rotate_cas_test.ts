@@ -9,7 +9,7 @@ import { repairRotations } from "./repair_rotations.ts";
 import { CAAssets } from "./rotate_cas.ts";
 
 const plan = planCluster(resolvedDefinition());
-const stages = ["accepted", "used", "only"] as const;
+const states = ["accepted", "used", "only"] as const;
 
 async function rendered() {
   const rendering = new Rendering(new MemoryFiles());
@@ -33,26 +33,26 @@ async function rendered() {
 const isFrom = (one: X509Certificate | undefined, cas: readonly (X509Certificate | undefined)[]) =>
   one === undefined || cas.some((ca) => ca !== undefined && one.verify(ca.publicKey));
 
-Deno.test("CAs are replaced in stages that every command understands", async () => {
+Deno.test("CAs are replaced in states that every command understands", async () => {
   const { rendering, certificates, cas } = await rendered();
   const before = await certificates();
-  assert.equal(await cas().stage(), undefined);
-  for (const stage of stages) {
+  assert.equal(await cas().state(), undefined);
+  for (const state of states) {
     // A new object each time: everything that a later run needs is in the assets.
-    assert.equal(await cas().advance(), stage);
-    assert.equal(await cas().stage(), stage);
+    assert.equal(await cas().advance(), state);
+    assert.equal(await cas().state(), state);
     for (const [index, { ca, leaf }] of (await certificates()).entries()) {
       const old = before[index]?.ca[0];
       const accepted = ca.map(({ fingerprint256 }) => fingerprint256);
-      assert.equal(accepted.includes(old?.fingerprint256 ?? ""), stage !== "only");
-      assert.equal(ca[0]?.fingerprint256 === old?.fingerprint256, stage === "accepted");
-      assert.ok(isFrom(leaf, ca.slice(0, 1)), `${plan.cas[index]?.name} ${stage}`);
+      assert.equal(accepted.includes(old?.fingerprint256 ?? ""), state !== "only");
+      assert.equal(ca[0]?.fingerprint256 === old?.fingerprint256, state === "accepted");
+      assert.ok(isFrom(leaf, ca.slice(0, 1)), `${plan.cas[index]?.name} ${state}`);
     }
     await rendering.check();
     assert.equal((await rendering.render()).written.length, 0);
   }
   await cas().finish();
-  assert.equal(await cas().stage(), undefined);
+  assert.equal(await cas().state(), undefined);
 });
 
 Deno.test("the old Kubernetes CA confirms the new one", async () => {
@@ -74,27 +74,27 @@ const small = {
   workers: resolvedDefinition().workers.slice(0, 1),
 };
 
-/** @returns whether the replacement was killed when it had changed `n` files on its way to this stage */
-async function killAfter(n: number, stage: typeof stages[number]): Promise<boolean> {
+/** @returns whether the replacement was killed when it had changed `n` files on its way to this state */
+async function killAfter(n: number, state: typeof states[number]): Promise<boolean> {
   const rendering = new Rendering(new MemoryFiles());
   const smallPlan = planCluster(resolvedDefinition(small));
   const cas = () => new CAAssets({ plan: smallPlan, directory: "/assets", ports: rendering });
   await rendering.render(small);
-  while (stages[stages.indexOf(stage) - 1] !== await cas().stage()) await cas().advance();
+  while (states[states.indexOf(state) - 1] !== await cas().state()) await cas().advance();
   const wasKilled = await rendering.files.killAfter(n, () => cas().advance());
   // Every command does this first.
   await repairRotations(smallPlan, "/assets", rendering);
   await rendering.check(small);
-  while (await cas().stage() !== "only") await cas().advance();
+  while (await cas().state() !== "only") await cas().advance();
   await cas().finish();
-  assert.deepEqual((await rendering.render(small)).written, [], `${stage} after ${n} changes`);
+  assert.deepEqual((await rendering.render(small)).written, [], `${state} after ${n} changes`);
   return wasKilled;
 }
 
 Deno.test("a replacement of CAs that was killed at any file continues", async () => {
-  for (const stage of stages) {
+  for (const state of states) {
     let n = 0;
-    while (await killAfter(n, stage)) n++;
-    assert.ok(n >= 4, `${stage}: ${n} changes`);
+    while (await killAfter(n, state)) n++;
+    assert.ok(n >= 4, `${state}: ${n} changes`);
   }
 });

@@ -22,7 +22,7 @@ import {
  * What the assets say about a new key. `accepted`: masters accept it, but do not use it yet. `used`: they use it, and
  * still accept the old one. `only`: they do not accept the old one.
  */
-export type RotationStage = "accepted" | "used" | "only";
+export type RotationState = "accepted" | "used" | "only";
 
 /** A key that all masters share, and that can be replaced in the assets step by step. */
 export abstract class SharedKeyAssets {
@@ -33,9 +33,9 @@ export abstract class SharedKeyAssets {
   }
 
   /** @returns undefined if no rotation was started */
-  abstract stage(): Promise<RotationStage | undefined>;
-  /** Starts a rotation, or changes the assets to its next stage. */
-  abstract advance(): Promise<RotationStage>;
+  abstract state(): Promise<RotationState | undefined>;
+  /** Starts a rotation, or changes the assets to its next state. */
+  abstract advance(): Promise<RotationState>;
   /** No master accepts the old key any more. */
   abstract finish(): Promise<void>;
 }
@@ -55,17 +55,17 @@ const {
 /** The keys of earlier rotations, in the same format as `encryption.key`. */
 export const oldEncryptionKeys = `${encryptionKeyPath}.old`;
 
-/** All stages, in order. */
-export const rotationStages: readonly RotationStage[] = ["accepted", "used", "only"];
+/** All states, in order. */
+export const rotationStates: readonly RotationState[] = ["accepted", "used", "only"];
 
-/** @param stage undefined if no rotation was started */
-export function nextStage(stage: RotationStage | undefined): RotationStage {
-  return rotationStages[stage === undefined ? 0 : rotationStages.indexOf(stage) + 1] ?? "only";
+/** @param state undefined if no rotation was started */
+export function nextState(state: RotationState | undefined): RotationState {
+  return rotationStates[state === undefined ? 0 : rotationStates.indexOf(state) + 1] ?? "only";
 }
 
 /** The key that encrypts Secrets in etcd. */
 export class EncryptionKeyAssets extends SharedKeyAssets {
-  async stage(): Promise<RotationStage | undefined> {
+  async state(): Promise<RotationState | undefined> {
     const text = await this.newSecrets.read(encryptionKeyPath);
     if (text === undefined) return undefined;
     const [added] = parseEncryptionKeys(text);
@@ -75,15 +75,15 @@ export class EncryptionKeyAssets extends SharedKeyAssets {
     return position > 0 ? "accepted" : keys.length > 1 ? "used" : "only";
   }
 
-  async advance(): Promise<RotationStage> {
-    const stage = nextStage(await this.stage());
+  async advance(): Promise<RotationState> {
+    const state = nextState(await this.state());
     const keys = await this.keys();
     const added = await this.newKey();
     const others = keys.filter(({ secret }) => secret !== added.secret);
-    if (stage === "only") await this.#keepOldKeys(others);
+    if (state === "only") await this.#keepOldKeys(others);
     const lists = { accepted: [...others, added], used: [added, ...others], only: [added] };
-    await this.#replaceKeys(lists[stage]);
-    return stage;
+    await this.#replaceKeys(lists[state]);
+    return state;
   }
 
   async finish(): Promise<void> {
@@ -120,7 +120,7 @@ export class EncryptionKeyAssets extends SharedKeyAssets {
 
   /** Undoes {@link addKeys}. @returns false during a rotation, which removes these keys at its end */
   async dropOldKeys(): Promise<boolean> {
-    if (await this.stage() !== undefined) return false;
+    if (await this.state() !== undefined) return false;
     const keys = await this.keys();
     if (keys.length === 1) return true;
     await this.#keepOldKeys(keys.slice(1));
@@ -153,7 +153,7 @@ export class EncryptionKeyAssets extends SharedKeyAssets {
  * `# until TIME` above the old key shows when it signed its last token.
  */
 export class ServiceAccountKeyAssets extends SharedKeyAssets {
-  async stage(): Promise<RotationStage | undefined> {
+  async state(): Promise<RotationState | undefined> {
     const key = await this.newSecrets.read(signingKeyPath);
     if (key === undefined) return undefined;
     const own = await derivePublicKey(key);
@@ -163,9 +163,9 @@ export class ServiceAccountKeyAssets extends SharedKeyAssets {
     return accepted === own ? "only" : "used";
   }
 
-  async advance(): Promise<RotationStage> {
+  async advance(): Promise<RotationState> {
     const { plan, directory, ports } = this.options;
-    const stage = nextStage(await this.stage());
+    const state = nextState(await this.state());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
     const key = await this.newSecrets.ensure(signingKeyPath, create);
     const own = await derivePublicKey(key);
@@ -179,17 +179,17 @@ export class ServiceAccountKeyAssets extends SharedKeyAssets {
     };
     await changeAssets(plan, directory, ports, async ({ writer }) => {
       // The public keys first: they always include the current key.
-      await writer.put(publicKeysPath, accepted[stage], publicMode);
-      if (stage !== "accepted") await writer.put(signingKeyPath, key, secretMode);
+      await writer.put(publicKeysPath, accepted[state], publicMode);
+      if (state !== "accepted") await writer.put(signingKeyPath, key, secretMode);
     });
-    return stage;
+    return state;
   }
 
   async finish(): Promise<void> {
     await this.newSecrets.finish(signingKeyPath);
   }
 
-  /** When the old key signed its last token; undefined unless the stage is `used`. */
+  /** When the old key signed its last token; undefined unless the state is `used`. */
   async replacedAt(): Promise<Date | undefined> {
     const time = /^# until (\S+)$/m.exec(await this.newSecrets.readCurrent(publicKeysPath))?.[1];
     return time === undefined ? undefined : new Date(time);

@@ -23,10 +23,10 @@ Deno.test("the encryption key: masters know the new key before it is used, and t
   const old = (await read(encryptionKey)).trim();
   const names = async () => (await read(encryptionKey)).match(/key\d/g);
   const expected = [["accepted", "key1", "key2"], ["used", "key2", "key1"], ["only", "key2"]];
-  for (const [stage, ...keys] of expected) {
+  for (const [state, ...keys] of expected) {
     // A new object each time: everything that a later run needs is in the assets.
-    assert.equal(await new EncryptionKeyAssets(options).advance(), stage);
-    assert.equal(await new EncryptionKeyAssets(options).stage(), stage);
+    assert.equal(await new EncryptionKeyAssets(options).advance(), state);
+    assert.equal(await new EncryptionKeyAssets(options).state(), state);
     assert.deepEqual(await names(), keys);
     await rendering.check();
     assert.equal((await rendering.render()).written.length, 0);
@@ -34,7 +34,7 @@ Deno.test("the encryption key: masters know the new key before it is used, and t
   assert.equal(await read(`${encryptionKey}.old`), `key1 ${old}\n`);
   const key = new EncryptionKeyAssets(options);
   await key.finish();
-  assert.equal(await key.stage(), undefined);
+  assert.equal(await key.state(), undefined);
   await key.advance();
   assert.deepEqual(await names(), ["key2", "key3"]);
 });
@@ -54,7 +54,7 @@ Deno.test("the service account key: both keys are accepted while the new one sig
   const { rendering, read, options } = await rendered();
   const [oldPublic, oldKey] = [await read(publicKey), await read(signingKey)];
   const key = new ServiceAccountKeyAssets(options);
-  assert.equal(await key.stage(), undefined);
+  assert.equal(await key.state(), undefined);
   assert.equal(await key.advance(), "accepted");
   assert.ok((await read(publicKey)).startsWith(oldPublic));
   assert.equal(await read(signingKey), oldKey);
@@ -67,10 +67,10 @@ Deno.test("the service account key: both keys are accepted while the new one sig
   assert.equal((await rendering.render()).written.length, 0);
 
   assert.equal(await key.advance(), "only");
-  assert.equal(await key.stage(), "only");
+  assert.equal(await key.state(), "only");
   assert.ok(!(await read(publicKey)).includes(oldPublic));
   await key.finish();
-  assert.equal(await key.stage(), undefined);
+  assert.equal(await key.state(), undefined);
   await rendering.check();
   assert.equal((await rendering.render()).written.length, 0);
 });

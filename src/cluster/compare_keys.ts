@@ -31,7 +31,7 @@ export function compareWithAssets(
     const all = keysOfKind(reported, keys.kind);
     const others = all.filter(([, digests]) => !fits(keys, digests));
     if (others.length === 0) return [];
-    // A master that knows a key of the assets is ahead of them: it has reached a later stage of a rotation.
+    // A master that knows a key of the assets is ahead of them: it has reached a later state of a rotation.
     const isUnrelated = others.every(([, digests]) =>
       !digests.some((digest) => keys.digests.includes(digest))
     );

@@ -30,7 +30,7 @@ Deno.test("compareWithAssets() accepts every moment of a rotation, and empty mas
   }
 });
 
-Deno.test("compareWithAssets() refuses a copy from any earlier stage", () => {
+Deno.test("compareWithAssets() refuses a copy from any earlier state", () => {
   const copies: [string, string[]][] = [
     ["o", ["n", "n", ""]],
     ["o", ["no", "on", "on"]],

@@ -79,7 +79,7 @@ async function valueOf(
     // Each of its logins is also in a file for containerd.
     case "kubelet-login":
       return undefined;
-    // The keys that masters share change in stages, which `compareWithAssets()` knows.
+    // The keys that masters share change in states, which `compareWithAssets()` knows.
     case "signing-ca":
     case "encryption-config":
       return undefined;

@@ -16,7 +16,7 @@ export interface AgreedKeys {
 }
 
 /**
- * Combines the keys of the masters. They may only differ as two neighboring stages of a rotation do. A majority does not
+ * Combines the keys of the masters. They may only differ as two neighboring states of a rotation do. A majority does not
  * decide, because the data in etcd may need the key of the minority.
  * @throws PreconditionError if they differ in any other way
  */
@@ -89,7 +89,7 @@ function assertAgreement(masters: readonly MasterKeys[]): void {
   ]);
 }
 
-/** Takes the latest stage of a rotation whose key a master has, because a rotation cannot go back. */
+/** Takes the latest state of a rotation whose key a master has, because a rotation cannot go back. */
 function signingFiles(
   found: readonly SigningKey[],
   keyPath: string,

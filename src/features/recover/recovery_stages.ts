@@ -1,4 +1,8 @@
-import { amendRecord, type RecoveryStep, recoverySteps } from "../../assets/cluster_record.ts";
+import {
+  amendRecord,
+  type RecoveryStageName,
+  recoveryStageNames,
+} from "../../assets/cluster_record.ts";
 import { NewSecrets } from "../../assets/new_secrets.ts";
 import { CAAssets } from "../../assets/rotate_cas.ts";
 import { SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
@@ -21,8 +25,9 @@ export async function recoveryStages(
 ): Promise<Stage[]> {
   const masters = work.nodes;
   const next = cluster.assets.clusterRecord?.recovery;
-  const left = next === undefined ? [] : recoverySteps.slice(recoverySteps.indexOf(next));
-  const ifLeft = (step: RecoveryStep, stage: Stage): Stage[] => left.includes(step) ? [stage] : [];
+  const left = next === undefined ? [] : recoveryStageNames.slice(recoveryStageNames.indexOf(next));
+  const ifLeft = (name: RecoveryStageName, stage: Stage): Stage[] =>
+    left.includes(name) ? [stage] : [];
   const snapshot = newSnapshotPath(cluster);
   return [
     ...ifLeft("snapshot", {
@@ -31,7 +36,7 @@ export async function recoveryStages(
       details: [snapshot],
       before: () => saveSnapshot(cluster, snapshot),
       runs: [],
-      after: () => recordStep(cluster, "trust"),
+      after: () => recordNextStage(cluster, "trust"),
     }),
     ...await sshKeyStages(cluster),
     ...ifLeft("trust", {
@@ -39,22 +44,22 @@ export async function recoveryStages(
       work,
       details: [],
       runs: oneByOne({ operation: "trust_cas", nodes: masters, isLast: true }),
-      after: () => recordStep(cluster, "certificates"),
+      after: () => recordNextStage(cluster, "certificates"),
     }),
     ...ifLeft("certificates", {
       title: "install certificates from the new CAs",
       work,
       details: [],
       runs: oneByOne({ operation: "use_cas", nodes: masters, isLast: true }),
-      after: () => recordStep(cluster, "old-cas"),
+      after: () => recordNextStage(cluster, "old-cas"),
     }),
     ...ifLeft("old-cas", removalStage(cluster, work)),
   ];
 }
 
-function recordStep(
+function recordNextStage(
   { ports, assets }: LiveCluster,
-  recovery: RecoveryStep | undefined,
+  recovery: RecoveryStageName | undefined,
 ): Promise<void> {
   return amendRecord(ports, assets.directory, () => ({ recovery }));
 }
@@ -69,7 +74,7 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
     work,
     details: [],
     async before() {
-      if (await replaced.stage() === "used") await assets.change(() => replaced.advance());
+      if (await replaced.state() === "used") await assets.change(() => replaced.advance());
     },
     runs: [
       ...oneByOne({ operation: "use_cas", nodes: masters }),
@@ -79,7 +84,7 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
       // An unfinished `hakube rotate ca` needs the new keys of all three CAs.
       const newKey = await new NewSecrets(ports.files, directory).read(assetPaths.kubernetesCAKey);
       if (newKey === undefined) await replaced.finish();
-      await recordStep(cluster, undefined);
+      await recordNextStage(cluster, undefined);
     },
   };
 }

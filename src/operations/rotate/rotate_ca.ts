@@ -1,5 +1,5 @@
 import { CAAssets } from "../../assets/rotate_cas.ts";
-import type { RotationStage } from "../../assets/rotate_shared_keys.ts";
+import type { RotationState } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
@@ -36,7 +36,7 @@ export function rotateCA(finish: boolean): Operation {
       ),
     async describe(cas, cluster) {
       const described = describe(
-        await cas.stage(),
+        await cas.state(),
         finish,
         cluster.plan.definition.autoscaling !== undefined,
       );
@@ -56,14 +56,14 @@ export function rotateCA(finish: boolean): Operation {
 }
 
 function describe(
-  stage: RotationStage | undefined,
+  state: RotationState | undefined,
   finish: boolean,
   hasAutoscaling: boolean,
 ): RotationDescription {
-  const isNew = stage === undefined || stage === "accepted";
-  const removesOld = finish || stage === "only";
+  const isNew = state === undefined || state === "accepted";
+  const removesOld = finish || state === "only";
   return {
-    action: stage === undefined ? "start" : removesOld ? "finish" : "continue",
+    action: state === undefined ? "start" : removesOld ? "finish" : "continue",
     removesCAs: removesOld,
     lines: [
       ...(isNew
@@ -102,9 +102,9 @@ async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
 }
 
 /** Renews the certificates on one master after another, then those of all kubelets. */
-function renewAll(cluster: LiveCluster, stage: RotationStage): Run[] {
+function renewAll(cluster: LiveCluster, state: RotationState): Run[] {
   const { definition } = cluster.plan;
-  const nodes = stage === "only" ? namesOf(definition.masters).slice(0, 1) : [];
+  const nodes = state === "only" ? namesOf(definition.masters).slice(0, 1) : [];
   return [...renewalRuns(cluster, withoutGone(cluster, allNodes(definition)), renewal), {
     operation: "remove_old_cas",
     nodes,

@@ -1,7 +1,7 @@
 import {
   EncryptionKeyAssets,
   oldEncryptionKeys,
-  type RotationStage,
+  type RotationState,
   ServiceAccountKeyAssets,
 } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
@@ -24,7 +24,7 @@ export function rotateEncryptionKey(): Operation {
     name: "encryption-key",
     open: (options) => new EncryptionKeyAssets(options),
     describe: async (key, { assets }) => ({
-      action: await key.stage() === undefined ? "start" : "continue",
+      action: await key.state() === undefined ? "start" : "continue",
       lines: [
         "All Secrets will be encrypted with a new key. The API servers restart one by one, three times.",
         `The old key stays in ${assets.directory}/${oldEncryptionKeys}, because older snapshots need it.`,
@@ -53,10 +53,10 @@ export function rotateServiceAccountKey(finish: boolean): Operation {
     name: "service-account-key",
     open: (options) => new ServiceAccountKeyAssets(options),
     describe: async (key, { ports }) => {
-      const stage = await key.stage();
+      const state = await key.state();
       const now = ports.clock.now();
-      removes ||= stage === "only" || stage === "used" && await removalTime(key, now) <= now;
-      return serviceAccountDescription(stage, removes);
+      removes ||= state === "only" || state === "used" && await removalTime(key, now) <= now;
+      return serviceAccountDescription(state, removes);
     },
     replaceOldData: () => ({ operation: "replace_tokens" }),
     whyOldKeyStays: async (key, now) => {
@@ -71,15 +71,15 @@ export function rotateServiceAccountKey(finish: boolean): Operation {
 }
 
 function serviceAccountDescription(
-  stage: RotationStage | undefined,
+  state: RotationState | undefined,
   removes: boolean,
 ): RotationDescription {
   const restarts = "The API servers and controller managers restart one by one.";
   if (!removes) {
     return {
-      action: stage === undefined ? "start" : "continue",
+      action: state === undefined ? "start" : "continue",
       lines: [
-        stage === "used"
+        state === "used"
           ? "A new key already signs the tokens of service accounts, and the old one stays for now."
           : `A new key will sign the tokens of service accounts. ${restarts}`,
         "Pods keep running: their old tokens stay valid, and every pod gets a new one within a day.",
@@ -87,7 +87,7 @@ function serviceAccountDescription(
     };
   }
   return {
-    action: stage === undefined ? "start" : "finish",
+    action: state === undefined ? "start" : "finish",
     lines: [
       `The old key will be removed, so tokens that it has signed stop working. ${restarts}`,
       "A pod that still uses an old token cannot use the API until it reads its new one. Restart such pods.",

@@ -5,10 +5,11 @@
 
 import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { type ClusterRecord, encryptsSecrets } from "../../assets/cluster_record.ts";
-import type {
-  RotationStage,
-  SharedKeyAssets,
-  SharedKeyOptions,
+import {
+  type RotationState,
+  rotationStates,
+  type SharedKeyAssets,
+  type SharedKeyOptions,
 } from "../../assets/rotate_shared_keys.ts";
 import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
 import { withoutGone } from "../../cluster/lost_workers.ts";
@@ -27,9 +28,9 @@ import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 
 export interface SharedKeyRotation {
-  readonly key: Pick<SharedKeyAssets, "stage" | "advance" | "finish">;
-  /** Brings the assets, which are at this stage, to all nodes. @returns false if a node failed */
-  readonly apply: (stage: RotationStage) => Promise<boolean>;
+  readonly key: Pick<SharedKeyAssets, "state" | "advance" | "finish">;
+  /** Brings the assets, which are in this state, to all nodes. @returns false if a node failed */
+  readonly apply: (state: RotationState) => Promise<boolean>;
   /** Makes sure that nothing needs the old key. @returns false to keep it for now */
   readonly replaceOldData: () => Promise<boolean>;
   /** Takes a snapshot that fits the new key. @returns false if that has failed */
@@ -38,20 +39,20 @@ export interface SharedKeyRotation {
 
 /**
  * Replaces a key that nodes share, without downtime. A node must never see data from a key that it does not know. So each
- * stage reaches all nodes before the next one starts.
+ * state reaches all nodes before the next one starts.
  */
 export async function rotateSharedKey(
   { key, apply, replaceOldData, takeSnapshot }: SharedKeyRotation,
 ): Promise<void> {
-  let stage = await key.stage() ?? await key.advance();
+  let state = await key.state() ?? await key.advance();
   for (;;) {
-    if (!await apply(stage)) return;
-    if (stage === "only" || stage === "used" && !await replaceOldData()) {
+    if (!await apply(state)) return;
+    if (state === "only" || state === "used" && !await replaceOldData()) {
       // Before the end, so that the same command repeats a failed snapshot, and not the rotation.
-      if (await takeSnapshot() && stage === "only") await key.finish();
+      if (await takeSnapshot() && state === "only") await key.finish();
       return;
     }
-    stage = await key.advance();
+    state = await key.advance();
   }
 }
 
@@ -80,8 +81,8 @@ export interface Rotation<Key extends SharedKeyAssets> {
   /** Refuses a cluster that this rotation would damage. */
   readonly assertPossible?: (cluster: LiveCluster) => Promise<void>;
   readonly describe: (key: Key, cluster: LiveCluster) => Promise<RotationDescription>;
-  /** The runs that bring the assets to the nodes, when they are at this stage. */
-  readonly runs: (cluster: LiveCluster, stage: RotationStage) => Run[];
+  /** The runs that bring the assets to the nodes, when they are in this state. */
+  readonly runs: (cluster: LiveCluster, state: RotationState) => Run[];
   /** What one master runs so that nothing needs the old key any more. */
   readonly replaceOldData?: (key: Key) => Omit<Run, "nodes">;
   /** Says why the old key stays for now, one line each. Default: it does not stay. */
@@ -135,7 +136,11 @@ async function planRotation<Key extends SharedKeyAssets>(
   };
   let nextSteps: readonly string[] = [];
   const runs = rotationRuns(cluster, rotation, key);
-  const scripts = scriptsIn([...stages.flatMap(runs.atStage), ...runs.oldData, ...runs.snapshot]);
+  const scripts = scriptsIn([
+    ...rotationStates.flatMap(runs.inState),
+    ...runs.oldData,
+    ...runs.snapshot,
+  ]);
   const run = async (sequence: OperationSequence): Promise<void> => {
     nextSteps = await runRotation(sequence, cluster, runs, key);
   };
@@ -149,11 +154,9 @@ async function planRotation<Key extends SharedKeyAssets>(
   };
 }
 
-const stages: readonly RotationStage[] = ["accepted", "used", "only"];
-
 /** Everything that a rotation can run. The assets say how much of it is left. */
 interface RotationRuns {
-  readonly atStage: (stage: RotationStage) => Run[];
+  readonly inState: (state: RotationState) => Run[];
   readonly oldData: readonly Run[];
   readonly whyOldKeyStays: () => Promise<readonly string[]>;
   /** It is empty unless the masters keep snapshots in S3. */
@@ -168,7 +171,7 @@ function rotationRuns<Key extends SharedKeyAssets>(
   const { masters, snapshots } = cluster.plan.definition;
   const nodes = namesOf(masters).slice(0, 1);
   return {
-    atStage: (stage) => rotation.runs(cluster, stage),
+    inState: (state) => rotation.runs(cluster, state),
     oldData: rotation.replaceOldData ? [{ ...rotation.replaceOldData(key), nodes }] : [],
     whyOldKeyStays: async () =>
       await rotation.whyOldKeyStays?.(key, cluster.ports.clock.now()) ?? [],
@@ -190,11 +193,11 @@ async function runRotation(
   };
   await rotateSharedKey({
     key: {
-      stage: () => key.stage(),
+      state: () => key.state(),
       advance: () => cluster.assets.change(() => key.advance()),
       finish: () => key.finish(),
     },
-    apply: (stage) => succeeds(runs.atStage(stage)),
+    apply: (state) => succeeds(runs.inState(state)),
     async replaceOldData() {
       const reasons = await runs.whyOldKeyStays();
       lines.push(...reasons);

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import type { RotationStage } from "../../assets/rotate_shared_keys.ts";
+import type { RotationState } from "../../assets/rotate_shared_keys.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { OperationSequence } from "../sequence.ts";
 import { rotateSharedKey } from "./rotate_shared_key.ts";
 
-const stages: readonly RotationStage[] = ["accepted", "used", "only"];
+const states: readonly RotationState[] = ["accepted", "used", "only"];
 
 /** A key and masters that record what happens to them. */
 class TestRotation {
   readonly events: string[] = [];
-  /** The stage of each snapshot. */
-  readonly snapshots: (RotationStage | undefined)[] = [];
+  /** The state of each snapshot. */
+  readonly snapshots: (RotationState | undefined)[] = [];
   snapshotWorks = true;
-  #stage: RotationStage | undefined;
+  #state: RotationState | undefined;
 
   /** @param failing the operation that fails, counted from 1 */
   async run(failing = 0, replacesOldData = true): Promise<readonly NodeOutcome[]> {
@@ -20,21 +20,21 @@ class TestRotation {
     const sequence = new OperationSequence({
       run: (node, operation) => {
         const state = ++count === failing ? "failed" : "ok";
-        this.events.push(`${node} ${operation} ${this.#stage}`);
+        this.events.push(`${node} ${operation} ${this.#state}`);
         const empty = { step: undefined, message: undefined, log: undefined };
         return Promise.resolve({ node, state, changed: [], hints: [], lastLines: [], ...empty });
       },
     });
     await rotateSharedKey({
       key: {
-        stage: () => Promise.resolve(this.#stage),
+        state: () => Promise.resolve(this.#state),
         advance: () => {
-          this.#stage = stages[this.#stage === undefined ? 0 : stages.indexOf(this.#stage) + 1];
-          assert.ok(this.#stage);
-          return Promise.resolve(this.#stage);
+          this.#state = states[this.#state === undefined ? 0 : states.indexOf(this.#state) + 1];
+          assert.ok(this.#state);
+          return Promise.resolve(this.#state);
         },
         finish: () => {
-          this.#stage = undefined;
+          this.#state = undefined;
           return Promise.resolve();
         },
       },
@@ -47,7 +47,7 @@ class TestRotation {
         return Promise.resolve(replacesOldData);
       },
       takeSnapshot: () => {
-        this.snapshots.push(this.#stage);
+        this.snapshots.push(this.#state);
         return Promise.resolve(this.snapshotWorks);
       },
     });
@@ -55,7 +55,7 @@ class TestRotation {
   }
 }
 
-Deno.test("rotateSharedKey() brings each stage to all masters before the next one", async () => {
+Deno.test("rotateSharedKey() brings each state to all masters before the next one", async () => {
   const rotation = new TestRotation();
   await rotation.run();
   assert.deepEqual(rotation.events, [
@@ -69,7 +69,7 @@ Deno.test("rotateSharedKey() brings each stage to all masters before the next on
   ]);
 });
 
-Deno.test("rotateSharedKey() stops after a failure, and continues with the same stage", async () => {
+Deno.test("rotateSharedKey() stops after a failure, and continues with the same state", async () => {
   const rotation = new TestRotation();
   const outcomes = await rotation.run(3);
   assert.deepEqual(outcomes.map(({ node, state }) => `${node} ${state}`), [
