@@ -53,16 +53,16 @@ const personalKey = /^(ssh.*|\$schema|definitionVersion|recipients|ignorePreflig
  * Short checksums of each key at the top of the definition, of each add-on, and of the files that they name. They tell
  * people what differs between two definitions.
  */
-export function partDigests(definition: ClusterDefinition): Record<string, string> {
+export function keyDigests(definition: ClusterDefinition): Record<string, string> {
   const { addons, ...keys } = definition.input;
-  const parts = [
+  const contents = [
     ...Object.entries(keys).filter(([key]) => !personalKey.test(key)),
     ...(addons ?? []).map((addon) => [`addons.${addon.name}`, addon] as const),
     ...Object.entries(fileContents(definition)),
   ].filter(([, value]) => value !== undefined);
-  const byPart = Map.groupBy(parts, ([key]) => /^addons\.[^.]+|^[^.]+/.exec(key)?.[0] ?? key);
+  const byKey = Map.groupBy(contents, ([key]) => /^addons\.[^.]+|^[^.]+/.exec(key)?.[0] ?? key);
   return Object.fromEntries(
-    [...byPart].map(([part, values]) => [part, jsonDigest(values).slice(0, 12)]),
+    [...byKey].map(([key, values]) => [key, jsonDigest(values).slice(0, 12)]),
   );
 }
 

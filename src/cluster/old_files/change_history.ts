@@ -2,20 +2,20 @@
 
 import { Buffer } from "node:buffer";
 import { z } from "zod";
-import { definitionDigest, partDigests } from "../../assets/definition_digest.ts";
+import { definitionDigest, keyDigests } from "../../assets/definition_digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { parseJson } from "../../formats/read_json.ts";
 
 /**
  * This folder keeps an old copy of the files from undoing a colleague's change. The masters remember who has changed
- * which part of the definition. They keep that outside of etcd, so that it is readable in an outage, and survives a restore.
+ * which key of the definition. They keep that outside of etcd, so that it is readable in an outage, and survives a restore.
  */
 
 const digests = z.record(z.string().max(100), z.string().max(12));
 
 const historySchema = z.object({
   clusterId: z.string(),
-  /** The `partDigests()` of the last change. */
+  /** The `keyDigests()` of the last change. */
   parts: digests,
   /** The oldest is first. */
   changes: z.array(z.object({
@@ -24,7 +24,7 @@ const historySchema = z.object({
     at: z.iso.datetime(),
     /** The start of its `definitionDigest()`. */
     definition: z.string().length(12),
-    /** The parts that it has changed, each with its checksum before. That is empty for a part that did not exist. */
+    /** The keys that it has changed, each with its checksum before. That is empty for a key that did not exist. */
     before: digests,
   })),
 });
@@ -55,10 +55,10 @@ export function lastNumber({ changes }: ChangeHistory): number {
   return changes.at(-1)?.number ?? 0;
 }
 
-/** Names the parts in which these checksums differ from the last change. */
-export function differingParts(history: ChangeHistory, parts: ChangeHistory["parts"]): string[] {
-  return Object.keys({ ...history.parts, ...parts }).filter((part) =>
-    history.parts[part] !== parts[part]
+/** Names the keys in which these checksums differ from the last change. */
+export function differingKeys(history: ChangeHistory, parts: ChangeHistory["parts"]): string[] {
+  return Object.keys({ ...history.parts, ...parts }).filter((key) =>
+    history.parts[key] !== parts[key]
   );
 }
 
@@ -69,8 +69,8 @@ export function withChange(
   by: string,
   at: Date,
 ): ChangeHistory {
-  const parts = partDigests(definition);
-  const before = differingParts(history, parts).map((part) => [part, history.parts[part] ?? ""]);
+  const parts = keyDigests(definition);
+  const before = differingKeys(history, parts).map((key) => [key, history.parts[key] ?? ""]);
   if (before.length === 0) return history;
   const change: PastChange = {
     number: lastNumber(history) + 1,

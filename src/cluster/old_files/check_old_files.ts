@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { partDigests } from "../../assets/definition_digest.ts";
+import { keyDigests } from "../../assets/definition_digest.ts";
 import { readSeenChanges, writeSeenChanges } from "../../assets/seen_changes.ts";
 import { AssetsError } from "../../errors.ts";
 import { lastUpdate } from "../../git/last_update.ts";
@@ -29,7 +29,7 @@ export async function assertCurrentFiles(cluster: LiveCluster, path: string): Pr
   if (history.changes.length === 0 || assets.clusterRecord === undefined) return [];
   const updatedAt = await lastUpdate(files, dirname(path));
   const seen = await readSeenChanges(files, assets.directory);
-  const undone = findUndoneChanges(history, { parts: partDigests(definition), seen, updatedAt });
+  const undone = findUndoneChanges(history, { digests: keyDigests(definition), seen, updatedAt });
   if (!undone.some(({ isCertain }) => isCertain)) {
     return undone.map(({ text }) =>
       `${text}, and this plan may undo that; if you do not mean to, get the current files`

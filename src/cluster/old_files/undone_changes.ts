@@ -1,10 +1,10 @@
 import type { SeenChanges } from "../../assets/seen_changes.ts";
 import { listNames } from "../../text.ts";
-import { type ChangeHistory, differingParts, type PastChange } from "./change_history.ts";
+import { type ChangeHistory, differingKeys, type PastChange } from "./change_history.ts";
 
 /** What hakube knows about one copy of the files. */
 export interface Copy {
-  readonly parts: ChangeHistory["parts"];
+  readonly digests: ChangeHistory["parts"];
   readonly seen: SeenChanges | undefined;
   /** When Git has last brought it something from others; undefined if that is unknown. */
   readonly updatedAt: Date | undefined;
@@ -26,14 +26,14 @@ export function findUndoneChanges(history: ChangeHistory, copy: Copy): UndoneCha
     (seen?.definitions ?? []).some((digest) => digest.startsWith(definition));
   // Each change builds on those before it.
   const unseen = history.changes.slice(history.changes.findLastIndex(isSeen) + 1);
-  const differing = differingParts(history, copy.parts);
+  const differing = differingKeys(history, copy.digests);
   return unseen.flatMap(({ by, at, before }) => {
-    const parts = differing.filter((part) => Object.hasOwn(before, part));
-    if (parts.length === 0) return [];
-    const text = `${by} has changed ${listNames(parts, 6)}, on ${at.slice(0, 10)} at ${
+    const keys = differing.filter((key) => Object.hasOwn(before, key));
+    if (keys.length === 0) return [];
+    const text = `${by} has changed ${listNames(keys, 6)}, on ${at.slice(0, 10)} at ${
       at.slice(11, 16)
     } UTC`;
-    const goesBack = parts.some((part) => before[part] === (copy.parts[part] ?? ""));
+    const goesBack = keys.some((key) => before[key] === (copy.digests[key] ?? ""));
     // Without Git, only a copy that has changed the cluster before is known to be no fresh one.
     if (updatedAt === undefined) {
       return [{ text, isCertain: goesBack && seen?.number !== undefined }];

@@ -7,7 +7,7 @@ import {
   writeSiteFile,
 } from "../../../tests/support/fakes/installed_site.ts";
 import { sampleFileKeys, sampleFiles } from "../../../tests/support/samples/key_samples.ts";
-import { definitionDigest, partDigests } from "../../assets/definition_digest.ts";
+import { definitionDigest, keyDigests } from "../../assets/definition_digest.ts";
 import { jsonDigest } from "../../assets/digest.ts";
 import { readManifest } from "../../assets/manifest.ts";
 import { inputTexts } from "../../assets/rendered_inputs.ts";
@@ -46,7 +46,7 @@ Deno.test("each key for a file that is copied needs that file, and its content c
     await writeSiteFile(files, name, `${content}${name.endsWith(".pem") ? content : "# more\n"}`);
     const after = await load(files, text);
     assert.notEqual(definitionDigest(after), definitionDigest(before), key);
-    assert.notDeepEqual(partDigests(after), partDigests(before), key);
+    assert.notDeepEqual(keyDigests(after), keyDigests(before), key);
     const refused = () => load(files, text, { changesSettings: true });
     files.files.set(`/site/${name}`, tooLarge);
     await assert.rejects(refused, DefinitionError, `${key} accepts a file that is too large`);
@@ -105,7 +105,7 @@ const allFiles = {
 
 Deno.test("the files of all released keys have the digests of hakube 0.4.0", async () => {
   const definition = await load(await siteWith(allFiles), JSON.stringify(allKeys));
-  assert.deepEqual([definitionDigest(definition), jsonDigest(partDigests(definition))], [
+  assert.deepEqual([definitionDigest(definition), jsonDigest(keyDigests(definition))], [
     "baeacd1a01358895830d0d756c9a3954b65bf34ad66beb88ce197b460351d459",
     "56ddc4d84917f2e75c007db87dc47eb67abeb50d39a8e0f6090c29806f3be53d",
   ]);
@@ -120,8 +120,8 @@ Deno.test("the file of a new key is in the digests and in the manifest, without 
     };
     const [one, other] = [withText("one"), withText("other")];
     assert.notEqual(definitionDigest(one), definitionDigest(other));
-    const changed = Object.entries(partDigests(one))
-      .filter(([name, digest]) => partDigests(other)[name] !== digest);
+    const changed = Object.entries(keyDigests(one))
+      .filter(([name, digest]) => keyDigests(other)[name] !== digest);
     assert.deepEqual(changed.map(([name]) => name), [part]);
     assert.equal(inputTexts(one)["./new"], "one");
   }
