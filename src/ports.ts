@@ -78,8 +78,14 @@ export interface Files {
   setMode(path: string, mode: number): Promise<void>;
   /** Removes a file or an empty directory, if it exists. */
   remove(path: string): Promise<void>;
-  /** Takes an exclusive lock on a path. Fails for a symbolic link. @returns undefined if another process holds it */
-  tryLock(path: string): Promise<Lock | undefined>;
+  /**
+   * Takes an exclusive lock on a path. Fails for a symbolic link.
+   * @param options with `onlyReads`, it creates no file, and returns a lock without effect if it cannot use the one there
+   * @returns undefined if another process holds it
+   */
+  tryLock(path: string, options?: { readonly onlyReads: boolean }): Promise<Lock | undefined>;
+  /** Whether the user who runs hakube owns what a path leads to. Fails if it does not exist. */
+  belongsToUser(path: string): Promise<boolean>;
   /** Says that a file has a plain secret, so that the command can warn if Git would take it. */
   noteSecret?(path: string): void;
 }

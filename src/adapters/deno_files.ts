@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { FileInfo, FileReader, Files } from "../ports.ts";
 import { absentAs, assertNoLink, assertPrivate, withReadableErrors } from "./file_errors.ts";
-import { tryLockFile } from "./file_locks.ts";
+import { tryLockFile, tryLockToRead } from "./file_locks.ts";
 import {
   append,
   chunkSize,
@@ -53,7 +53,14 @@ export const denoFiles: Files = {
     }),
   remove: (path) =>
     withReadableErrors("remove", path, () => absentAs(undefined, Deno.remove(path))),
-  tryLock: (path) => withReadableErrors("lock", path, () => tryLockFile(path)),
+  tryLock: (path, options) =>
+    withReadableErrors(
+      "lock",
+      path,
+      () => options?.onlyReads ? tryLockToRead(path) : tryLockFile(path),
+    ),
+  belongsToUser: (path) =>
+    withReadableErrors("read", path, async () => (await Deno.stat(path)).uid === Deno.uid()),
 };
 
 /** Reads a stream to its end, or until it has more bytes than a limit. Pipes and devices may have no end. */

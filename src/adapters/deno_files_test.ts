@@ -116,6 +116,15 @@ Deno.test("denoFiles.tryLock() gives the lock to one process at a time", () =>
     assert.ok(again);
   }));
 
+Deno.test("denoFiles.tryLock() creates no file for a reader, but respects a writer", () =>
+  withDirectory(async (directory) => {
+    const path = join(directory, ".lock");
+    await using _first = await denoFiles.tryLock(path, { onlyReads: true }) ?? assert.fail();
+    assert.deepEqual(await denoFiles.list(directory), []);
+    await using _writer = await denoFiles.tryLock(path) ?? assert.fail();
+    assert.equal(await denoFiles.tryLock(path, { onlyReads: true }), undefined);
+  }));
+
 Deno.test("denoFiles.tryLock() fails in a directory that does not exist", () =>
   withDirectory(async (directory) => {
     await assert.rejects(denoFiles.tryLock(join(directory, "a", ".lock")), refused(/no such file/));

@@ -1,5 +1,5 @@
 import type { Lock } from "../ports.ts";
-import { assertNoLink } from "./file_errors.ts";
+import { assertNoLink, errorCode } from "./file_errors.ts";
 
 /** Only newer versions of Deno can try to get a lock without waiting. */
 interface TryLock {
@@ -19,8 +19,29 @@ const pauseMilliseconds = 100;
 export async function tryLockFile(path: string, create = true): Promise<Lock | undefined> {
   await assertNoLink(path);
   const file = await Deno.open(path, { read: true, write: true, create, mode: 0o600 });
-  const taken = await lockOrGiveUp(file, path, create ? overtakes.forWork : overtakes.forCleanUp);
-  if (!taken) return undefined;
+  return await lockOpened(file, path, create ? overtakes.forWork : overtakes.forCleanUp);
+}
+
+/** Takes the same lock without creating or changing a file, so it also works on a read-only mount. */
+export async function tryLockToRead(path: string): Promise<Lock | undefined> {
+  await assertNoLink(path);
+  try {
+    // NFS only gives this lock for a file that is open for writing.
+    const file = await Deno.open(path, { read: true, write: true }).catch(() => Deno.open(path));
+    return await lockOpened(file, path, overtakes.forWork);
+  } catch (error) {
+    // Without the file, nobody holds the lock. And a lock that is out of reach must not stop a backup.
+    if (!["ENOENT", "EACCES", "EBADF"].includes(errorCode(error))) throw error;
+    return { [Symbol.asyncDispose]: () => Promise.resolve() };
+  }
+}
+
+async function lockOpened(
+  file: Deno.FsFile,
+  path: string,
+  limit: number,
+): Promise<Lock | undefined> {
+  if (!await lockOrGiveUp(file, path, limit)) return undefined;
   return {
     [Symbol.asyncDispose](): Promise<void> {
       file.close();

@@ -8,21 +8,27 @@ interface OverlayFile {
 
 /**
  * A file system on top of another one that keeps all changes in memory and leaves the other one unchanged. It does not
- * store the modes of directories.
+ * change the modes of the other one's directories.
  */
 export class OverlayFiles implements Files {
   /** By normalized path; undefined if the file was removed. */
   readonly #changes = new Map<string, OverlayFile | undefined>();
+  /** The modes of the directories that exist only here, by normalized path. */
+  readonly #directories = new Map<string, number>();
 
   constructor(readonly base: Pick<Files, "read" | "stat" | "list" | "realPath">) {}
 
-  async read(path: string): Promise<Uint8Array | undefined> {
+  async read(path: string, maxBytes?: number): Promise<Uint8Array | undefined> {
     const key = normalize(path);
-    return this.#isChanged(key) ? this.#changes.get(key)?.bytes : await this.base.read(path);
+    return this.#isChanged(key)
+      ? this.#changes.get(key)?.bytes
+      : await this.base.read(path, maxBytes);
   }
 
   async stat(path: string): Promise<FileInfo | undefined> {
     const key = normalize(path);
+    const mode = this.#directories.get(key);
+    if (mode !== undefined) return { kind: "directory", mode, size: 0 };
     if (!this.#isChanged(key)) return await this.base.stat(path);
     const file = this.#changes.get(key);
     return file && { kind: "file", mode: file.mode, size: file.bytes.length };
@@ -30,6 +36,7 @@ export class OverlayFiles implements Files {
 
   /** If a file has become a directory, or the reverse, the other file system knows nothing below it. */
   #isChanged(key: string): boolean {
+    if (this.#changes.size === 0) return false;
     return this.#changes.has(key) || dirname(key) !== key && this.#isChanged(dirname(key));
   }
 
@@ -46,11 +53,17 @@ export class OverlayFiles implements Files {
       if (file === undefined) names.delete(basename(changed));
       else names.add(basename(changed));
     }
+    for (const directory of this.#directories.keys()) {
+      if (dirname(directory) === normalize(path)) names.add(basename(directory));
+    }
     return [...names].sort();
   }
 
-  makeDirectory(_path: string, _mode: number): Promise<void> {
-    return Promise.resolve();
+  async makeDirectory(path: string, mode: number): Promise<void> {
+    const key = normalize(path);
+    if (dirname(key) === key || await this.stat(key) !== undefined) return;
+    await this.makeDirectory(dirname(key), mode);
+    this.#directories.set(key, mode);
   }
 
   writeAtomically(path: string, bytes: Uint8Array, mode: number): Promise<void> {
@@ -96,8 +109,18 @@ export class OverlayFiles implements Files {
   }
 
   remove(path: string): Promise<void> {
+    this.#directories.delete(normalize(path));
     this.#changes.set(normalize(path), undefined);
     return Promise.resolve();
+  }
+
+  /** Shows the file of the other file system again. */
+  forget(path: string): void {
+    this.#changes.delete(normalize(path));
+  }
+
+  belongsToUser(): Promise<boolean> {
+    return Promise.resolve(true);
   }
 
   /** Always succeeds, because no other process uses this file system. */

@@ -147,6 +147,7 @@ async function runCommand(
     await parseAndRun(program, args, json, context);
     return code;
   } catch (error) {
+    await secrets.explain(error);
     return reportFailure(error, terminal, { json, definition });
   } finally {
     for (const print of lastWords.values()) print();

@@ -15,12 +15,13 @@ export interface Needs {
   readonly assets?: AssetsScope;
   /**
    * The keys in `secrets.age`:
-   * - `look`: if this computer has other keys, they are decrypted only in memory
    * - `use`: they are decrypted. If that fails, the command warns, and tries the keys that are there
    * - `change`: the command can change them or their recipients, so it stops unless they are current
    * - `fetch`: the same, and it takes keys from the masters, which no recipient may get without a new approval
    */
-  readonly keys: "unused" | "look" | "use" | "change" | "fetch";
+  readonly keys: "unused" | "use" | "change" | "fetch";
+  /** Without this, and in a dry run, whatever the command changes in the assets stays in memory (`held_assets.ts`). */
+  readonly writesAssets?: boolean;
   /** It creates or changes the settings of a cluster, so harmful ones are errors instead of warnings. */
   readonly changesSettings?: boolean;
   /** It uses the default versions of a definition with a pack, even before that key is there. */
@@ -33,30 +34,44 @@ export interface Needs {
   readonly survivesConflicts?: boolean;
 }
 
-const logIn: Needs = { inputs: "unused", keys: "look", survivesConflicts: true };
-const operate: Needs = { inputs: "unused", versions: "rendered", assets: "all", keys: "change" };
+const logIn: Needs = { inputs: "unused", keys: "use", survivesConflicts: true };
+const operate: Needs = {
+  inputs: "unused",
+  versions: "rendered",
+  assets: "all",
+  keys: "change",
+  writesAssets: true,
+};
 const change: Needs = { ...operate, inputs: "current", changesSettings: true };
 
 /** Each command that opens a definition or assets declares one of these. */
 export const needs = {
   validate: { inputs: "current", versions: "next", keys: "unused", changesSettings: true },
-  show: { inputs: "current", versions: "next", keys: "look" },
-  look: { inputs: "guarded", versions: "next", keys: "look" },
-  pack: { inputs: "guarded", versions: "next", keys: "look", writesPack: true },
-  render: { inputs: "guarded", versions: "next", keys: "change", changesSettings: true },
+  show: { inputs: "current", versions: "next", keys: "use" },
+  look: { inputs: "guarded", versions: "next", keys: "use" },
+  pack: { inputs: "guarded", versions: "next", keys: "use", writesPack: true },
+  render: {
+    inputs: "guarded",
+    versions: "next",
+    keys: "change",
+    changesSettings: true,
+    writesAssets: true,
+  },
   logIn,
+  forgetHostKey: { ...logIn, writesAssets: true },
   monitor: { ...logIn, versions: "rendered" },
   /** Backups and kubeconfigs. */
-  useKeys: { ...logIn, versions: "rendered", assets: "used", keys: "use" },
+  useKeys: { ...logIn, versions: "rendered", assets: "used" },
   restore: { ...operate, assets: "masters", keys: "use" },
   operate,
   recoverAssets: { ...operate, keys: "fetch" },
-  userData: { ...operate, inputs: "current", keys: "use" },
+  userData: { ...operate, inputs: "current", keys: "use", writesAssets: false },
   upgrade: { ...change, offersRender: true },
   install: { ...change, runsBootScripts: true, offersRender: true },
   adopt: { ...change, runsBootScripts: true, keys: "fetch" },
-  exportAssets: { inputs: "unused", keys: "use" },
+  exportAssets: { inputs: "unused", keys: "use", survivesConflicts: true },
   /** An import brings its own keys, and the encrypted file that belongs to them. */
+  importAssets: { inputs: "unused", keys: "unused", writesAssets: true },
   nothing: { inputs: "unused", keys: "unused" },
 } as const satisfies Record<string, Needs>;
 

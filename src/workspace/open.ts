@@ -68,7 +68,7 @@ export async function openWorkspace(
       : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
     ...workspace.notices,
     ...needs.inputs === "guarded" ? await guardInputs(workspace, context) : [],
-    ...needs.inputs === "guarded" && needs.keys === "look"
+    ...needs.inputs === "guarded" && !needs.writesAssets
       ? await nameShownFiles(workspace, context)
       : [],
   ];

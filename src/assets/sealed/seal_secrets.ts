@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { AssetsError } from "../../errors.ts";
 import { assetPaths } from "../../plan/plan.ts";
-import type { Ports } from "../../ports.ts";
+import type { Files, Ports } from "../../ports.ts";
 import { publicMode } from "../asset_inventory.ts";
 import { jsonDigest, sha256 } from "../digest.ts";
 import { encryptVersion } from "./encrypted_version.ts";
-import { LocalSecrets } from "./local_secrets.ts";
+import { LocalSecrets, type SeenSecrets } from "./local_secrets.ts";
 import { sealedPaths } from "./sealed_paths.ts";
-import { contentsOf, noVersion, withContents } from "./secrets_version.ts";
+import { type Contents, contentsOf, noVersion, withContents } from "./secrets_version.ts";
 
 /**
  * Writes the encrypted file, unless it has these secrets and recipients already. The caller must hold the lock.
@@ -43,8 +43,11 @@ export async function sealSecrets(
     return existing !== undefined;
   }
   const contents = await local.read();
-  const isSame = isDeepStrictEqual([recipients, contents], [last.recipients, contentsOf(last)]);
-  if (isSame && existing !== undefined && !seen?.isMerged) return false;
+  if (existing !== undefined && seen !== undefined && hasAll(seen, recipients, contents)) {
+    // This moves the file to where Git ignores it even if a commit moves the assets.
+    if (await local.hasEarlierSeen()) await local.writeSeen(seen);
+    return false;
+  }
   const id = jsonDigest([[...random.bytes(16)], last.history, recipients, contents]).slice(0, 32);
   const version = {
     ...withContents(last, contents, id),
@@ -57,4 +60,25 @@ export async function sealSecrets(
   await local.writeText(sealedPaths.encrypted, text, publicMode);
   await local.writeSeen({ sha256: sha256(text), version, isMerged: false });
   return true;
+}
+
+/** Whether {@link sealSecrets} would leave the encrypted file as it is. This needs no lock. */
+export async function isSealedAlready(
+  directory: string,
+  approved: readonly string[] | undefined,
+  files: Files,
+): Promise<boolean> {
+  const local = new LocalSecrets(files, directory);
+  const [existing, seen] = [await local.readEncrypted(), await local.readSeen()];
+  if (existing === undefined || sha256(existing) !== seen?.sha256) return false;
+  return hasAll(seen, approved ?? seen.version.recipients, await local.read());
+}
+
+function hasAll(
+  { version, isMerged }: SeenSecrets,
+  recipients: readonly string[],
+  contents: Contents,
+): boolean {
+  return !isMerged && recipients.length > 0 &&
+    isDeepStrictEqual([recipients, contents], [version.recipients, contentsOf(version)]);
 }

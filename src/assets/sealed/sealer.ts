@@ -2,7 +2,7 @@ import { join, relative } from "node:path";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Lock, Ports } from "../../ports.ts";
 import { waitForAssetsLock } from "../assets_lock.ts";
-import { sealSecrets } from "./seal_secrets.ts";
+import { isSealedAlready, sealSecrets } from "./seal_secrets.ts";
 import { isSealed } from "./sealed_paths.ts";
 
 /**
@@ -31,11 +31,18 @@ export class Sealer {
   /** A file was written or deleted. */
   async afterChange(path: string): Promise<void> {
     const name = relative(this.directory, path);
-    if (isSealed(name) || name === assetPaths.manifest) await this.seal();
+    if (isSealed(name) || name === assetPaths.manifest) await this.#seal();
+  }
+
+  /** Seals what no write has reported. Mostly there is nothing, and then `reboot` also works with read-only assets. */
+  async sealRest(): Promise<void> {
+    if (!await isSealedAlready(this.directory, this.#approved, this.ports.files)) {
+      await this.#seal();
+    }
   }
 
   /** Parallel calls share a seal, because a rotation writes a key for each of many nodes. */
-  async seal(): Promise<void> {
+  async #seal(): Promise<void> {
     this.#isDue = true;
     if (this.#isLocked) return;
     await this.#inTurn(async () => {

@@ -28,17 +28,15 @@ export interface UnsealRequest extends Pick<Combination, "merges" | "prefer" | "
   readonly directory: string;
   /** It is only called if the file has changed. */
   readonly readIdentity: () => Promise<AgeKey>;
-  /** The command only looks, perhaps at another branch. So it must not replace a key on the disk. */
-  readonly onlyLooks: boolean;
 }
 
 export interface UnsealedSecrets {
   /** Those that need no approval. */
   readonly recipients: readonly string[];
-  /** The keys that the command has to use, if they are not those on the disk. */
-  readonly inMemory?: Contents;
-  /** Why the file cannot be used. A command that changes no key can go on with {@link inMemory}. */
+  /** Why the file cannot be used. */
   readonly refusal?: AssetsError;
+  /** The keys with which a command that changes no key can go on after a refusal. */
+  readonly inMemory?: Contents;
   /** Says which keys were replaced, and where their copy is. */
   readonly warning?: string;
 }
@@ -70,7 +68,6 @@ export async function unsealSecrets(
       isSeen: seen?.sha256 === sha256(text) && !request.takes,
     };
   };
-  if (await local.hasEarlierSeen()) await moveSeen(local);
   // Most commands find nothing to do, and must not wait for another process.
   const first = await readState();
   // To delete only the secrets of the mirrors is the way to replace them.
@@ -84,11 +81,6 @@ export async function unsealSecrets(
   if (!state.isSeen) return await takeIn(state, request, local, clock.now());
   await local.write({ ...contentsOf(state.last), ...state.onDisk });
   return { recipients: state.last.recipients };
-}
-
-async function moveSeen(local: LocalSecrets): Promise<void> {
-  const seen = await local.readSeen();
-  if (seen !== undefined) await local.writeSeen(seen);
 }
 
 /** Reads an encrypted file that this computer has not read before. */
@@ -121,8 +113,6 @@ async function takeIn(
   const lost = Object.entries(contentsOf(mine)).filter(([path, content]) =>
     !isPublic(path) && contents[path] !== content
   ).map(([path]) => path);
-  // If the new keys stayed, the branch before would count as old, and its next render would need a merge.
-  if (request.onlyLooks && mine !== noVersion) return { recipients, inMemory: contents };
   const copy = hasChosen || lost.length > 0
     ? await keepCopies(local, [mine, ...hasChosen ? incoming : []], now)
     : undefined;

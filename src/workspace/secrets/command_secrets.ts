@@ -1,6 +1,7 @@
 /** This folder reads and decrypts the user's secrets, and warns if Git would take one. */
 
 import { join, relative } from "node:path";
+import { publicMode } from "../../assets/asset_inventory.ts";
 import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { Sealer } from "../../assets/sealed/sealer.ts";
 import type { Side } from "../../assets/sealed/secrets_version.ts";
@@ -9,9 +10,10 @@ import { findRepository, ifReadable } from "../../git/repository.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { isPipe, type Warning, type WorkspaceContext } from "../context.ts";
+import { explainForeignFiles } from "../foreign_files.ts";
 import { changesKeys, type Needs, needs } from "../needs.ts";
+import { HeldAssets } from "./held_assets.ts";
 import { readIdentities } from "./identities.ts";
-import type { StandIns } from "./stand_ins.ts";
 import { watchedFiles } from "./watched_files.ts";
 
 interface SecretsFlags {
@@ -47,7 +49,8 @@ export class CommandSecrets implements SealedSecrets {
   readonly files: Files;
   recipients: readonly string[] = [];
   needs: Needs = needs.nothing;
-  readonly #standIns: StandIns = new Map();
+  readonly #disk: Files;
+  readonly #held: HeldAssets;
   #identity: Promise<Uint8Array | undefined> | undefined;
   /** The paths of the plain secrets that the command has touched. */
   readonly #secrets = new Set<string>();
@@ -59,12 +62,11 @@ export class CommandSecrets implements SealedSecrets {
     private readonly context: WorkspaceContext,
     private readonly warn: (warning: Warning) => void,
   ) {
-    this.files = watchedFiles(context.ports.files, {
+    this.#disk = watchedFiles(context.ports.files, {
       secrets: this.#secrets,
       sealer: () => this.#sealer,
       onKeyWritten: (path) =>
         this.#hasWrittenKey ||= !relative(this.#directory, path).startsWith(".."),
-      standIns: this.#standIns,
       readOnce: (path, maxBytes) => {
         const read = () =>
           path === "-" ? context.readInput(maxBytes) : context.ports.files.read(path, maxBytes);
@@ -75,6 +77,12 @@ export class CommandSecrets implements SealedSecrets {
           : undefined;
       },
     });
+    this.#held = new HeldAssets(this.#disk, warn);
+    this.files = this.#held.files;
+  }
+
+  get #onlyReads(): boolean {
+    return !this.needs.writesAssets || this.#flags.dryRun === true;
   }
 
   get isStrict(): boolean {
@@ -96,6 +104,7 @@ export class CommandSecrets implements SealedSecrets {
   /** Runs before the command. @throws AssetsError if it is strict */
   async open(needed: Needs, flags: SecretsFlags): Promise<void> {
     [this.needs, this.#flags] = [needed, flags];
+    if (this.#onlyReads && flags.assetsDir !== undefined) this.#held.protect(flags.assetsDir);
     if (needed.keys === "unused") return;
     await this.#warnAboutMove();
     try {
@@ -103,17 +112,23 @@ export class CommandSecrets implements SealedSecrets {
       else if (needed.keys !== "fetch") await this.#assertNotDeleted();
     } catch (error) {
       if (this.isStrict || !(error instanceof HakubeError)) throw error;
+      await this.explain(error);
       if (!await this.#isReviewer()) this.warn(error);
     }
     if (!needed.survivesConflicts) return;
     const { recordStandIns } = await import("./stand_ins.ts");
-    for (const [path, file] of await recordStandIns(this.files, this.#directory)) {
-      this.#standIns.set(path, file);
+    for (const [path, text] of await recordStandIns(this.files, this.#directory)) {
+      await this.#held.memory.writeAtomically(path, new TextEncoder().encode(text), publicMode);
       this.warn({
         message:
           `${path} is missing, damaged or in a conflict of Git, but this command can do without it`,
       });
     }
+  }
+
+  /** Adds what the assets show about the cause of an error. */
+  explain(error: unknown): Promise<void> {
+    return explainForeignFiles(error, this.#directory, this.context.ports.files);
   }
 
   async #warnAboutMove(): Promise<void> {
@@ -146,9 +161,8 @@ export class CommandSecrets implements SealedSecrets {
     const { forgetRecipients, unsealSecrets } = await import(
       "../../assets/sealed/unseal_secrets.ts"
     );
-    const { mergeSecrets: merges = false, takeSecrets: takes = false, prefer, dryRun = false } =
-      this.#flags;
-    const onlyLooks = dryRun || this.needs.keys === "look";
+    const { mergeSecrets: merges = false, takeSecrets: takes = false, prefer } = this.#flags;
+    const isOnDisk = !this.#onlyReads || await this.#isOwnNewClone();
     const readIdentity = () => {
       if (this.identityFile !== undefined) return readIdentities(this.files, this.identityFile);
       throw new AssetsError(`${this.file} has keys that this computer has not decrypted yet`, [
@@ -157,20 +171,39 @@ export class CommandSecrets implements SealedSecrets {
       ]);
     };
     const { recipients, inMemory, refusal, warning } = await unsealSecrets(
-      { directory: this.#directory, readIdentity, merges, prefer, takes, onlyLooks },
-      { ...this.context.ports, files: this.files },
+      { directory: this.#directory, readIdentity, merges, prefer, takes },
+      { ...this.context.ports, files: isOnDisk ? this.#disk : this.#held.memory },
     );
     if (inMemory !== undefined) {
-      const { keyStandIns } = await import("./stand_ins.ts");
-      for (const [path, file] of await keyStandIns(this.files, this.#directory, inMemory)) {
-        this.#standIns.set(path, file);
-      }
+      const { LocalSecrets } = await import("../../assets/sealed/local_secrets.ts");
+      await new LocalSecrets(this.#held.memory, this.#directory).replace(inMemory);
     }
     if (refusal !== undefined) throw refusal;
-    if (warning !== undefined) this.warn({ message: warning });
     if (!fetchesKeys) this.recipients = recipients;
-    else if (!this.#flags.dryRun) await forgetRecipients(this.#directory, this.context.ports);
-    if (inMemory === undefined) await this.#startSealing();
+    if (this.#onlyReads) return;
+    if (warning !== undefined) this.warn({ message: warning });
+    if (fetchesKeys) await forgetRecipients(this.#directory, this.context.ports);
+    await this.#startSealing();
+  }
+
+  /**
+   * The first command in a clone keeps the keys that it decrypts, even if it only reads. Scripts rely on that, and name
+   * the identity only once. This cannot lock the owner out, and replaces no key.
+   */
+  async #isOwnNewClone(): Promise<boolean> {
+    const { files } = this.context.ports;
+    const has = (path: string): Promise<boolean> => this.#exists(join(this.#directory, path));
+    if (this.identityFile === undefined || await has(assetPaths.kubernetesCAKey)) return false;
+    if (await has(sealedPaths.seen) || await has(sealedPaths.seenBefore)) return false;
+    if (!await files.belongsToUser(this.#directory)) return false;
+    try {
+      await using _lock = await files.tryLock(join(this.#directory, assetPaths.lock));
+      return true;
+    } catch (error) {
+      // The directory is read-only.
+      if (error instanceof AssetsError) return false;
+      throw error;
+    }
   }
 
   async #startSealing(): Promise<Sealer> {
@@ -186,7 +219,7 @@ export class CommandSecrets implements SealedSecrets {
   }
 
   async seal(): Promise<void> {
-    if (this.isStrict) await this.#sealer?.seal();
+    if (this.isStrict) await this.#sealer?.sealRest();
   }
 
   /**
@@ -203,14 +236,17 @@ export class CommandSecrets implements SealedSecrets {
     return [`${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`];
   }
 
-  /** Outside of Git, only a command that has written a key changes the assets for this. They may be read-only. */
+  /** A command that has written no key changes the assets for this only in Git, and only if it may write them. */
   async #protectKeys(): Promise<void> {
     const { files } = this.context.ports;
     if (
       this.#flags.assetsDir === undefined ||
       !await this.#exists(join(this.#directory, assetPaths.kubernetesCAKey))
     ) return;
-    if (!this.#hasWrittenKey && await findRepository(files, this.#directory) === undefined) return;
+    if (
+      !this.#hasWrittenKey &&
+      (this.#onlyReads || await findRepository(files, this.#directory) === undefined)
+    ) return;
     const { protectKeys } = await import("../../assets/local_files.ts");
     await ifReadable(protectKeys(files, this.#directory));
   }

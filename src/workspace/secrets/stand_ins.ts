@@ -1,9 +1,5 @@
 import { join } from "node:path";
-import { Buffer } from "node:buffer";
-import { publicMode } from "../../assets/asset_inventory.ts";
 import { manifestFormat } from "../../assets/manifest.ts";
-import { LocalSecrets, modeOf } from "../../assets/sealed/local_secrets.ts";
-import type { Contents } from "../../assets/sealed/secrets_version.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { conflictSides } from "../../git/conflicts.ts";
@@ -13,35 +9,16 @@ import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { hakubeVersion } from "../../version.ts";
 
-/** Contents that one command reads in the place of files on the disk, by their path. undefined: there is no such file. */
-export type StandIns = Map<
-  string,
-  { readonly bytes: Uint8Array; readonly mode: number } | undefined
->;
-
-/** Lets a command use other keys than those on the disk. */
-export async function keyStandIns(
+/**
+ * Lets a backup or a login work in the middle of a merge, and with a manifest that is damaged.
+ * @returns the texts to read in the place of the records, by their path
+ */
+export async function recordStandIns(
   files: Files,
   directory: string,
-  contents: Contents,
-): Promise<StandIns> {
-  const paths = Object.keys({ ...await new LocalSecrets(files, directory).read(), ...contents });
-  return new Map(paths.map((path) => {
-    const content = contents[path];
-    return [
-      join(directory, path),
-      content === undefined
-        ? undefined
-        : { bytes: Buffer.from(content, "base64"), mode: modeOf(path) },
-    ];
-  }));
-}
-
-/** Lets a backup or a login work in the middle of a merge, and with a manifest that is damaged. */
-export async function recordStandIns(files: Files, directory: string): Promise<StandIns> {
-  const found: StandIns = new Map();
-  const put = (name: string, text: string): void =>
-    void found.set(join(directory, name), { bytes: Buffer.from(text), mode: publicMode });
+): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  const put = (name: string, text: string): void => void found.set(join(directory, name), text);
   const read = async (name: string): Promise<unknown> => {
     const [own = "", theirs] = conflictSides(await readGitText(files, join(directory, name)));
     if (theirs !== undefined) put(name, own);

@@ -1,14 +1,11 @@
 import type { Sealer } from "../../assets/sealed/sealer.ts";
-import type { FileInfo, Files } from "../../ports.ts";
-import type { StandIns } from "./stand_ins.ts";
+import type { Files } from "../../ports.ts";
 
 /** Hears what a command does with files. */
 export interface FileWatcher {
   /** Gets the paths of the plain secrets that were read or written. */
   readonly secrets: Set<string>;
   readonly onKeyWritten: (path: string) => void;
-  /** Each of them counts until the command writes that file. */
-  readonly standIns: StandIns;
   /** Returns the content of a file that may be readable only once; undefined for other paths. */
   readonly readOnce: (
     path: string,
@@ -20,10 +17,10 @@ export interface FileWatcher {
 
 const decoder = new TextDecoder();
 
-/** The file system of all commands. */
+/** Tells a watcher about the secrets that a command reads and writes. */
 export function watchedFiles(
   files: Files,
-  { secrets, sealer, standIns, readOnce, onKeyWritten }: FileWatcher,
+  { secrets, sealer, readOnce, onKeyWritten }: FileWatcher,
 ): Files {
   const changing = async <Result>(
     path: string,
@@ -31,7 +28,6 @@ export function watchedFiles(
     isSecret: boolean,
   ): Promise<Result> => {
     const result = await change;
-    standIns.delete(path);
     if (isSecret && result !== false) {
       secrets.add(path);
       onKeyWritten(path);
@@ -41,7 +37,6 @@ export function watchedFiles(
   };
   return {
     async read(path, maxBytes) {
-      if (standIns.has(path)) return standIns.get(path)?.bytes;
       const bytes = await (readOnce(path, maxBytes) ?? files.read(path, maxBytes));
       if (bytes !== undefined && isPrivateKey(bytes)) secrets.add(path);
       return bytes;
@@ -57,10 +52,11 @@ export function watchedFiles(
     writeChunks: (path, chunks, options) =>
       changing(path, files.writeChunks(path, chunks, options), options.mode === 0o600),
     remove: (path) => changing(path, files.remove(path), false),
-    tryLock: (path) => (sealer() ?? files).tryLock(path),
+    tryLock: (path, options) => (sealer() ?? files).tryLock(path, options),
+    belongsToUser: (path) => files.belongsToUser(path),
     readChunks: (path, buffer) => files.readChunks(path, buffer),
     open: (path) => files.open(path),
-    stat: (path) => standIns.has(path) ? Promise.resolve(infoOf(standIns, path)) : files.stat(path),
+    stat: (path) => files.stat(path),
     realPath: (path) => files.realPath(path),
     list: (path) => files.list(path),
     makeDirectory: (path, mode) => files.makeDirectory(path, mode),
@@ -68,11 +64,6 @@ export function watchedFiles(
     append: (path, mode) => files.append(path, mode),
     setMode: (path, mode) => files.setMode(path, mode),
   };
-}
-
-function infoOf(standIns: StandIns, path: string): FileInfo | undefined {
-  const file = standIns.get(path);
-  return file && { kind: "file", mode: file.mode, size: file.bytes.length };
 }
 
 function isPrivateKey(bytes: Uint8Array): boolean {

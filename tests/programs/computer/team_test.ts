@@ -42,6 +42,8 @@ teamTest("a clone and an identity are enough, for hakube and for age", async (fi
   await second.shell(push);
   await first.shell("git pull -q; rm assets/pki/etcd/ca-key.pem");
   await first.hakube("kubeconfig");
+  assert.notEqual(await first.read(encryptionKey), key);
+  await first.hakube("render");
   assert.equal(await first.read(encryptionKey), key);
   await first.shell("rm -r assets/pki");
   await first.hakube(
@@ -95,6 +97,13 @@ for (const pull of ["--rebase", "--no-rebase"]) {
       await second.shell(`${commit}; ! git -c merge.conflictStyle=diff3 pull -q ${pull}`);
       await second.define(workers(1, 2));
       assert.match(await second.hakube("apply", exitCodes.assets), /--merge-secrets/);
+      // A nightly export from the middle of the merge is enough to finish it.
+      await second.hakube(
+        `assets export ./copy.age --assets-dir ./assets --recipient ${secondPair.recipient}`,
+      );
+      await second.shell("rm -r assets");
+      await second.hakube("assets import ./copy.age --assets-dir ./assets");
+      await second.shell("rm copy.age");
       await second.hakube("render --merge-secrets");
       await second.shell(
         `${commit}; ${pull === "--rebase" ? "git rebase --continue;" : ""} git push -q`,
@@ -132,7 +141,7 @@ for (const side of ["mine", "theirs"] as const) {
       );
       assert.doesNotMatch(await second.shell(`${push}; git ls-files`), /replaced-/);
       await first.shell("git pull -q");
-      await first.hakube("kubeconfig");
+      await first.hakube("render");
       assert.equal(await first.read(encryptionKey), keys[side]);
     },
   );

@@ -13,6 +13,8 @@ export class MemoryFiles implements Files {
   /** The modes of all directories. */
   readonly directories = new Map<string, number>([["/", 0o755], [".", 0o755]]);
   readonly #locks = new Set<string>();
+  /** The paths that belong to another user. */
+  readonly foreign = new Set<string>();
   /** Runs before each change. If it throws, the change fails. */
   beforeChange: (what: "write" | "remove" | "setMode", path: string) => void = () => {};
 
@@ -138,6 +140,10 @@ export class MemoryFiles implements Files {
         return Promise.resolve();
       },
     });
+  }
+
+  belongsToUser(path: string): Promise<boolean> {
+    return Promise.resolve(!this.foreign.has(normalize(path)));
   }
 
   /** For tests: runs `work` as if the process were killed after `n` changes. @returns whether it was */

@@ -17,7 +17,7 @@ export function addKnownHostsCommand(program: Program, context: CommandContext):
     .summary("manage the SSH host keys in the assets")
     .description("Manage the SSH host keys in the assets.")
     .addHelpText("after", forgetExample);
-  clusterCommand(knownHosts, "forget", needs.logIn)
+  clusterCommand(knownHosts, "forget", needs.forgetHostKey)
     .summary("forget the host key of a replaced machine")
     .description(
       "Forget the host key of a node or jump host. Run this after you replaced the machine.",

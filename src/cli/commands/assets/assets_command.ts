@@ -51,8 +51,7 @@ export function addAssetsCommand(program: Program, context: CommandContext): Par
     .action(async (file, _options, command) => {
       await runExport(file, command.optsWithGlobals(), context);
     });
-  assets
-    .command("import")
+  withNeeds(assets.command("import"), needs.importAssets)
     .summary("restore assets from a backup")
     .description(
       "Restore assets from a backup. Existing files with other content are never overwritten.",
