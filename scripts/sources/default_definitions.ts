@@ -1,6 +1,6 @@
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
-import { earlierAwsReleases, earlierComponents } from "../../src/earlier/default_versions.ts";
+import { earlierAwsReleases, earlierComponents } from "../../src/earlier/components.ts";
 import { etcdSha256 } from "../../src/catalog/etcd.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";

@@ -29,7 +29,7 @@ export interface DefinitionFacts {
   /** Names of the checks of `hakube preflight`. */
   readonly preflightChecks: readonly string[];
   /**
-   * Returns the text of a hook that `hookReferences` listed with a path.
+   * Returns the text of a hook that `fileReferences` listed.
    * @param reference as written in the definition
    * @returns undefined if there is no such file
    */

@@ -6,13 +6,6 @@ export type HookKind =
   | "cloudControllerManager"
   | "postinstall";
 
-/** A hook that the definition uses. */
-export interface HookReference {
-  readonly kind: HookKind;
-  /** As written in the definition. */
-  readonly reference: string;
-}
-
 /** All kinds of hooks, in the order in which they run. */
 export const hookKinds: readonly HookKind[] = [
   "preinstall",
@@ -22,19 +15,6 @@ export const hookKinds: readonly HookKind[] = [
 ];
 
 export const defaultNetworkProvider = "flannel";
-
-/**
- * Lists the hooks whose text {@link DefinitionFacts} must provide. Accepts any input and skips
- * invalid references, which `checkDefinition` reports.
- */
-export function hookReferences({ value }: { readonly value: unknown }): HookReference[] {
-  return hookKinds.flatMap((kind) => {
-    const written = valueAt(value, hookPath(value, kind));
-    const isDefault = kind === "networkProvider" && written === undefined;
-    const reference = isDefault ? defaultNetworkProvider : written;
-    return typeof reference === "string" && reference !== "" ? [{ kind, reference }] : [];
-  });
-}
 
 /** Where a definition names a hook. The pod network has two keys. */
 export function hookPath(definition: unknown, kind: HookKind): JsonPath {

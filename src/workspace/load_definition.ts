@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
 import { type ExistingAssets, readKeptDefaults } from "../assets/kept_defaults.ts";
-import { RenderedInputs } from "../assets/rendered_inputs.ts";
+import { readManifest } from "../assets/manifest.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { checkDefinition, type CheckedDefinition } from "../definition/check_definition.ts";
 import { definitionDefaults } from "../definition/definition_defaults.ts";
@@ -113,8 +113,9 @@ export async function checkDefinitionText(
   const written = parseDefinition(text, file);
   const parsed = options.allowsUnpinned ? withPlaceholderChecksums(written) : written;
   const references = fileReferences(parsed.value);
-  const rendered = options.fallback && await RenderedInputs.open(files, options.fallback.assetsDir);
-  const copies = rendered && await readFallbackFiles(parsed, rendered);
+  const copiesIn = options.fallback?.assetsDir;
+  const manifest = copiesIn ? await readManifest(files, copiesIn) : undefined;
+  const copies = copiesIn ? await readFallbackFiles(parsed, manifest, copiesIn, files) : undefined;
   const named = await readNamedFiles(references, directory, files, copies);
   // These commands render, or show what a render would do.
   const examinesAddons = Boolean(options.changesSettings || options.assets?.rendersAgain);
@@ -149,7 +150,7 @@ export async function checkDefinitionText(
     copiedFiles: inputs.flatMap(({ copy, ...file }) => copy ? [{ ...file, copy }] : []),
     ...kept?.ignoresEmptyTaints && { ignoresEmptyTaints: kept.ignoresEmptyTaints },
   };
-  return { ...checked, definition: withExactHooks(definition, rendered?.manifest), inputs };
+  return { ...checked, definition: withExactHooks(definition, manifest), inputs };
 }
 
 function lookUpIn(

@@ -1,10 +1,14 @@
-import type { RenderedInputs } from "../../assets/rendered_inputs.ts";
+import type { Manifest } from "../../assets/manifest.ts";
+import { readAddonFiles } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
-import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
+import type { LocalChart } from "../../definition/definition_facts.ts";
 import { fileReferences } from "../../definition/file_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";
 import { addonFileNames } from "../../assets/scripts/addon_files.ts";
+import { recoverInputs } from "../../earlier/inputs.ts";
+import type { Files } from "../../ports.ts";
+import type { NamedFiles } from "./named_files.ts";
 
 /** Takes the hooks and add-ons of a definition from the assets, instead of from the user's files. */
 export interface Fallback {
@@ -16,13 +20,6 @@ export function fallbacks(assetsDir: string): Fallback[] {
   return [{ assetsDir }];
 }
 
-/** The content of the files that a definition names, by their path as it is written there. */
-export interface FallbackFiles {
-  readonly texts: Map<string, string>;
-  readonly charts: Map<string, LocalChart>;
-  readonly directories: Map<string, ManifestDirectory>;
-}
-
 /** These stand for files that were never rendered. They pass the checks, and no node ever gets them. */
 const unknownHook = "false\n";
 const unknownManifest = "kind: Unknown\n";
@@ -31,48 +28,68 @@ const unknownChart: LocalChart = { files: new Map([[archivePath, Uint8Array.of(0
 /** Reads the rendered copies of all hooks, files for nodes, manifests and charts that a definition names by their path. */
 export async function readFallbackFiles(
   parsed: ParsedDefinition,
-  rendered: RenderedInputs,
-): Promise<FallbackFiles> {
-  const found: FallbackFiles = {
-    texts: await rendered.texts(),
-    charts: new Map(),
-    directories: new Map(),
-  };
+  manifest: Manifest | undefined,
+  directory: string,
+  files: Pick<Files, "read">,
+): Promise<NamedFiles> {
+  const inputs = manifest && (manifest.inputs ?? await recoverInputs(manifest, directory, files));
+  const texts = new Map(Object.entries(inputs ?? {}));
+  const found: NamedFiles = { texts, charts: new Map(), directories: new Map() };
   for (const { kind, reference } of fileReferences(parsed.value)) {
     if (kind !== "hook" && kind !== "text" || found.texts.has(reference)) continue;
     found.texts.set(reference, kind === "hook" ? unknownHook : "");
   }
   const addons = valueAt(parsed.value, ["addons"]);
-  for (const addon of Array.isArray(addons) ? addons : []) await addAddon(addon, rendered, found);
+  for (const addon of Array.isArray(addons) ? addons : []) {
+    const name = `${valueAt(addon, ["name"])}`;
+    addAddon(addon, await readAddonFiles(name, manifest, directory, files), found);
+  }
   return found;
 }
 
-async function addAddon(
-  addon: unknown,
-  rendered: RenderedInputs,
-  found: FallbackFiles,
-): Promise<void> {
-  const [name, manifest, chart, values] = ["name", "manifest", "chart", "values"].map((key) =>
+/** @param rendered its files in the assets */
+function addAddon(addon: unknown, rendered: Map<string, Uint8Array>, found: NamedFiles): void {
+  const [manifest, chart, values] = ["manifest", "chart", "values"].map((key) =>
     valueAt(addon, [key])
   );
-  if (typeof name !== "string") return;
-  const addText = async (reference: unknown, file: string, otherwise?: string): Promise<void> => {
-    if (typeof reference !== "string") return;
-    const text = await rendered.textOf(name, file) ?? otherwise;
-    if (text !== undefined) found.texts.set(reference, text);
+  const textOf = (file: string): string | undefined =>
+    rendered.has(file) ? new TextDecoder().decode(rendered.get(file)) : undefined;
+  const addText = (reference: unknown, text: string | undefined): void => {
+    if (typeof reference === "string" && text !== undefined) found.texts.set(reference, text);
   };
-  await addText(manifest, addonFileNames.manifest, unknownManifest);
+  addText(manifest, textOf(addonFileNames.manifest) ?? unknownManifest);
   const ca = valueAt(chart ?? manifest, ["ca"]);
   // Another key may need more of this file than its certificates.
-  if (!found.texts.has(`${ca}`)) await addText(ca, addonFileNames.ca);
+  addText(ca, found.texts.get(`${ca}`) ?? textOf(addonFileNames.ca));
   for (const [index, reference] of [values].flat().entries()) {
-    await addText(reference, addonFileNames.values(index), "");
+    addText(reference, textOf(addonFileNames.values(index)) ?? "");
   }
   if (typeof chart === "string") {
-    found.charts.set(chart, await rendered.chartOf(name) ?? unknownChart);
+    // The digest of a definition depends on the order in which a chart is read: one level after another.
+    const files = filesBelow(
+      "chart",
+      rendered,
+      (path) => `${String(path.split("/").length).padStart(4)}${path.replaceAll("/", "\0")}`,
+    );
+    found.charts.set(chart, files.size === 0 ? unknownChart : { files });
   }
-  const content = await rendered.manifestFilesOf(name);
-  if (typeof manifest === "string" && content) found.directories.set(manifest, { content });
+  const files = filesBelow("manifest", rendered, (path) => path);
+  if (typeof manifest !== "string" || files.size === 0) return;
+  const kustomization = textOf(addonFileNames.kustomization)?.slice(0, -1);
+  found.directories.set(manifest, { content: { files, kustomization } });
+}
+
+/** The files below a directory of an add-on, or the archive that stands in its place. */
+function filesBelow(
+  directory: string,
+  rendered: Map<string, Uint8Array>,
+  sortKey: (path: string) => string,
+): Map<string, Uint8Array> {
+  const files = [...rendered].flatMap(([name, bytes]): [string, Uint8Array][] => {
+    const [, top, inside = archivePath] = /^(\w+)(?:\.tgz|\/(.+))$/.exec(name) ?? [];
+    return top === directory ? [[inside, bytes]] : [];
+  });
+  return new Map(files.sort(([one], [other]) => sortKey(one) < sortKey(other) ? -1 : 1));
 }
 
 /**

@@ -5,7 +5,6 @@ import type { LocalChart, ManifestDirectory } from "../../definition/definition_
 import { HakubeError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { decodeText } from "../../formats/decode_text.ts";
-import type { FallbackFiles } from "./fallback_files.ts";
 import { readLocalCharts } from "./local_charts.ts";
 import { readChartContents } from "../../definition/addons/chart_contents.ts";
 import { readManifestDirectories } from "./manifest_directories.ts";
@@ -30,7 +29,7 @@ export async function readNamedFiles(
   references: readonly FileReference[],
   directory: string,
   files: ReadableFiles,
-  copies: FallbackFiles | undefined,
+  copies: NamedFiles | undefined,
 ): Promise<NamedFiles> {
   const paths = pathsOfKind(references, "text", "hook", "manifest", "setting", "certificates")
     .filter((one) => !copies?.texts.has(one));

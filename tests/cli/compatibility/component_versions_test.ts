@@ -1,9 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  earlierCalico,
-  earlierComponents,
-  firstFlannel,
-} from "../../../src/earlier/default_versions.ts";
+import { earlierCalico, earlierComponents, firstFlannel } from "../../../src/earlier/components.ts";
 import { earlierHelms, helm } from "../../../src/catalog/helm.ts";
 import { allReleases, networkProviders } from "../../../src/plan/network/network_providers.ts";
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";

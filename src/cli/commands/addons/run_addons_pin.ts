@@ -7,7 +7,8 @@ import type { ClusterFlags } from "../../options.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
 import { confirmLogins, currentChecksum } from "./addon_servers.ts";
 import { EditedDefinition, selectAddons, textField } from "../../session/edited_definition.ts";
-import { RenderedInputs } from "../../../assets/rendered_inputs.ts";
+import { readManifest } from "../../../assets/manifest.ts";
+import { readAddonFiles } from "../../../assets/rendered_inputs.ts";
 import { addonFileNames, hasSameDownload } from "../../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
@@ -64,8 +65,10 @@ async function warnIfReplaced(
   addon: Addon,
   { options, context }: EditedDefinition,
 ): Promise<void> {
-  const rendered = await RenderedInputs.open(context.ports.files, options.assetsDir);
-  const settings = await rendered.textOf(addon.name, addonFileNames.settings) ?? "";
+  const [{ files }, { assetsDir }] = [context.ports, options];
+  const manifest = await readManifest(files, assetsDir);
+  const rendered = await readAddonFiles(addon.name, manifest, assetsDir, files);
+  const settings = new TextDecoder().decode(rendered.get(addonFileNames.settings));
   // With a pack, the plan has other URLs than the definition.
   if (!hasSameDownload(settings, planCluster(definition).definition, addon)) return;
   warn(
