@@ -1,11 +1,13 @@
 import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
+import { isOnlyConverted } from "../earlier/convert_assets.ts";
 import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
 import { assetInventory, fileConcurrency, secretMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lacksPrivateKeys, readAssetsState } from "./assets_state.ts";
 import { sha256 } from "./digest.ts";
+import { readManifest } from "./manifest.ts";
 import { removedNodes } from "./orphans.ts";
 import { OverlayFiles } from "./overlay_files.ts";
 import {
@@ -73,9 +75,10 @@ export async function previewRender(
   const deleted = report.pruned.map((
     path,
   ) => ({ path, change: "deleted", reason: "deleted" } as const));
-  const sorted = [...report.written, ...deleted].sort((one, other) =>
-    one.path < other.path ? -1 : 1
-  );
+  const isSame = isOnlyConverted(state.manifest, await readManifest(overlay, directory));
+  const sorted = [...report.written, ...deleted]
+    .filter(({ path }) => !isSame || path !== assetPaths.manifest)
+    .sort((one, other) => one.path < other.path ? -1 : 1);
   return {
     report,
     onlyScripts,

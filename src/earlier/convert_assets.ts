@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AssetsState } from "../assets/assets_state.ts";
 import { type ClusterRecord, replaceRecord } from "../assets/cluster_record.ts";
+import type { Manifest } from "../assets/manifest.ts";
 import type { ClusterDefinition, Versions } from "../definition/cluster_definition.ts";
 import type { ComponentVersions } from "../definition/known_releases.ts";
 import { AssetsError } from "../errors.ts";
@@ -84,4 +85,11 @@ export async function storeConvertedRecord(
     );
   }
   if (!isDeepStrictEqual(record, stored.cluster)) await replaceRecord(files, directory, record);
+}
+
+/** Whether a render has only converted the manifest of another release. The user has nothing to review then. */
+export function isOnlyConverted(before?: Manifest, after?: Manifest): boolean {
+  if (!before || !after || before.hakubeVersion === after.hakubeVersion) return false;
+  const ofRelease = { hakubeVersion: "", inputs: {}, settingTexts: {}, outsideFiles: [] };
+  return isDeepStrictEqual({ ...before, ...ofRelease }, { ...after, ...ofRelease });
 }

@@ -123,3 +123,16 @@ Deno.test("a restore stays above the revision of one that the first release did 
     ["1000", "1000", "2000"],
   );
 });
+
+Deno.test("diff finds nothing in assets that only lack what a new hakube stores", async () => {
+  const named = { "hook.sh": "true\n" };
+  const files = await installedSite({ overrides: { hooks: { preinstall: "./hook.sh" } }, named });
+  await change(files, manifest, { hakubeVersion: "0.4.0", inputs: undefined });
+  assert.equal(await succeed(files, "diff", "--exit-code"), "");
+  const written = await read(files, definitionPath);
+  await change(files, definitionPath, { sshPort: 2200 });
+  assert.equal(await succeed(files, "diff"), "manifest.json: would change\n");
+  files.edit(definitionPath, JSON.stringify(written));
+  await render(files);
+  assert.equal((await read(files, manifest)).inputs["./hook.sh"], "true\n");
+});
