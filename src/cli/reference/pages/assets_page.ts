@@ -25,7 +25,11 @@ const files: readonly (readonly [path: string, mode: string, content: string])[]
   ],
   [`${scriptsDir}/cluster/`, "0644", "Values that only operations need, and the add-ons."],
   [assetPaths.knownHosts, "0644", "SSH host keys that you accepted."],
-  [assetPaths.manifest, "0644", "Checksums of all files and of the definition."],
+  [
+    assetPaths.manifest,
+    "0644",
+    "Checksums of all files and of the definition, and copies of hooks and settings.",
+  ],
   [
     assetPaths.cluster,
     "0644",
