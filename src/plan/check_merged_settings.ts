@@ -9,6 +9,7 @@ import { hasApiServerFile } from "./api_server_files.ts";
 import { checkExpiredKeys } from "./check_expired_keys.ts";
 import { checkHost } from "./check_host.ts";
 import { checkKubeletSettings } from "./check_kubelet_settings.ts";
+import { checkVolumes } from "./check_volumes.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { checkKubeletCertificate } from "./kubelet_certificates.ts";
 import { differsFromRequired, requiredKubeletFlags } from "./kubelet_flags.ts";
@@ -23,9 +24,12 @@ import { checkHelm } from "./addons/check_helm.ts";
  */
 export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
   const settings = apiServerSettings(definition);
+  const ofVolumes = checkVolumes(definition);
   return [
-    ...checkEncryption(definition, settings),
-    ...checkAudit(definition, settings),
+    // If a volume is the cause, the checks of encryption and audit would only name its effect.
+    ...ofVolumes.length > 0
+      ? ofVolumes
+      : [...checkEncryption(definition, settings), ...checkAudit(definition, settings)],
     ...checkNodeRights(definition, settings),
     ...requiredValues(definition).flatMap((required) => checkValue(definition, required)),
     ...checkNodeRanges(definition),

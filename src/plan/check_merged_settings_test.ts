@@ -47,12 +47,37 @@ Deno.test("checkMergedSettings() keeps the encryption of Secrets", () => {
     [apiServer(flag("")), lost],
     [apiServer(flag(""), flag(encryptionConfig)), lost],
     [apiServer(flag("/etc/kubernetes/pki/own.yaml")), replaced],
-    [volumes(volume("encryption-config", "/etc/other")), lost],
-    [volumes(volume("other", encryptionConfig, "/etc/other")), lost],
+    [volumes(volume("encryption-config", encryptionConfig, "/dev/null")), lost],
     [volumes(volume("encryption-config", encryptionConfig, "/etc/other")), replaced],
     [apiServer(flag(encryptionConfig)), none],
     [volumes(volume("encryption-config", "/etc/kubernetes/encryption/")), none],
     [apiServer(flag("/etc/kubernetes/pki/own.yaml")), none, { encryptionAtRest: false }],
+  ]);
+});
+
+Deno.test("checkMergedSettings() names a volume that is in the way of one of hakube", () => {
+  const { auditLogs, auditPolicy, encryptionConfig } = nodePaths;
+  const volumes = (...list: object[]) => program("apiServer", [], list);
+  const hakubes = {
+    "audit-logs": auditLogs,
+    "audit-policy": auditPolicy,
+    "encryption-config": encryptionConfig,
+  };
+  for (const [name, path] of Object.entries(hakubes)) {
+    assertRows([
+      [volumes(volume("mine", path)), none],
+      [volumes(volume("mine", `${path}/`)), none],
+      [volumes(volume("mine", path, "/srv")), RegExp(`^error: the volume "${name}" of hakube .*$`)],
+      [
+        volumes(volume(name, "/srv")),
+        /^error: this replaces hakube's volume with the same name.*$/,
+      ],
+    ]);
+  }
+  assertRows([
+    [volumes(volume("audit-logs", auditLogs, "/srv")), none],
+    [volumes(volume("mine", auditLogs, "/srv")), none, { audit: false }],
+    [volumes(volume("a", "/srv"), volume("b", "/srv")), /^error: the volume "a" is at "\/srv".*$/],
   ]);
 });
 
@@ -67,10 +92,8 @@ Deno.test("checkMergedSettings() keeps the audit log", () => {
     [apiServer(`audit-log-path=${auditLogs}/../audit.log`), off],
     [apiServer("audit-log-path=/dev/null", "audit-log-path=-"), off],
     [apiServer("audit-policy-file="), off],
-    [volumes(volume("audit-logs", "/var/log/other")), off],
     [volumes(volume("audit-logs", auditLogs, auditLogs, true)), off],
     [volumes(volume("other", `${auditLogs}/audit.log`, "/dev/null")), off],
-    [volumes(volume("audit-policy", "/etc/other")), off],
     [volumes(volume("audit-policy", auditPolicy, "/etc/own.yaml")), /^warning: .*own audit policy/],
     [apiServer("audit-log-path=-"), none],
     [apiServer(`audit-log-path=${auditLogs}/api.log`, "audit-log-maxage=90"), none],

@@ -70,11 +70,7 @@ function apiServer(definition: ClusterDefinition): JsonObject {
   const files = definition.apiServerFiles.map((file) =>
     argument(file.flag, apiServerFilePath(file))
   );
-  const volumes = [
-    ...(definition.audit ? auditVolumes : []),
-    ...(definition.encryptionAtRest ? [encryptionVolume] : []),
-    ...(files.length > 0 ? [filesVolume] : []),
-  ];
+  const volumes = apiServerVolumes(definition);
   const audit = auditArguments.filter(({ name }) => !hasApiServerFile(definition, `${name}`));
   return {
     certSANs: certificateNames(definition),
@@ -145,6 +141,15 @@ const auditArguments: readonly JsonObject[] = [
   argument("audit-log-maxsize", "100"),
   argument("audit-log-compress", "true"),
 ];
+
+/** The volumes that hakube gives the API server. */
+export function apiServerVolumes(definition: ClusterDefinition): JsonObject[] {
+  return [
+    ...(definition.audit ? auditVolumes : []),
+    ...(definition.encryptionAtRest ? [encryptionVolume] : []),
+    ...(definition.apiServerFiles.length > 0 ? [filesVolume] : []),
+  ];
+}
 
 const auditVolumes: readonly JsonObject[] = [
   volume("audit-policy", nodePaths.auditPolicy, true, "File"),

@@ -1,4 +1,6 @@
+import { posix } from "node:path";
 import type { JsonObject, JsonValue } from "../definition/cluster_definition.ts";
+import { valueAt } from "../definition/json_path.ts";
 import { isObject } from "../json.ts";
 
 /**
@@ -22,12 +24,30 @@ function mergeValue(key: string, base: JsonValue | undefined, override: JsonValu
   if (!Array.isArray(override)) return override;
   const entries: JsonValue[] = override.filter((entry) => entry !== null);
   if (!Array.isArray(base)) return entries;
-  if (isNamedList(key)) return mergeByName(base, entries.map(withNodeRestriction));
+  if (key === "extraVolumes") return mergeVolumes(base, entries);
+  if (isArgumentList(key)) return mergeByName(base, entries.map(withNodeRestriction));
   return key === "taints" ? mergeTaints(base, entries) : entries;
 }
 
-function isNamedList(key: string): boolean {
-  return key === "extraArgs" || key.endsWith("ExtraArgs") || key === "extraVolumes";
+function isArgumentList(key: string): boolean {
+  return key === "extraArgs" || key.endsWith("ExtraArgs");
+}
+
+/**
+ * Most guides add the volume for the audit log that hakube has already, under another name. A pod cannot have two
+ * volumes at one path, so such a repetition is left out.
+ */
+function mergeVolumes(base: readonly JsonValue[], override: readonly JsonValue[]): JsonValue[] {
+  const hasSamePaths = (one: JsonValue, other: JsonValue): boolean =>
+    ["hostPath", "mountPath"].every((key) => {
+      const [first, second] = [valueAt(one, [key]), valueAt(other, [key])];
+      return typeof first === "string" && posix.join(first, "/") === posix.join(`${second}`, "/");
+    });
+  const merged = mergeByName(base, override);
+  const kept = base.filter((volume) => merged.includes(volume));
+  return merged.filter((volume) =>
+    kept.includes(volume) || !kept.some((one) => hasSamePaths(one, volume))
+  );
 }
 
 function mergeByName(base: readonly JsonValue[], override: readonly JsonValue[]): JsonValue[] {

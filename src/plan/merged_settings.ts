@@ -58,11 +58,13 @@ export function argumentValues(list: unknown, name: string): string[] {
     .map((entry) => `${entry["value"] ?? ""}`);
 }
 
-function entries(list: unknown): Record<string, unknown>[] {
+/** The objects in a list of a kubeadm document. */
+export function entries(list: unknown): Record<string, unknown>[] {
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
-function mergedApiServer(definition: ClusterDefinition): JsonObject {
+/** The part of the merged ClusterConfiguration for the API server. */
+export function mergedApiServer(definition: ClusterDefinition): JsonObject {
   const release = findRelease(definition.kubernetesVersion);
   const [master] = definition.masters;
   if (release === undefined || master === undefined) throw new Error("the definition is invalid");
