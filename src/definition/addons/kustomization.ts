@@ -3,7 +3,7 @@ import { isObject } from "../../json.ts";
 import { quote } from "../../text.ts";
 import { valueAt } from "../json_path.ts";
 import { didYouMean } from "../suggest.ts";
-import { itemsOf } from "./read_manifest.ts";
+import { itemsOf, readDocuments } from "./read_manifest.ts";
 
 /** Finds the files that kustomize reads: `Kustomization` in sigs.k8s.io/kustomize/api/types. */
 
@@ -35,8 +35,13 @@ const pathKeys = [
 
 /** Reads a kustomization, or the configuration of a generator or a transformer. */
 export function readReferences(text: string, isPlugin = false): KustomizeReferences {
-  const { documents, problem } = readYaml(text, { rules: "kubernetes" });
-  if (documents === undefined) return { paths: [], plugins: [], resources: [], problem };
+  const { documents: written, problem } = readYaml(text, {
+    rules: "kubernetes",
+    allowsRepeatedKeys: !isPlugin,
+  });
+  if (written === undefined) return { paths: [], plugins: [], resources: [], problem };
+  // Of a kustomization, kustomize reads only the first document, and the last value of a repeated key.
+  const documents = isPlugin ? written : written.slice(0, 1);
   const named = textsAt(documents, ["generators", "transformers", "validators"]);
   const all = [
     ...documents,
@@ -64,7 +69,8 @@ type Problem = Pick<KustomizeReferences, "problem" | "hint">;
 
 function findExternalPlugin(configurations: readonly unknown[]): Problem | undefined {
   const external = configurations.flatMap(itemsOf).filter(isObject).find((one) =>
-    one["apiVersion"] !== "builtin" || one["kind"] === "HelmChartInflationGenerator"
+    !isEmpty(one) &&
+    (one["apiVersion"] !== "builtin" || one["kind"] === "HelmChartInflationGenerator")
   );
   return external && {
     problem: `needs the plugin ${quote(external["kind"])}, but kubectl runs no other programs`,
@@ -92,29 +98,17 @@ function findProblem(
   documents: readonly unknown[],
   paths: readonly string[],
 ): Problem {
-  // These are the forms that kustomize gives to Git or downloads.
-  const remote = paths.find((path) =>
-    /^([\w+]+:\/\/|git::|github\.com[/:]|[a-z][\w-]*@.*[/:])/i.test(path)
-  );
-  if (remote !== undefined) {
-    return {
-      problem: `names ${quote(remote)}, which is remote and has no checksum`,
-      hint: "copy it into a local directory, or make it an add-on with url and sha256",
-    };
-  }
+  const url = paths.find((path) => /^([\w+]+:\/\/|git::)/i.test(path));
+  if (url !== undefined) return remoteProblem(url);
   const absolute = paths.find((path) => path.startsWith("/"));
   if (absolute !== undefined) {
     return { problem: `names the absolute path ${quote(absolute)}`, hint: "write a relative path" };
   }
-  if (
-    documents.some((one) =>
-      valueAt(one, ["helmCharts", 0]) ?? valueAt(one, ["helmChartInflationGenerator", 0])
-    )
-  ) {
+  if (valuesAt(documents, ["helmCharts", "helmChartInflationGenerator"]).some(isObject)) {
     return { problem: "has Helm charts", hint: "make an add-on of each chart" };
   }
   const secrets = documents.flatMap((one) =>
-    valueAt(one, ["kind"]) === "SecretGenerator" ? [one] : valueAt(one, ["secretGenerator"]) ?? []
+    valueAt(one, ["kind"]) === "SecretGenerator" ? [one] : valuesAt([one], ["secretGenerator"])
   );
   // Such files are usually kept out of Git, but their copies would not be.
   const [secret] = textsAt(secrets, ["files", "envs", "env"]);
@@ -124,15 +118,53 @@ function findProblem(
   };
 }
 
+/** kustomize gives a path of these forms to Git, unless it is that of a local file. */
+export function findRepositoryProblem(path: string): Problem | undefined {
+  return /^(github\.com[/:]|[a-z][\w-]*@.*[/:])/i.test(path) ? remoteProblem(path) : undefined;
+}
+
+function remoteProblem(path: string): Problem {
+  return {
+    problem: `names ${quote(path)}, which is remote and has no checksum`,
+    hint: "copy it into a local directory, or make it an add-on with url and sha256",
+  };
+}
+
+/** Whether kustomize leaves a resource out of its result: `DropLocalNodes` in sigs.k8s.io/kustomize/api/resource. */
+export function isDropped(resource: unknown): boolean {
+  const local = valueAt(resource, ["metadata", "annotations", "config.kubernetes.io/local-config"]);
+  return isEmpty(resource) || local !== undefined && `${local}` !== "false";
+}
+
+/** Whether kustomize takes each document of a resource file. It asks for less than kubectl: see `GetValidatedMetadata`. */
+export function isValidResource(text: string): boolean {
+  const isValid = (document: unknown): boolean => {
+    const [kind, items] = [valueAt(document, ["kind"]), valueAt(document, ["items"])];
+    if (typeof kind !== "string" || kind === "") return isEmpty(document);
+    if (kind.endsWith("List")) return !Array.isArray(items) || items.every(isValid);
+    return (valueAt(document, ["metadata", "name"]) ?? "") !== "";
+  };
+  return readDocuments(text, true).documents?.every(isValid) ?? false;
+}
+
 /** A patch or a configuration can stand where a path does. */
 function isInline(text: string): boolean {
   return /\n|^\s*\{/.test(text);
 }
 
-/** @param keys with dots between their parts; lists on the way are entered */
-function textsAt(documents: readonly unknown[], keys: readonly string[]): string[] {
+function isEmpty(document: unknown): boolean {
+  return isObject(document) && Object.keys(document).length === 0;
+}
+
+/** @param keys with dots between their parts; lists on the way are entered. Like kustomize, it ignores capitals */
+function valuesAt(documents: readonly unknown[], keys: readonly string[]): unknown[] {
   const below = (values: readonly unknown[], key: string): unknown[] =>
-    values.filter(isObject).flatMap((value) => value[key]);
-  return keys.flatMap((key) => key.split(".").reduce(below, documents))
+    values.filter(isObject).flatMap(Object.entries)
+      .flatMap(([name, value]) => name.toLowerCase() === key.toLowerCase() ? value : []);
+  return keys.flatMap((key) => key.split(".").reduce(below, documents));
+}
+
+function textsAt(documents: readonly unknown[], keys: readonly string[]): string[] {
+  return valuesAt(documents, keys)
     .filter((value): value is string => typeof value === "string" && value !== "");
 }

@@ -22,19 +22,23 @@ export interface ManifestContent {
 /** Enough for a file of 8 MiB with CRDs. */
 const maxManifestTokens = 2_000_000;
 
-/** Reads a manifest as `kubectl apply --filename` does. In a directory, a file may be empty. */
-export function readManifest(
-  text: string,
-  { mayBeEmpty = false }: { readonly mayBeEmpty?: boolean } = {},
-): ManifestContent {
+export interface ManifestOptions {
+  /** In a directory, a file may be empty. */
+  readonly mayBeEmpty?: boolean;
+  /** Names the documents that never reach kubectl. */
+  readonly skips?: (document: unknown) => boolean;
+}
+
+/** Reads a manifest as `kubectl apply --filename` does. */
+export function readManifest(text: string, options: ManifestOptions = {}): ManifestContent {
   const program = encryptedWith(text);
   if (program !== undefined) {
     return { objects: [], problem: `is encrypted with ${program}`, hint: decryptHint };
   }
   const strict = readDocuments(text, false);
-  if (strict.kind !== "duplicate-key") return findObjects(text, strict, mayBeEmpty);
+  if (strict.kind !== "duplicate-key") return findObjects(text, strict, options);
   return {
-    ...findObjects(text, readDocuments(text, true), mayBeEmpty),
+    ...findObjects(text, readDocuments(text, true), options),
     repeatedKey: strict.problem,
   };
 }
@@ -42,7 +46,7 @@ export function readManifest(
 function findObjects(
   text: string,
   { documents, lines, problem, kind }: YamlContent,
-  mayBeEmpty: boolean,
+  { mayBeEmpty = false, skips }: ManifestOptions,
 ): ManifestContent {
   if (documents === undefined) {
     const hint = kind === "duplicate-key" || /\}\r?\n\{/.test(text)
@@ -62,6 +66,7 @@ function findObjects(
   const objects: KubernetesObject[] = [];
   for (const [index, document] of documents.entries()) {
     for (const object of itemsOf(document)) {
+      if (skips?.(object)) continue;
       const missing = missingField(object);
       if (missing === undefined && isObject(object) && !isForKustomize(object)) {
         objects.push(object);
@@ -138,7 +143,7 @@ export function itemsOf(document: unknown): unknown[] {
 }
 
 /** kubectl also reads JSON objects that simply follow each other. */
-function readDocuments(text: string, allowsRepeatedKeys: boolean): YamlContent {
+export function readDocuments(text: string, allowsRepeatedKeys: boolean): YamlContent {
   const options = { rules: "kubernetes", tokens: maxManifestTokens, allowsRepeatedKeys } as const;
   const asYaml = readYaml(text, options);
   if (asYaml.problem === undefined || !startsLikeJson.test(text)) return asYaml;

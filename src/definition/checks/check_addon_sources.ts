@@ -3,9 +3,11 @@ import { quote } from "../../text.ts";
 import { decodeText } from "../../formats/decode_text.ts";
 import { excludingRange, findChartProblem, schemaDownloads } from "../addons/check_chart.ts";
 import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
+import { isDropped, isValidResource } from "../addons/kustomization.ts";
 import {
   itemsOf,
   type KubernetesObject,
+  type ManifestOptions,
   missingField,
   readManifest,
 } from "../addons/read_manifest.ts";
@@ -83,7 +85,7 @@ function checkManifest(
         path,
         `${source.reference.replace(/\/$/, "")}/${name}`,
         new TextDecoder().decode(bytes),
-        true,
+        { mayBeEmpty: true },
       ),
   );
   const [objects, problems] = [
@@ -103,9 +105,7 @@ function checkKustomization(
 ): Finding[] {
   return [...files].flatMap(([name, bytes]) => {
     const text = decodeText(bytes);
-    const { problems } = resources.includes(name)
-      ? checkText(path, name, text, true)
-      : { problems: [] };
+    const problems = resources.includes(name) ? checkResource(path, name, text) : [];
     if (problems.length > 0) return problems;
     const program = encryptedWith(text);
     if (program) {
@@ -126,6 +126,14 @@ function checkKustomization(
     );
     return hasSecret ? [secretWarning(path, `${quote(name)} in the kustomization`)] : [];
   });
+}
+
+/** A patch can still repair or delete an object that kubectl would refuse. So only what stops kustomize is an error. */
+function checkResource(path: JsonPath, name: string, text: string): Finding[] {
+  const isValid = isValidResource(text);
+  const options = { mayBeEmpty: true, ...isValid && { skips: isDropped } };
+  return checkText(path, name, text, options).problems
+    .map((one) => isValid ? { ...one, severity: "warning" } : one);
 }
 
 function checkSkipped(
@@ -175,8 +183,13 @@ function checkValues(
   };
 }
 
-function checkText(path: JsonPath, file: string, text: string, mayBeEmpty = false): CheckedObjects {
-  const { objects, problem, hint, mayWork, repeatedKey } = readManifest(text, { mayBeEmpty });
+function checkText(
+  path: JsonPath,
+  file: string,
+  text: string,
+  options?: ManifestOptions,
+): CheckedObjects {
+  const { objects, problem, hint, mayWork, repeatedKey } = readManifest(text, options);
   if (problem === undefined && repeatedKey !== undefined) {
     const message = `manifest ${quote(file)} ${repeatedKey}`;
     const remedy = "kubectl takes the last value; remove the other one";

@@ -1,6 +1,10 @@
 import { basename, dirname, join, normalize, relative, resolve } from "node:path";
 import { encryptedWith } from "../../definition/addons/encrypted_files.ts";
-import { kustomizationNames, readReferences } from "../../definition/addons/kustomization.ts";
+import {
+  findRepositoryProblem,
+  kustomizationNames,
+  readReferences,
+} from "../../definition/addons/kustomization.ts";
 import type { ManifestDirectory } from "../../definition/definition_facts.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import type { Files } from "../../ports.ts";
@@ -133,6 +137,8 @@ class DirectoryReader {
     for (const written of paths) {
       const path = await this.#follow(directory, written);
       const kind = (await this.files.stat(path))?.kind;
+      const remote = kind === "file" ? undefined : findRepositoryProblem(written);
+      if (remote?.problem !== undefined) refuse(remote.problem, remote.hint);
       const isPlugin = plugins.includes(written) || hasPlugins && resources.includes(written);
       if (kind === "file" && !isPlugin && resources.includes(written)) this.#resources.add(path);
       if (kind === undefined) refuse(`names ${quote(written)}, but that does not exist`);
