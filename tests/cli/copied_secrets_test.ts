@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { validHostKey } from "../support/fakes/valid_definition.ts";
 
 const mirror =
   'mirrors: { images: { ghcr.io: { url: "https://mirror.example", credentialsFile: ./login } } }';
@@ -65,4 +66,32 @@ Deno.test("a chart around the assets gets none of their keys", async () => {
   );
   files.edit("/site/.helmignore", "assets/\n");
   assert.equal((await run("render")).code, 0);
+});
+
+Deno.test("a public key is no secret, wherever the definition copies it", async () => {
+  const key = `${validHostKey} admin\n`;
+  const copies = [
+    "host: { files: { /etc/ssh/authorized_keys.d/debian: ./team-keys } }",
+    "hooks: { preinstall: ./hook.sh }",
+    "applicationCheck: { script: ./hook.sh }",
+    "addons: [{ name: web, chart: ./web }]",
+  ];
+  // The name of the file does not say what it is.
+  const { files, run } = await site(["sshLoginKey: ./admin", ...copies].join("\n"), {
+    "admin": key,
+    "team-keys": key,
+    "hook.sh": `echo '${key.trim()}' >>/etc/ssh/team_keys\n`,
+    "web/keys": key,
+    ".gitignore": "team-keys\n",
+  });
+  await files.makeDirectory("/site/.git", 0o755);
+  const first = await run("render");
+  assert.equal(first.code, 0, first.stderr);
+  assert.doesNotMatch(first.stderr, /warning: Git/);
+
+  const ca = files.text("/site/assets/pki/kubernetes/ca.crt");
+  files.edit("/site/assets/pki/kubernetes/trusted.cer", ca);
+  files.edit("/site/web/ca", ca);
+  const second = await run("render");
+  assert.equal(second.code, 0, second.stderr);
 });

@@ -8,6 +8,7 @@ import type { Files } from "../../ports.ts";
 import type { WorkspaceContext } from "../context.ts";
 import { relativeToDefinition } from "../secrets/secret_file.ts";
 import { maxConfigSize } from "../secrets/user_secrets.ts";
+import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { unpackTgz } from "../../formats/read_archive.ts";
 import { toYaml } from "../../plan/yaml_documents.ts";
 import { isAgeFile, readOrDecrypt } from "../secrets/encrypted_file.ts";
@@ -44,7 +45,8 @@ export async function assertNoSecretIsCopied(
     const secret = withoutSpaces(content);
     // A Secret has it in base64, whose last characters depend on a line feed at the end.
     const encoded = Buffer.from(content.trimEnd()).toString("base64").slice(0, -4);
-    if (secret === "") continue;
+    // sshLoginKey can name the public half of a key in an agent, and a rotation leaves new certificates next to keys.
+    if (secret === "" || hasOnlyPublicKeys(content)) continue;
     const copy = copies.find(({ text }) =>
       secret.length < minContainedLength
         ? text === secret

@@ -1,6 +1,7 @@
 import { dirname, join, relative } from "node:path";
 import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
 import { UsageError } from "../../errors.ts";
+import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { ifReadable } from "../../git/repository.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
 import { assetPaths } from "../../plan/plan.ts";
@@ -52,10 +53,11 @@ async function findPrivateOriginals(
   target: RenderTarget,
   context: WorkspaceContext,
 ): Promise<Warning[]> {
-  // Certificates are public, and so is what `helm dependency update` downloads.
+  // Certificates and public keys are no secret, and neither is what `helm dependency update` downloads.
   const copied = target.inputs.filter(({ kind, copy, reference }) =>
     copy !== undefined && kind !== "certificates" &&
-    !/\/(charts\/[^/]+\.tgz|Chart\.lock)$/.test(reference)
+    !/\/(charts\/[^/]+\.tgz|Chart\.lock)$/.test(reference) &&
+    !hasOnlyPublicKeys(new TextDecoder().decode(copy))
   );
   const trees = new WorkTrees(context.ports.files, context.environment);
   if (copied.length === 0 || !await areAssetsInGit(trees, target.assetsDir)) return [];

@@ -1,3 +1,5 @@
+import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
+import { ifReadable } from "../../git/repository.ts";
 import { type GitState, WorkTrees } from "../../git/work_trees.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
@@ -54,23 +56,32 @@ export async function gitWarnings(
   return warnings;
 }
 
+type RiskyState = Exclude<GitState, "ignored" | "outside">;
+
 async function groupByState(
   secrets: readonly string[],
   trees: WorkTrees,
   files: Files,
-): Promise<Record<GitState, string[]>> {
-  const paths: Record<GitState, string[]> = {
-    tracked: [],
-    untracked: [],
-    ignored: [],
-    outside: [],
-    unknown: [],
-  };
+): Promise<Record<RiskyState, string[]>> {
+  const paths: Record<RiskyState, string[]> = { tracked: [], untracked: [], unknown: [] };
   for (const path of secrets.toSorted()) {
     const kind = (await files.stat(path).catch(() => undefined))?.kind;
     // Of a link, Git takes only the name of its target.
     const file = kind === "symlink" ? await files.realPath(path).catch(() => undefined) : path;
-    if (kind !== undefined && file !== undefined) paths[await trees.stateOf(file)].push(file);
+    if (kind === undefined || file === undefined) continue;
+    const state = await trees.stateOf(file);
+    if (state === "ignored" || state === "outside" || await isPublic(file, files)) continue;
+    paths[state].push(file);
   }
   return paths;
+}
+
+/** In bytes. Larger files, such as snapshots, are not read. */
+const maxPublicSize = 2 ** 16;
+
+/** An SSH key can be named by its public half, in a file with any name. */
+async function isPublic(path: string, files: Files): Promise<boolean> {
+  const info = await ifReadable(files.stat(path));
+  if (info?.kind !== "file" || info.size > maxPublicSize) return false;
+  return hasOnlyPublicKeys(new TextDecoder().decode(await ifReadable(files.read(path))));
 }
