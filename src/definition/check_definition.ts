@@ -30,7 +30,7 @@ import { checkVersions } from "./checks/check_versions.ts";
 import type { ClusterDefinition } from "./cluster_definition.ts";
 import { completeDefinition } from "./complete_definition.ts";
 import { type DefinitionDraft, makeDraft } from "./definition_draft.ts";
-import type { DefinitionFacts } from "./definition_facts.ts";
+import type { DefinitionDeps } from "./definition_deps.ts";
 import { type DefinitionInput, definitionSchema } from "./definition_schema.ts";
 import { expandDefinition } from "./expand_definition.ts";
 import { errorAt, type Finding, limitProblems, maxProblems, toProblem } from "./finding.ts";
@@ -58,7 +58,7 @@ const completeTextRules = new Set(["missing-key", "no-master", "one-master", "tw
  */
 export function checkDefinition(
   parsed: ParsedDefinition,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): CheckedDefinition {
   const isTooLong = parsed.problems.length > maxProblems;
   if (isTooLong || (parsed.value === undefined && parsed.problems.length > 0)) {
@@ -73,17 +73,17 @@ export function checkDefinition(
   const isComplete = !parsed.problems.some(({ rule }) => rule === "syntax");
   const basic = withPlaceholders(value, [
     ...shape.findings,
-    ...checkValues(shape.draft, facts),
+    ...checkValues(shape.draft, deps),
   ]).filter(({ rule }) => isComplete || !completeTextRules.has(rule));
   const { input } = shape;
   const definition = input === undefined || [...parsed.problems, ...basic].some(isError)
     ? undefined
-    : completeDefinition(input, facts);
+    : completeDefinition(input, deps);
   const findings = [
     ...basic,
-    ...checkSettings(shape.draft, definition, facts),
+    ...checkSettings(shape.draft, definition, deps),
     ...(definition === undefined ? [] : checkRoomForPods(shape.draft)),
-    ...(definition && facts.examinesAddons ? checkAddonSources(definition, facts) : []),
+    ...(definition && deps.examinesAddons ? checkAddonSources(definition, deps) : []),
     ...checkOldBooleans(shape.draft, parsed),
   ];
   // Warnings must not hide the errors.
@@ -111,15 +111,15 @@ function isError({ severity }: Pick<Finding, "severity">): boolean {
 function checkSettings(
   draft: DefinitionDraft,
   definition: ClusterDefinition | undefined,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const findings = [
-    ...checkNames(draft, facts),
+    ...checkNames(draft, deps),
     ...checkOverrides(draft),
     ...checkEtcdSettings(draft),
-    ...(definition === undefined ? [] : facts.checkMergedSettings(definition)),
+    ...(definition === undefined ? [] : deps.checkMergedSettings(definition)),
   ];
-  if (facts.changesSettings) return findings;
+  if (deps.changesSettings) return findings;
   return findings.map((finding) => ({ ...finding, severity: "warning" }));
 }
 
@@ -163,33 +163,33 @@ function checkShape(value: unknown): Shape {
   return { input: undefined, draft, findings, omitted };
 }
 
-function checkValues(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+function checkValues(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   return [
-    ...checkMasters(draft, facts.allowTwoMasters),
-    ...checkAddresses(draft, facts),
+    ...checkMasters(draft, deps.allowTwoMasters),
+    ...checkAddresses(draft, deps),
     ...checkLogin(draft),
     ...checkNodeMarks(draft),
-    ...checkNetworks(draft, facts),
-    ...checkVersions(draft, facts),
+    ...checkNetworks(draft, deps),
+    ...checkVersions(draft, deps),
     ...checkCertificates(draft),
     ...checkDirectories(draft),
-    ...checkHooks(draft, facts),
-    ...checkApplicationCheck(draft, facts),
-    ...checkAddons(draft, facts),
-    ...checkAddonDownloads(draft, facts),
-    ...checkEncoding(draft).map((error) => whenApplied(error, facts)),
-    ...checkCloud(draft, facts),
-    ...checkNetworkProvider(draft, facts),
+    ...checkHooks(draft, deps),
+    ...checkApplicationCheck(draft, deps),
+    ...checkAddons(draft, deps),
+    ...checkAddonDownloads(draft, deps),
+    ...checkEncoding(draft).map((error) => whenApplied(error, deps)),
+    ...checkCloud(draft, deps),
+    ...checkNetworkProvider(draft, deps),
     ...checkLoadBalancer(draft),
-    ...checkSite(draft, facts),
-    ...checkSnapshots(draft, facts),
-    ...checkRecipients(draft, facts),
-    ...checkSecretFiles(draft, facts),
-    ...checkMirrors(draft, facts),
+    ...checkSite(draft, deps),
+    ...checkSnapshots(draft, deps),
+    ...checkRecipients(draft, deps),
+    ...checkSecretFiles(draft, deps),
+    ...checkMirrors(draft, deps),
     ...checkPackageManager(draft),
-    ...checkKubeadm(draft, facts),
-    ...checkApiServerFiles(draft, facts),
-    ...checkHostFiles(draft, facts),
-    ...checkPreflight(draft, facts),
+    ...checkKubeadm(draft, deps),
+    ...checkApiServerFiles(draft, deps),
+    ...checkHostFiles(draft, deps),
+    ...checkPreflight(draft, deps),
   ];
 }

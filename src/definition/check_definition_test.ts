@@ -1,6 +1,6 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { cpuUsage } from "node:process";
-import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { validDefinition, validHostKey } from "../../tests/support/fakes/valid_definition.ts";
 import { DefinitionError } from "../errors.ts";
@@ -8,7 +8,7 @@ import { checkDefinition, type CheckedDefinition } from "./check_definition.ts";
 import { parseDefinition } from "./parse_definition.ts";
 
 function check(definition: unknown): CheckedDefinition {
-  return checkDefinition(parseDefinition(JSON.stringify(definition), "x.json"), definitionFacts());
+  return checkDefinition(parseDefinition(JSON.stringify(definition), "x.json"), definitionDeps());
 }
 
 const smallest = {
@@ -136,10 +136,10 @@ Deno.test("checkDefinition() normalizes values", () => {
   equal(definition.mirrors.images["localhost:5000"]?.url, "http://m");
 });
 
-Deno.test("checkDefinition() reads the text of hooks from the facts", () => {
-  const facts = definitionFacts({ hookText: (reference) => `echo ${reference}\n` });
+Deno.test("checkDefinition() reads the text of hooks from its deps", () => {
+  const deps = definitionDeps({ hookText: (reference) => `echo ${reference}\n` });
   const parsed = parseDefinition(JSON.stringify(validDefinition()), "x.json");
-  const { hooks } = checkDefinition(parsed, facts).definition;
+  const { hooks } = checkDefinition(parsed, deps).definition;
   deepEqual(hooks.preinstall, {
     reference: "./hooks/prepare.sh",
     source: "file",

@@ -20,7 +20,7 @@ import type {
   Versions,
 } from "./cluster_definition.ts";
 import { defaultRange, definitionDefaults as defaults, plainKeys } from "./definition_defaults.ts";
-import type { DefinitionFacts } from "./definition_facts.ts";
+import type { DefinitionDeps } from "./definition_deps.ts";
 import type {
   DefinitionInput,
   MirrorInput,
@@ -38,24 +38,24 @@ import { defaultsOf } from "./keys/key.ts";
 import { snapshotsSchema } from "./keys/nested_keys.ts";
 import { minorVersion } from "./version.ts";
 
-type CompletionFacts = Pick<
-  DefinitionFacts,
+type CompletionDeps = Pick<
+  DefinitionDeps,
   "releases" | "hookText" | "fileText" | "localChart" | "manifestDirectory" | "localPath"
 >;
 
 /** Applies the defaults to a definition that has passed all checks. */
 export function completeDefinition(
   input: DefinitionInput,
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): ClusterDefinition {
   const { pack, host, ...plain } = plainKeys(input);
   const address = input.masters[0]?.privateIP;
-  const mirrors = completeMirrors(input.mirrors ?? {}, facts);
+  const mirrors = completeMirrors(input.mirrors ?? {}, deps);
   return {
     ...plain,
     masterFQDNs: [...new Set((input.masterFQDNs ?? []).map((name) => name.toLowerCase()))],
     masterLoadBalancerAddress: parseEndpoint(input.masterLoadBalancerAddress),
-    ...completeVersions(input, facts),
+    ...completeVersions(input, deps),
     etcdPKIDir: normalizeDirectory(plain.etcdPKIDir),
     sshKeysDir: normalizeDirectory(plain.sshKeysDir),
     scriptsDir: normalizeDirectory(plain.scriptsDir),
@@ -64,11 +64,11 @@ export function completeDefinition(
     ...(input.podNetwork?.images && { podNetworkImages: input.podNetwork.images }),
     podNetworkCIDR: input.podNetworkCIDR ?? defaultRange("podNetworkCIDR", address),
     serviceCIDR: input.serviceCIDR ?? defaultRange("serviceCIDR", address),
-    masters: input.masters.map((node) => completeNode("master", node, input, facts)),
-    workers: (input.workers ?? []).map((node) => completeNode("worker", node, input, facts)),
-    ...completeHost(facts, host),
-    hooks: completeHooks(input, facts),
-    addons: (input.addons ?? []).map((addon) => completeAddon(addon, facts)),
+    masters: input.masters.map((node) => completeNode("master", node, input, deps)),
+    workers: (input.workers ?? []).map((node) => completeNode("worker", node, input, deps)),
+    ...completeHost(deps, host),
+    hooks: completeHooks(input, deps),
+    addons: (input.addons ?? []).map((addon) => completeAddon(addon, deps)),
     loadBalancer: completeLoadBalancer(input),
     mirrors,
     ...(pack && {
@@ -78,16 +78,16 @@ export function completeDefinition(
       acceptExpiredKeys: input.acceptExpiredKeys.map(plainFingerprint),
     }),
     proxy: completeProxy(input),
-    trustedCAs: completeTrustedCAs(input, facts),
+    trustedCAs: completeTrustedCAs(input, deps),
     recipients: [...new Set(input.recipients ?? [])].toSorted(),
-    snapshots: completeSnapshots(input, facts),
+    snapshots: completeSnapshots(input, deps),
     autoscaling: input.autoscaling && {
       ...input.autoscaling,
       packageManager: input.packageManager ?? defaults.packageManager,
     },
     kubeadm: completeKubeadm(input),
-    apiServerFiles: completeApiServerFiles(input, facts),
-    applicationCheck: completeApplicationCheck(input, facts),
+    apiServerFiles: completeApiServerFiles(input, deps),
+    applicationCheck: completeApplicationCheck(input, deps),
     ignorePreflight: [...new Set(input.ignorePreflight ?? [])],
     input,
   };
@@ -95,10 +95,10 @@ export function completeDefinition(
 
 function completeVersions(
   input: DefinitionInput,
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): Versions & Pick<ClusterDefinition, "keptVersions"> {
-  const kubernetesVersion = input.kubernetesVersion ?? facts.releases.defaultVersion;
-  const release = facts.releases.release(minorVersion(kubernetesVersion));
+  const kubernetesVersion = input.kubernetesVersion ?? deps.releases.defaultVersion;
+  const release = deps.releases.release(minorVersion(kubernetesVersion));
   if (release === undefined) throw new Error(`no release for ${kubernetesVersion}`);
   return {
     kubernetesVersion,
@@ -108,14 +108,14 @@ function completeVersions(
   };
 }
 
-function completeHooks(input: DefinitionInput, facts: CompletionFacts): Hooks {
+function completeHooks(input: DefinitionInput, deps: CompletionDeps): Hooks {
   const hooks = input.hooks ?? {};
 
   function readHook(reference: string): Hook {
     if (!isHookPath(reference)) {
       return { reference: bundledHookName(reference), source: "bundled", text: "" };
     }
-    const text = facts.hookText(reference);
+    const text = deps.hookText(reference);
     if (text === undefined) throw new Error(`no text for hook ${reference}`);
     return { reference, source: "file", text };
   }
@@ -150,7 +150,7 @@ function completePodNetwork({ podNetwork = {} }: DefinitionInput): PodNetwork | 
 
 function completeApplicationCheck(
   { applicationCheck }: DefinitionInput,
-  { fileText }: CompletionFacts,
+  { fileText }: CompletionDeps,
 ): ClusterDefinition["applicationCheck"] {
   if (applicationCheck === undefined) return undefined;
   const { script, timeout = defaultCheckTimeout } = applicationCheck;
@@ -163,7 +163,7 @@ function completeApplicationCheck(
 
 function completeApiServerFiles(
   { apiServerFiles = {} }: DefinitionInput,
-  { fileText }: CompletionFacts,
+  { fileText }: CompletionDeps,
 ): ApiServerFile[] {
   return Object.entries(sortKeys(apiServerFiles)).map(([flag, reference = ""]) => {
     // Git may change line ends, and the API servers would restart for that.
@@ -190,7 +190,7 @@ function completeNode(
   role: NodeDefinition["role"],
   node: NodeInput,
   cluster: DefinitionInput,
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): NodeDefinition {
   const loginKey = node.sshLoginKey ?? cluster.sshLoginKey;
   const privateIPs = node.privateIP.split(",");
@@ -207,12 +207,12 @@ function completeNode(
       port: node.sshPort ?? cluster.sshPort,
       user: node.sshLoginUser ?? cluster.sshLoginUser,
       jumpHost: node.sshJumpHost ?? cluster.sshJumpHost,
-      loginKey: loginKey === undefined ? undefined : facts.localPath(loginKey),
+      loginKey: loginKey === undefined ? undefined : deps.localPath(loginKey),
       // Without the comment after the key.
       hostKey: node.sshHostKey?.split(" ").slice(0, 2).join(" "),
     },
     packageManager: node.packageManager ?? cluster.packageManager ?? defaults.packageManager,
-    ...completeHost(facts, cluster.host, node.host),
+    ...completeHost(deps, cluster.host, node.host),
     labels: node.labels ?? {},
     taints: (node.taints ?? []).map(({ key, value = "", effect, onlyAtJoin }) => (
       { key, value, effect, ...(onlyAtJoin && { onlyAtJoin }) }
@@ -241,8 +241,8 @@ function defaultVirtualRouterId(address: string): number {
 }
 
 /** Brings all mirrors into the same form and order. */
-function completeMirrors(input: MirrorsInput, facts: CompletionFacts): Mirrors {
-  const complete = (written: MirrorInput): Mirror => completeMirror(written, facts);
+function completeMirrors(input: MirrorsInput, deps: CompletionDeps): Mirrors {
+  const complete = (written: MirrorInput): Mirror => completeMirror(written, deps);
   const completeOptional = (written: MirrorInput | undefined) =>
     written === undefined ? undefined : complete(written);
   return {
@@ -272,7 +272,7 @@ function completeGroup<Written>(
   );
 }
 
-function completeMirror(input: MirrorInput, { fileText }: CompletionFacts): Mirror {
+function completeMirror(input: MirrorInput, { fileText }: CompletionDeps): Mirror {
   const written: Exclude<MirrorInput, string> = typeof input === "string" ? { url: input } : input;
   return {
     url: written.url.replace(/\/$/, ""),
@@ -289,7 +289,7 @@ function plainFingerprint(written: string): string {
 
 function completeSnapshots(
   { snapshots }: DefinitionInput,
-  { fileText }: CompletionFacts,
+  { fileText }: CompletionDeps,
 ): Snapshots | undefined {
   if (snapshots === undefined) return undefined;
   const { every, keep, recipient, s3: { url, region, ca, credentialsFile } } = snapshots;
@@ -329,7 +329,7 @@ export function completeProxy({ proxy }: DefinitionInput): Proxy | undefined {
 /** Reads the trusted CAs and gives each a unique name for its file on the nodes. */
 export function completeTrustedCAs(
   { trustedCAs = [] }: DefinitionInput,
-  { fileText }: CompletionFacts,
+  { fileText }: CompletionDeps,
 ): TrustedCA[] {
   const usedNames = new Set<string>();
   return [...new Set(trustedCAs)].map((reference) => {

@@ -1,6 +1,6 @@
 import { deepEqual, equal, notEqual } from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { fc } from "../../tests/support/property/fast_check.ts";
 import { definitionDigest } from "../assets/definition_digest.ts";
@@ -92,9 +92,9 @@ workers:
 `;
 
 Deno.test("a definition with anchors has the digest of the one that is written out", () => {
-  const facts = definitionFacts({ releases: releaseCatalog });
+  const deps = definitionDeps({ releases: releaseCatalog });
   const digest = (text: string) =>
-    definitionDigest(checkDefinition(parseDefinition(text, "x.yaml"), facts).definition);
+    definitionDigest(checkDefinition(parseDefinition(text, "x.yaml"), deps).definition);
   const { masters, workers } = parse(shared, { merge: true });
   equal(digest(shared), digest(stringify({ masters, workers }, { aliasDuplicateObjects: false })));
   notEqual(digest(shared), digest(shared.replace("a100", "h100")));

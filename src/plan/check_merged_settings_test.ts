@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { requiredKubeletFlags } from "./kubelet_flags.ts";
@@ -10,7 +10,7 @@ const masters = ["10.20.0.10", "10.20.0.11", "10.20.0.12"];
 
 function problems(kubeadm: object, others: object = {}): string {
   const text = JSON.stringify({ masters, kubeadm, ...others });
-  return textProblems(text, definitionFacts({ bundledHooks, networks: knownNetworks }))
+  return textProblems(text, definitionDeps({ bundledHooks, networks: knownNetworks }))
     .filter(({ path }) => path.startsWith("/kubeadm"))
     .map(({ severity, message }) => `${severity}: ${message}`).join("\n");
 }
@@ -226,7 +226,7 @@ Deno.test("checkMergedSettings() keeps the kubelet's flags that the scripts rely
 Deno.test("a kubelet's flag that hakube refuses is a warning for commands that do not apply it", () => {
   const nodeRegistration = { kubeletExtraArgs: list("cert-dir=/data/pki") };
   const text = JSON.stringify({ masters, kubeadm: { joinConfiguration: { nodeRegistration } } });
-  const found = textProblems(text, definitionFacts({ changesSettings: false }))
+  const found = textProblems(text, definitionDeps({ changesSettings: false }))
     .filter(({ rule }) => rule === "harmful-setting");
   assert.deepEqual(found.map(({ severity }) => severity), ["warning"]);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { checkDefinition } from "../definition/check_definition.ts";
 import { parseDefinition } from "../definition/parse_definition.ts";
@@ -94,7 +94,7 @@ Deno.test("planCluster() rejects a Kubernetes version that is not in the catalog
 /** Returns the content of all files of the first master, and of the file with this name. */
 function masterFiles(masters: readonly string[]): (name: string) => string {
   const text = JSON.stringify({ masters, workers: [masters[0]?.replaceAll("10", "20")] });
-  const { definition } = checkDefinition(parseDefinition(text, "cluster.json"), definitionFacts());
+  const { definition } = checkDefinition(parseDefinition(text, "cluster.json"), definitionDeps());
   const files = planCluster(definition).nodes[0]?.files ?? [];
   return (name) => files.find(({ path }) => path.endsWith(`/${name}`))?.content ?? "";
 }

@@ -4,7 +4,7 @@ import { readManifest } from "../assets/manifest.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { checkDefinition, type CheckedDefinition } from "../definition/check_definition.ts";
 import { definitionDefaults } from "../definition/definition_defaults.ts";
-import type { DefinitionFacts } from "../definition/definition_facts.ts";
+import type { DefinitionDeps } from "../definition/definition_deps.ts";
 import { defaultDefinitionNames } from "../definition/file_format.ts";
 import { fileReferences, pathsOfKind } from "../definition/file_references.ts";
 import { valueAt } from "../definition/json_path.ts";
@@ -156,7 +156,7 @@ export async function checkDefinitionText(
 function lookUpIn(
   { texts, charts, directories }: NamedFiles,
 ): Pick<
-  DefinitionFacts,
+  DefinitionDeps,
   "hookText" | "fileText" | "localChart" | "manifestDirectory" | "isTooLarge"
 > {
   return {

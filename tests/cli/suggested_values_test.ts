@@ -4,7 +4,7 @@ import { formsAt } from "../../src/definition/keys/schema_at.ts";
 import { parseJson } from "../../src/formats/read_json.ts";
 import { knownNetworks } from "../../src/plan/network/network_providers.ts";
 import { releaseCatalog } from "../../src/plan/release_catalog.ts";
-import { definitionFacts } from "../support/samples/definition_facts.ts";
+import { definitionDeps } from "../support/samples/definition_deps.ts";
 import { textProblems } from "../support/in_process/definition_problems.ts";
 import { sampleKeys, withValue } from "../support/samples/key_samples.ts";
 
@@ -22,7 +22,7 @@ Deno.test("a value that a hint or the reference suggests is valid for its key", 
     const errorsWith = (written: unknown) =>
       textProblems(
         JSON.stringify(withValue(definition, path, written)),
-        definitionFacts({ releases: releaseCatalog, networks: knownNetworks }),
+        definitionDeps({ releases: releaseCatalog, networks: knownNetworks }),
       ).filter((one) => one.severity === "error" && one.path === pointer);
     const follow = (suggested: unknown, advice: string) => {
       // These are the name of another key, and the start of a long value.

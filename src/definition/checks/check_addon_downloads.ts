@@ -1,19 +1,19 @@
 import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftRemotes, type LocatedRemote } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type Finding } from "../finding.ts";
 import { checkAccess, checkUrl } from "./check_mirrors.ts";
 
 const nameKeys = ["repository", "name", "version"] as const;
 
 /** Checks the charts and manifests that are on servers, without asking these. */
-export function checkAddonDownloads(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkAddonDownloads(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   return draftRemotes(draft).flatMap(({ path, remote }) => {
     const key = remote.url === undefined ? "repository" : "url";
     const url = remote[key];
     return [
       ...checkForm({ path, remote }),
-      ...url ? [...checkUrl([...path, key], url), ...checkAccess(path, url, remote, facts)] : [],
+      ...url ? [...checkUrl([...path, key], url), ...checkAccess(path, url, remote, deps)] : [],
     ];
   });
 }

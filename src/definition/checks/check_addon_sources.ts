@@ -12,7 +12,7 @@ import {
   readManifest,
 } from "../addons/read_manifest.ts";
 import type { Addon, ClusterDefinition, JsonObject, ManifestFiles } from "../cluster_definition.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import { checkAcrossAddons, type ReadAddon } from "./check_across_addons.ts";
@@ -24,22 +24,22 @@ import { readYaml } from "../../formats/read_yaml.ts";
 /** Reads the local manifests and charts by the rules of kubectl and Helm. That takes time, so not every command does it. */
 export function checkAddonSources(
   definition: ClusterDefinition,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const findings: Finding[] = [];
   const read = definition.addons.map((addon, index): ReadAddon => {
     const path = ["addons", index, addon.kind];
     const { objects, problems } = addon.kind === "chart"
-      ? { objects: [], problems: checkChart(path, addon, definition, facts) }
-      : checkManifest(path, addon, facts);
+      ? { objects: [], problems: checkChart(path, addon, definition, deps) }
+      : checkManifest(path, addon, deps);
     const { values, problems: ofValues } = checkValues(["addons", index, "values"], addon);
     findings.push(
-      ...checkSkipped(path, addon, definition, facts),
+      ...checkSkipped(path, addon, definition, deps),
       ...[...problems, ...ofValues].map((one) =>
-        one.severity === "error" ? whenApplied(one, facts) : one
+        one.severity === "error" ? whenApplied(one, deps) : one
       ),
     );
-    findings.push(...checkSecretFile(["addons", index, "secretFile"], addon, facts));
+    findings.push(...checkSecretFile(["addons", index, "secretFile"], addon, deps));
     return { addon: { ...addon, values }, path, objects };
   });
   return [
@@ -58,7 +58,7 @@ interface CheckedObjects {
 function checkManifest(
   path: JsonPath,
   { source }: Addon,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): CheckedObjects {
   if (source.from === "objects") {
     const objects = source.objects.flatMap(itemsOf).filter((one) =>
@@ -74,7 +74,7 @@ function checkManifest(
       problems: checkKustomization(
         path,
         source,
-        facts.manifestDirectory(source.reference)?.resources ?? [],
+        deps.manifestDirectory(source.reference)?.resources ?? [],
       ),
     };
   }
@@ -140,16 +140,16 @@ function checkSkipped(
   path: JsonPath,
   { source }: Addon,
   { addons }: ClusterDefinition,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   if (source.from !== "manifest-files") return [];
   const used = addons.flatMap((one) =>
     ["reference" in one.source ? one.source.reference : [], one.secretFile ?? []].flat().map((
       file,
-    ) => facts.localPath(file))
+    ) => deps.localPath(file))
   );
-  return (facts.manifestDirectory(source.reference)?.skipped ?? [])
-    .filter((name) => !used.includes(facts.localPath(`${source.reference}/${name}`)))
+  return (deps.manifestDirectory(source.reference)?.skipped ?? [])
+    .filter((name) => !used.includes(deps.localPath(`${source.reference}/${name}`)))
     .map((name) =>
       warningAt(
         path,
@@ -212,10 +212,10 @@ function checkChart(
   path: JsonPath,
   { source, skipSchemaValidation }: Addon,
   { kubernetesVersion, pack, mirrors }: ClusterDefinition,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   if (source.from !== "chart-files") return [];
-  const { metadata, problem } = facts.localChart(source.reference).contents ?? {};
+  const { metadata, problem } = deps.localChart(source.reference).contents ?? {};
   const subject = `chart ${quote(source.reference)}`;
   const found = metadata
     ? findChartProblem(metadata)
@@ -242,8 +242,8 @@ function checkChart(
 }
 
 /** A machine that only validates and renders may have the file encrypted. So only `apply` refuses it. */
-function checkSecretFile(path: JsonPath, addon: Addon, facts: DefinitionFacts): Finding[] {
-  const text = addon.secretFile && facts.fileText(addon.secretFile);
+function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): Finding[] {
+  const text = addon.secretFile && deps.fileText(addon.secretFile);
   const found = text === undefined ? undefined : findSecretProblem(addon, text);
   if (found === undefined) return [];
   return [

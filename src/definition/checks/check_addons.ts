@@ -1,7 +1,7 @@
 import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import { archivePath } from "../cluster_definition.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type Finding } from "../finding.ts";
 import { wholeSeconds } from "../../formats/duration.ts";
 import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
@@ -15,7 +15,7 @@ import { missingField } from "../addons/read_manifest.ts";
 type AddonDraft = NonNullable<NonNullable<DefinitionDraft["addons"]>[number]>;
 
 /** Checks `addons`. `check_addon_sources.ts` looks into their files. */
-export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkAddons(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const network = bundledHookName(draft.hooks?.networkProvider ?? defaultNetworkProvider);
   const names = new Set<string>();
   return (draft.addons ?? []).flatMap((addon, index) => {
@@ -24,10 +24,10 @@ export function checkAddons(draft: DefinitionDraft, facts: DefinitionFacts): Fin
     return [
       ...checkName([...path, "name"], addon.name, names, network),
       ...checkKeys(path, addon),
-      ...checkChart([...path, "chart"], addon, facts),
-      ...checkManifest([...path, "manifest"], addon, facts),
-      ...checkValuesFiles([...path, "values"], addon, facts),
-      ...checkSecretFile([...path, "secretFile"], addon.secretFile, draft, facts),
+      ...checkChart([...path, "chart"], addon, deps),
+      ...checkManifest([...path, "manifest"], addon, deps),
+      ...checkValuesFiles([...path, "values"], addon, deps),
+      ...checkSecretFile([...path, "secretFile"], addon.secretFile, draft, deps),
       ...checkTimeout([...path, "timeout"], addon.timeout),
     ];
   });
@@ -68,11 +68,11 @@ function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
 function checkChart(
   path: JsonPath,
   addon: AddonDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const { chart } = addon;
   if (typeof chart !== "string") return [];
-  const { files, problem, hint } = facts.localChart(chart);
+  const { files, problem, hint } = deps.localChart(chart);
   const error = (text: string, hint: string | undefined): Finding[] => [
     errorAt(path, "addon-file", `chart ${quote(chart)} ${text}`, hint),
   ];
@@ -96,11 +96,11 @@ function checkChart(
 function checkManifest(
   path: JsonPath,
   addon: AddonDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const { manifest } = addon;
   if (manifest === undefined) return [];
-  if (typeof manifest === "string") return checkLocalManifest(path, manifest, addon, facts);
+  if (typeof manifest === "string") return checkLocalManifest(path, manifest, addon, deps);
   if (!("length" in manifest)) return [];
   if (manifest.length === 0) {
     return [errorAt(path, "addon-object", "manifest has no objects", "remove the add-on")];
@@ -117,17 +117,17 @@ function checkLocalManifest(
   path: JsonPath,
   file: string,
   addon: AddonDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
-  const text = facts.fileText(file);
+  const text = deps.fileText(file);
   const error = (problem: string, hint: string | undefined): Finding[] => [
     errorAt(path, "addon-file", `manifest ${quote(file)} ${problem}`, hint),
   ];
-  const directory = facts.manifestDirectory(file);
+  const directory = deps.manifestDirectory(file);
   if (directory !== undefined) {
     return directory.problem ? error(directory.problem, directory.hint) : [];
   }
-  if (facts.isTooLarge(file)) {
+  if (deps.isTooLarge(file)) {
     return error(`is larger than ${formatLimit(maxFileSize)}`, "write url and sha256 instead");
   }
   if (text === undefined) {
@@ -145,7 +145,7 @@ function checkLocalManifest(
 function checkValuesFiles(
   path: JsonPath,
   { values }: AddonDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   return [values].flat().flatMap((file, index) => {
     if (typeof file !== "string") return [];
@@ -153,7 +153,7 @@ function checkValuesFiles(
     const error = (problem: string, hint: string): Finding[] => [
       errorAt(place, "addon-file", `values ${quote(file)} ${problem}`, hint),
     ];
-    const text = facts.fileText(file);
+    const text = deps.fileText(file);
     if (text === undefined && /\n|: /.test(file)) {
       return [
         errorAt(
@@ -164,7 +164,7 @@ function checkValuesFiles(
         ),
       ];
     }
-    if (facts.isTooLarge(file)) {
+    if (deps.isTooLarge(file)) {
       return error(`is larger than ${formatLimit(maxFileSize)}`, "check that it is the right file");
     }
     if (text === undefined) {
@@ -186,7 +186,7 @@ function checkSecretFile(
   path: JsonPath,
   file: string | undefined,
   { addons = [] }: DefinitionDraft,
-  { localPath, localChart, manifestDirectory }: DefinitionFacts,
+  { localPath, localChart, manifestDirectory }: DefinitionDeps,
 ): Finding[] {
   if (file === undefined) return [];
   const isCopiedWith = (source: string): boolean => {

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 
 const download = { url: "https://charts.example/web-1.0.0.tgz", sha256: "ab".repeat(32) };
 const web = { name: "web", chart: download };
 const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "one" } };
-const rules = (addon: object, facts: Partial<DefinitionFacts> = {}): string =>
-  brokenRules({ addons: [addon], helmVersion: 4 }, facts).join().replaceAll("/addons/0", "");
+const rules = (addon: object, deps: Partial<DefinitionDeps> = {}): string =>
+  brokenRules({ addons: [addon], helmVersion: 4 }, deps).join().replaceAll("/addons/0", "");
 
 Deno.test("an add-on has one source, and only a chart has values", () => {
   assert.equal(rules({ ...web, values: { a: null }, timeout: "1h30m", once: true }), "");

@@ -7,7 +7,7 @@ import {
   type LocatedNode,
   type NodeDraft,
 } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { parseEndpoint, urlHost } from "../endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
@@ -15,14 +15,14 @@ import { quote } from "../../text.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that names and addresses of nodes are unique, and that other machines can reach the addresses. */
-export function checkAddresses(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkAddresses(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const nodes = draftNodes(draft);
   return [
     ...duplicateNames(nodes),
     ...duplicateAddresses(nodes),
     ...duplicateLogins(draft, nodes),
     ...unreachableAddresses(nodes),
-    ...checkLoadBalancerAddress(draft, nodes, facts),
+    ...checkLoadBalancerAddress(draft, nodes, deps),
   ];
 }
 
@@ -114,7 +114,7 @@ function locatedAddresses(node: NodeDraft): { key: "privateIP" | "publicIP"; add
 function checkLoadBalancerAddress(
   draft: DefinitionDraft,
   nodes: readonly LocatedNode[],
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const written = draft.masterLoadBalancerAddress;
   if (written === undefined || draft.loadBalancer?.type === "local") return [];
@@ -130,7 +130,7 @@ function checkLoadBalancerAddress(
       'for a load balancer on each node, write "loadBalancer": { "type": "local" } instead';
     const error = errorAt(path, "unusable-address", message, hint);
     // A site can run its own proxy on every node.
-    return [localNames.test(host) ? whenApplied(error, facts) : error];
+    return [localNames.test(host) ? whenApplied(error, deps) : error];
   }
   if (owner === undefined || draft.masters === undefined || draft.masters.length < 2) return [];
   const message =

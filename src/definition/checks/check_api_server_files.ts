@@ -1,6 +1,6 @@
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 import type { ApiServerFlag } from "../keys/api_server_keys.ts";
@@ -12,27 +12,27 @@ import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks the files in `apiServerFiles`. With a wrong one, the API servers of a new cluster would never start. */
-export function checkApiServerFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
-  const version = draft.kubernetesVersion ?? facts.releases.defaultVersion;
+export function checkApiServerFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+  const version = draft.kubernetesVersion ?? deps.releases.defaultVersion;
   return Object.entries(draft.apiServerFiles ?? {}).flatMap(([flag, reference]) => {
     if (reference === undefined) return [];
     const path = ["apiServerFiles", flag];
     const report = (message: string, hint?: string) =>
       errorAt(path, "api-server-file", message, hint);
-    const unusable = checkCopiedFile(path, "api-server-file", reference, facts);
+    const unusable = checkCopiedFile(path, "api-server-file", reference, deps);
     if (unusable !== undefined) return [unusable];
-    const text = facts.fileText(reference) ?? "";
+    const text = deps.fileText(reference) ?? "";
     const problem = documentProblem(flag as ApiServerFlag, text, version);
     return [
-      ...(flag === "oidc-ca-file" ? checkCA(path, reference, facts) : []),
-      ...(problem ? [whenApplied(report(`${quote(reference)} ${problem}`), facts)] : []),
+      ...(flag === "oidc-ca-file" ? checkCA(path, reference, deps) : []),
+      ...(problem ? [whenApplied(report(`${quote(reference)} ${problem}`), deps)] : []),
       ...conflictingFlags(draft, flag).map((other) =>
         whenApplied(
           report(
             `${flag} cannot be used with the argument ${quote(other)}`,
             "remove that argument from extraArgs",
           ),
-          facts,
+          deps,
         )
       ),
     ];

@@ -1,25 +1,25 @@
 import { quote } from "../../text.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { wholeSeconds } from "../../formats/duration.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { hookTextProblem } from "./check_hooks.ts";
 
 /** Checks that the script of `applicationCheck` can run, and has a sensible time for that. */
-export function checkApplicationCheck(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkApplicationCheck(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const { script, timeout } = draft.applicationCheck ?? {};
   return [
-    ...script === undefined ? [] : checkScript(script, facts),
+    ...script === undefined ? [] : checkScript(script, deps),
     ...timeout === undefined ? [] : checkTime(timeout),
   ];
 }
 
-function checkScript(script: string, facts: DefinitionFacts): Finding[] {
+function checkScript(script: string, deps: DefinitionDeps): Finding[] {
   const path = ["applicationCheck", "script"];
-  const unusable = checkCopiedFile(path, "hook-file", script, facts);
+  const unusable = checkCopiedFile(path, "hook-file", script, deps);
   if (unusable !== undefined) return [unusable];
-  const problem = hookTextProblem((facts.fileText(script) ?? "").replaceAll("\r\n", "\n"));
+  const problem = hookTextProblem((deps.fileText(script) ?? "").replaceAll("\r\n", "\n"));
   return problem === undefined ? [] : [errorAt(path, "hook-text", `${quote(script)} ${problem}`)];
 }
 

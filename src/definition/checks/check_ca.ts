@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { certificateBlocks } from "../certificates.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
@@ -13,11 +13,11 @@ import { whenApplied } from "./when_applied.ts";
 export function checkCA(
   path: JsonPath,
   reference: string,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
-  const text = facts.fileText(reference);
+  const text = deps.fileText(reference);
   const subject = quote(reference);
-  if (facts.isTooLarge(reference)) {
+  if (deps.isTooLarge(reference)) {
     const message = `the CA file ${subject} is larger than ${formatLimit(maxFileSize)}`;
     return [errorAt(path, "too-large", message, "check that it is the right file")];
   }
@@ -39,14 +39,14 @@ export function checkCA(
     }`;
     return [errorAt(path, "ca-format", message, hint)];
   }
-  return blocks.flatMap((pem) => checkCertificate(path, subject, pem, facts));
+  return blocks.flatMap((pem) => checkCertificate(path, subject, pem, deps));
 }
 
 function checkCertificate(
   path: JsonPath,
   subject: string,
   pem: string,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const certificate = parse(pem);
   if (certificate === undefined) {
@@ -54,9 +54,9 @@ function checkCertificate(
   }
   // The format is "Nov 23 12:00:00 2036 GMT".
   const expiry = new Date(certificate.validTo).toISOString().slice(0, 10);
-  if (expiry < facts.today) {
+  if (expiry < deps.today) {
     const message = `a certificate in ${subject} expired on ${expiry}`;
-    return [whenApplied(errorAt(path, "ca-expired", message), facts)];
+    return [whenApplied(errorAt(path, "ca-expired", message), deps)];
   }
   if (certificate.ca) return [];
   // Some programs trust a server certificate that is listed here, others do not.

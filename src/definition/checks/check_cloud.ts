@@ -1,5 +1,5 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { bundledHookName, isHookPath } from "../hook_references.ts";
 import { quote, quoteAll } from "../../text.ts";
@@ -18,20 +18,20 @@ export const builtInProviders = [
 ];
 
 /** Checks the cloud provider, its configuration and its cloud-controller-manager together. */
-export function checkCloud(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkCloud(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const { hooks = {} } = draft;
   const { cloudProvider, cloudControllerManager: manager, cloudProviderConfig: config } = hooks;
   if (typeof cloudProvider === "string" && cloudProvider !== "external") {
-    return [unsupportedProvider(cloudProvider, facts)];
+    return [unsupportedProvider(cloudProvider, deps)];
   }
   if (cloudProvider === undefined && Object.hasOwn(hooks, "cloudProvider")) return [];
   return [
-    ...checkManager(cloudProvider === "external", manager, facts),
+    ...checkManager(cloudProvider === "external", manager, deps),
     ...checkConfig(cloudProvider === "external", config),
   ];
 }
 
-function unsupportedProvider(provider: string, { bundledHooks }: DefinitionFacts): Finding {
+function unsupportedProvider(provider: string, { bundledHooks }: DefinitionDeps): Finding {
   const path = ["hooks", "cloudProvider"];
   if (!builtInProviders.includes(provider)) {
     const message = `cloudProvider must be "external" or null, not ${quote(provider)}`;
@@ -48,7 +48,7 @@ function unsupportedProvider(provider: string, { bundledHooks }: DefinitionFacts
 function checkManager(
   isExternal: boolean,
   manager: string | null | undefined,
-  { bundledHooks }: DefinitionFacts,
+  { bundledHooks }: DefinitionDeps,
 ): Finding[] {
   if (isExternal && (manager === undefined || manager === null)) {
     const message = 'with cloudProvider "external", pods cannot start until a ' +

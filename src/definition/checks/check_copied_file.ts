@@ -1,5 +1,5 @@
 import { quote, unprintable } from "../../text.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
@@ -11,10 +11,10 @@ export function checkCopiedFile(
   path: JsonPath,
   rule: string,
   reference: string,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding | undefined {
-  const text = facts.fileText(reference);
-  if (facts.isTooLarge(reference) || isLargerThan(text ?? "", maxHookSize)) {
+  const text = deps.fileText(reference);
+  if (deps.isTooLarge(reference) || isLargerThan(text ?? "", maxHookSize)) {
     return errorAt(path, rule, `${quote(reference)} is larger than ${formatLimit(maxHookSize)}`);
   }
   if (text === undefined) {

@@ -1,5 +1,5 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import {
   bundledHookName,
@@ -17,12 +17,12 @@ import { pathHint } from "./path_hint.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the hooks exist and are bash scripts. */
-export function checkHooks(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkHooks(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   if (isInvalid(draft, "hooks")) return [];
-  return hookKinds.flatMap((kind) => checkHook(draft, kind, facts));
+  return hookKinds.flatMap((kind) => checkHook(draft, kind, deps));
 }
 
-function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFacts): Finding[] {
+function checkHook(draft: DefinitionDraft, kind: HookKind, deps: DefinitionDeps): Finding[] {
   const path = hookPath(draft, kind);
   const hooks = draft.hooks ?? {};
   const written = path[0] === "hooks" ? hooks[kind] : draft.podNetwork?.provider;
@@ -36,10 +36,10 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
   const reference = written ?? (kind === "networkProvider" ? defaultNetworkProvider : undefined);
   if (reference === undefined) return [];
   if (!isHookPath(reference)) {
-    const isKnown = facts.bundledHooks[kind].includes(bundledHookName(reference));
-    return isKnown ? [] : [missingHook(path, kind, reference, facts)];
+    const isKnown = deps.bundledHooks[kind].includes(bundledHookName(reference));
+    return isKnown ? [] : [missingHook(path, kind, reference, deps)];
   }
-  const hookText = facts.hookText(reference);
+  const hookText = deps.hookText(reference);
   const subject = `hook ${quote(reference)}`;
   const tooLarge = errorAt(
     path,
@@ -48,15 +48,15 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, facts: DefinitionFact
     "let the hook download large files",
   );
   if (hookText === undefined) {
-    return [facts.isTooLarge(reference) ? tooLarge : missingHook(path, kind, reference, facts)];
+    return [deps.isTooLarge(reference) ? tooLarge : missingHook(path, kind, reference, deps)];
   }
   const problem = hookTextProblem(hookText);
   if (problem === undefined) {
-    return isLargerThan(hookText, maxHookSize) ? [whenApplied(tooLarge, facts)] : [];
+    return isLargerThan(hookText, maxHookSize) ? [whenApplied(tooLarge, deps)] : [];
   }
   const hint = hookText.includes("\r") ? lineEndHint : undefined;
   const error = errorAt(path, "hook-text", `${subject} ${problem}`, hint);
-  return [scriptProblem(hookText) === undefined ? whenApplied(error, facts) : error];
+  return [scriptProblem(hookText) === undefined ? whenApplied(error, deps) : error];
 }
 
 const lineEndHint = 'save it with LF line endings; for Git, add "*.sh eol=lf" to .gitattributes';
@@ -65,13 +65,13 @@ function missingHook(
   path: JsonPath,
   kind: HookKind,
   reference: string,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding {
   if (isHookPath(reference)) {
     const message = `cannot read the ${kind} script ${quote(reference)}`;
     return errorAt(path, "hook-file", message, pathHint(reference));
   }
-  const suggestion = didYouMean(bundledHookName(reference), facts.bundledHooks[kind]);
+  const suggestion = didYouMean(bundledHookName(reference), deps.bundledHooks[kind]);
   const hint = `${suggestion} (for your own script, write ${quote(`./${reference}`)})`;
   return errorAt(path, "unknown-hook", `${kind} ${quote(reference)} is not a bundled hook`, hint);
 }

@@ -1,5 +1,5 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../../tests/support/samples/definition_deps.ts";
 import {
   brokenRules,
   textProblems,
@@ -29,7 +29,7 @@ Deno.test("checkHooks() requires a network provider", () => {
 });
 
 Deno.test("checkHooks() also checks the default network provider", () => {
-  const bundledHooks = { ...definitionFacts().bundledHooks, networkProvider: ["none"] };
+  const bundledHooks = { ...definitionDeps().bundledHooks, networkProvider: ["none"] };
   const rules = brokenRules({ hooks: undefined, mirrors: undefined }, { bundledHooks });
   deepEqual(rules, ["unknown-hook /hooks/networkProvider"]);
 });

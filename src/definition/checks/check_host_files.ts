@@ -1,14 +1,14 @@
 import { normalize } from "node:path/posix";
 import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftHosts } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { fileReferences, pathsOfKind } from "../file_references.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the files in `host` can become part of the boot scripts. */
-export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkHostFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   // With an anchor, hundreds of nodes can name the same file.
   const checked = new Set<string>();
   const secretFiles = pathsOfKind(fileReferences(draft), "secret").map(normalize);
@@ -18,7 +18,7 @@ export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): 
       if (reference === undefined || checked.has(reference)) return [];
       checked.add(reference);
       const path = [...owner, "files", target];
-      const unusable = checkCopiedFile(path, "host-file", reference, facts);
+      const unusable = checkCopiedFile(path, "host-file", reference, deps);
       if (unusable !== undefined) return [unusable];
       if (secretFiles.includes(normalize(reference))) {
         return [
@@ -31,14 +31,14 @@ export function checkHostFiles(draft: DefinitionDraft, facts: DefinitionFacts): 
           ),
         ];
       }
-      const line = (facts.fileText(reference) ?? "").split("\n").findIndex(hasLogin) + 1;
+      const line = (deps.fileText(reference) ?? "").split("\n").findIndex(hasLogin) + 1;
       if (line === 0) return [];
       const message = `${
         quote(reference)
       } has a password or a key in line ${line}, but boot scripts are not kept secret`;
       const hint =
         "copy this file to the nodes yourself; for a registry, use credentialsFile in mirrors.images";
-      return [whenApplied(errorAt(path, "host-file", message, hint), facts)];
+      return [whenApplied(errorAt(path, "host-file", message, hint), deps)];
     })
   );
 }

@@ -1,5 +1,5 @@
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type Finding, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
 import { canonicalFlag } from "../flag_names.ts";
@@ -13,10 +13,10 @@ import { fieldType, fieldTypes, goType, laterRelease } from "./kubeadm_fields.ts
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that kubeadm knows the settings, and that they do not change what hakube controls. */
-export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkKubeadm(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
-    : minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion);
+    : minorVersion(draft.kubernetesVersion ?? deps.releases.defaultVersion);
   return [
     ...kubeadmDocuments.flatMap((name) => {
       const document = draft.kubeadm?.[name];
@@ -26,7 +26,7 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
           root: ["kubeadm", name],
           name,
           release,
-          facts,
+          deps,
         }),
         ...checkTexts(["kubeadm", name], document),
       ];
@@ -34,10 +34,10 @@ export function checkKubeadm(draft: DefinitionDraft, facts: DefinitionFacts): Fi
     ...draftNodes(draft).flatMap(({ path, node: { kubeletConfiguration } }) =>
       kubeletConfiguration === undefined
         ? []
-        : checkOwnKubelet(path, kubeletConfiguration, { release, facts })
+        : checkOwnKubelet(path, kubeletConfiguration, { release, deps })
     ),
     ...checkIgnored(draft),
-    ...checkSkipped(draft).map((one) => whenApplied(one, facts)),
+    ...checkSkipped(draft).map((one) => whenApplied(one, deps)),
     ...checkKubeletCertificates(draft),
   ];
 }
@@ -60,7 +60,7 @@ const sharedKubeletSettings: readonly string[] = [
 function checkOwnKubelet(
   node: JsonPath,
   document: object,
-  context: Pick<DocumentContext, "release" | "facts">,
+  context: Pick<DocumentContext, "release" | "deps">,
 ): Finding[] {
   const name = "kubeletConfiguration";
   const root = [...node, name];
@@ -84,7 +84,7 @@ interface DocumentContext {
   readonly name: KubeadmDocument;
   /** Minor version of Kubernetes; undefined if it is invalid. */
   readonly release: string | undefined;
-  readonly facts: DefinitionFacts;
+  readonly deps: DefinitionDeps;
 }
 
 /**
@@ -102,8 +102,7 @@ function checkValue(
   if (value === null || type === "any") return [];
   // hakube reads arguments itself, so every command needs them in the right form.
   const isArgument = setting.some((key) => /^(?:kubeletE|e)xtraArgs$/.test(`${key}`));
-  const report = (error: Finding): Finding =>
-    isArgument ? error : whenApplied(error, context.facts);
+  const report = (error: Finding): Finding => isArgument ? error : whenApplied(error, context.deps);
   if (Object.hasOwn(scalars, type)) return checkScalar(path, type as ScalarType, value).map(report);
   const reportType = (expected: string): Finding[] => {
     const finding = typeFinding(path, expected, value);
@@ -206,7 +205,7 @@ const argumentHint = 'write each argument as {"name": "profiling", "value": "fal
 function checkArgument(
   setting: JsonPath,
   argument: object,
-  { root, facts }: DocumentContext,
+  { root, deps }: DocumentContext,
 ): Finding[] {
   const path = [...root, ...setting];
   const missing = ["name", "value"].filter((key) => !Object.hasOwn(argument, key))
@@ -224,7 +223,7 @@ function checkArgument(
   const error = errorAt(path, "reserved-setting", message);
   // Earlier releases did not recognize an underscore, so a running cluster may have such an argument.
   const mayBeInUse = harmful !== undefined || canonicalFlag(key) !== key;
-  return [...missing, mayBeInUse ? whenApplied(error, facts) : error];
+  return [...missing, mayBeInUse ? whenApplied(error, deps) : error];
 }
 
 /** Rejects invisible characters, although these documents have no schema. */

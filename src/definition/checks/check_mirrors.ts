@@ -1,7 +1,7 @@
 import { isObject } from "../../json.ts";
 import { extractCertificates } from "../certificates.ts";
 import { type DefinitionDraft, draftMirrors, type LocatedMirror } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
 import { dockerHub, meansDockerHub, registryServer } from "../image_name.ts";
 import type { JsonPath } from "../json_path.ts";
@@ -10,27 +10,27 @@ import { didYouMean } from "../suggest.ts";
 import { checkCA } from "./check_ca.ts";
 
 /** Checks `mirrors`. */
-export function checkMirrors(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkMirrors(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   return [
-    ...draftMirrors(draft).flatMap((located) => checkMirror(located, facts)),
+    ...draftMirrors(draft).flatMap((located) => checkMirror(located, deps)),
     ...draftMirrors(draft).flatMap(checkRegistryPath),
     ...checkDockerHub(draft),
-    ...checkManifestNames(draft, [...Object.keys(facts.networks), ...downloadedAddons(draft)]),
-    ...checkPackageCAs(draft, facts),
+    ...checkManifestNames(draft, [...Object.keys(deps.networks), ...downloadedAddons(draft)]),
+    ...checkPackageCAs(draft, deps),
   ];
 }
 
-function checkMirror({ path, mirror }: LocatedMirror, facts: DefinitionFacts): Finding[] {
+function checkMirror({ path, mirror }: LocatedMirror, deps: DefinitionDeps): Finding[] {
   if (typeof mirror === "string") return checkUrl(path, mirror);
   if (mirror === undefined) return [];
   if (mirror.url === undefined) {
     return path[1] === "images"
-      ? checkAccess(path, registryServer(`${path[2]}`), mirror, facts)
+      ? checkAccess(path, registryServer(`${path[2]}`), mirror, deps)
       : [];
   }
   return [
     ...checkUrl([...path, "url"], mirror.url),
-    ...checkAccess(path, mirror.url, mirror, facts),
+    ...checkAccess(path, mirror.url, mirror, deps),
   ];
 }
 
@@ -39,12 +39,12 @@ export function checkAccess(
   path: JsonPath,
   url: string,
   { ca, credentialsFile }: Partial<Record<"ca" | "credentialsFile", string | undefined>>,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const isPlain = url.startsWith("http://");
   const findings: Finding[] = [];
   if (ca !== undefined) {
-    findings.push(...checkCA([...path, "ca"], ca, facts));
+    findings.push(...checkCA([...path, "ca"], ca, deps));
     if (isPlain) {
       const message = `ca ${quote(ca)} has no effect, because ${quote(url)} does not use https`;
       const hint = "write an https URL, or remove ca";
@@ -92,11 +92,11 @@ function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): Fin
 }
 
 /** apt accepts only one CA per host. */
-function checkPackageCAs(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+function checkPackageCAs(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const { kubernetesPackages: kubernetes, containerdPackages: containerd } = draft.mirrors ?? {};
   if (typeof kubernetes !== "object" || typeof containerd !== "object") return [];
   const caText = (mirror: typeof kubernetes) =>
-    mirror.ca && extractCertificates(facts.fileText(mirror.ca) ?? "");
+    mirror.ca && extractCertificates(deps.fileText(mirror.ca) ?? "");
   if (caText(kubernetes) === caText(containerd)) return [];
   if (hostname(kubernetes.url) !== hostname(containerd.url)) return [];
   const message = "kubernetesPackages and containerdPackages use the same host with different CAs";

@@ -5,7 +5,7 @@
 
 import { isObject } from "../../json.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { canonicalFlag } from "../flag_names.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
@@ -15,10 +15,10 @@ import { compareVersions, minorVersion } from "../version.ts";
 import { type NameKind, releasesByName } from "./kubernetes_names.ts";
 
 /** Checks flags, feature gates and admission plugins. A program does not start with one that it does not know. */
-export function checkNames(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkNames(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
-    : minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion);
+    : minorVersion(draft.kubernetesVersion ?? deps.releases.defaultVersion);
   const flags = writtenFlags(draft);
   const { error = [], warning = [] } = Object.groupBy(
     flags.flatMap(checkForm),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../../tests/support/samples/definition_deps.ts";
 import { releases } from "../../catalog/kubernetes.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import { checkNames } from "./check_names.ts";
@@ -7,7 +7,7 @@ import { nameKinds, releasesByName } from "./kubernetes_names.ts";
 
 function problems(kubeadm: object, minor = "1.37"): string {
   const draft = { kubeadm, kubernetesVersion: `${minor}.0` } as DefinitionDraft;
-  return checkNames(draft, definitionFacts())
+  return checkNames(draft, definitionDeps())
     .map(({ severity, message, hint }) => `${severity}: ${message}; ${hint}`).join("\n");
 }
 

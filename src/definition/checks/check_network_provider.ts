@@ -1,6 +1,6 @@
 import { kubernetesRegistry } from "../../catalog/kubernetes.ts";
 import { type DefinitionDraft, draftNodes } from "../definition_draft.ts";
-import type { DefinitionFacts, KnownNetwork } from "../definition_facts.ts";
+import type { DefinitionDeps, KnownNetwork } from "../definition_deps.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import {
   bundledHookName,
@@ -16,11 +16,11 @@ import { nodePrefix } from "./check_networks.ts";
 import { checkPodNetwork } from "./check_pod_network.ts";
 
 /** Checks that the rest of the definition meets the needs of a bundled pod network. */
-export function checkNetworkProvider(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkNetworkProvider(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const reference = draft.podNetwork?.provider ?? draft.hooks?.networkProvider ??
     defaultNetworkProvider;
   const name = bundledHookName(reference);
-  const network = Object.hasOwn(facts.networks, name) ? facts.networks[name] : undefined;
+  const network = Object.hasOwn(deps.networks, name) ? deps.networks[name] : undefined;
   if (isHookPath(reference) || name === "none") {
     return [...checkUnusedMtu(draft), ...checkPodNetwork(draft, name, undefined)];
   }
@@ -30,7 +30,7 @@ export function checkNetworkProvider(draft: DefinitionDraft, facts: DefinitionFa
     ...checkIpv6(draft, name),
     ...(network.isTested ? [] : [notTestedWarning(draft, name)]),
     ...checkRegistries(draft, name, network),
-    ...checkRelease(draft, facts, name, network),
+    ...checkRelease(draft, deps, name, network),
     ...checkMaxPods(draft, name, network),
   ];
 }
@@ -81,7 +81,7 @@ function checkRegistries(
 
 function checkRelease(
   draft: DefinitionDraft,
-  { releases }: DefinitionFacts,
+  { releases }: DefinitionDeps,
   name: string,
   network: KnownNetwork,
 ): Finding[] {

@@ -1,7 +1,7 @@
 import { contains, isAddress, networkOf, overlap, unreachableRanges } from "../address.ts";
 import { defaultRange } from "../definition_defaults.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { parseEndpoint } from "../endpoint.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { canonicalFlag } from "../flag_names.ts";
@@ -46,7 +46,7 @@ export function nodePrefix({ kubeadm }: DefinitionDraft, family: "ipv4" | "ipv6"
 }
 
 /** Checks form and size of the pod and service ranges, and that they do not contain other addresses. */
-export function checkNetworks(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkNetworks(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const keys = (["podNetworkCIDR", "serviceCIDR"] as const).filter((key) => !isInvalid(draft, key));
   const networks = keys.flatMap((key) =>
     (draft[key] ?? defaultRange(key, draft.masters?.[0]?.privateIP)).split(",")
@@ -54,9 +54,9 @@ export function checkNetworks(draft: DefinitionDraft, facts: DefinitionFacts): F
   );
   return [
     ...checkFamilies(draft),
-    ...networks.flatMap((network) => checkForm(draft, network, facts)),
+    ...networks.flatMap((network) => checkForm(draft, network, deps)),
     ...checkOverlap(draft, networks),
-    ...checkPodNetworkSize(draft, networks).map((error) => whenApplied(error, facts)),
+    ...checkPodNetworkSize(draft, networks).map((error) => whenApplied(error, deps)),
     ...checkMachines(draft, networks),
   ];
 }
@@ -103,7 +103,7 @@ function familiesOf(addresses: string): string {
   return addresses.split(",").map((one) => one.includes(":") ? "IPv6" : "IPv4").join(" and ");
 }
 
-function checkForm(draft: DefinitionDraft, network: Network, facts: DefinitionFacts): Finding[] {
+function checkForm(draft: DefinitionDraft, network: Network, deps: DefinitionDeps): Finding[] {
   const { key, range } = network;
   if (draft[key] === undefined) return [];
   const canonical = networkOf(range);
@@ -119,7 +119,7 @@ function checkForm(draft: DefinitionDraft, network: Network, facts: DefinitionFa
     } must have a prefix length from /${shortest} to /${longest}`;
     const error = errorAt([key], "prefix-range", message);
     // For pods, the limits depend on an argument that only affects new nodes.
-    findings.push(key === "podNetworkCIDR" ? whenApplied(error, facts) : error);
+    findings.push(key === "podNetworkCIDR" ? whenApplied(error, deps) : error);
   }
   if (overlap(unreachableRanges, range)) {
     const message = `${key} ${quote(range)} overlaps with a reserved range`;

@@ -1,6 +1,6 @@
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { KnownNetwork } from "../definition_facts.ts";
+import type { KnownNetwork } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type Finding } from "../finding.ts";
 import { bundledHookName } from "../hook_references.ts";
 import { asWritten, valueAt } from "../json_path.ts";

@@ -1,5 +1,5 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { didYouMean } from "../suggest.ts";
@@ -7,7 +7,7 @@ import { didYouMean } from "../suggest.ts";
 /** Checks that the ignored preflight checks exist. */
 export function checkPreflight(
   draft: DefinitionDraft,
-  { preflightChecks }: Pick<DefinitionFacts, "preflightChecks">,
+  { preflightChecks }: Pick<DefinitionDeps, "preflightChecks">,
 ): Finding[] {
   return (draft.ignorePreflight ?? []).flatMap((name, index) => {
     if (name === undefined || preflightChecks.includes(name)) return [];

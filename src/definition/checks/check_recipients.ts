@@ -1,5 +1,5 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import {
   exampleRecipientProblem,
   isExampleRecipient,
@@ -14,7 +14,7 @@ import { type JsonPath, pathLabel } from "../json_path.ts";
  */
 export function checkRecipients(
   { snapshots, recipients = [] }: DefinitionDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const check = (path: JsonPath, key: string | undefined, report: typeof errorAt): Finding[] =>
     isExampleRecipient(key)
@@ -31,7 +31,7 @@ export function checkRecipients(
     ...check(
       ["snapshots", "recipient"],
       snapshots?.recipient,
-      facts.addsExampleRecipient ? errorAt : warningAt,
+      deps.addsExampleRecipient ? errorAt : warningAt,
     ),
     ...recipients.flatMap((key, index) => check(["recipients", index], key, warningAt)),
   ];

@@ -4,7 +4,7 @@ import {
   draftNodes,
   draftRemotes,
 } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { type Finding, warningAt } from "../finding.ts";
 import { isHookPath } from "../hook_references.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
@@ -16,7 +16,7 @@ import { leadingVariable } from "./path_hint.ts";
  * Checks that files with secrets exist. If not, this is only a warning: a CI system that validates and renders
  * does not need them, because only `install` reads them.
  */
-export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkSecretFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const config = draft.hooks?.cloudProviderConfig;
   const credentials = draft.snapshots?.s3?.credentialsFile;
   const isFile = typeof config === "string" && isHookPath(config);
@@ -26,23 +26,23 @@ export function checkSecretFiles(draft: DefinitionDraft, facts: DefinitionFacts)
     ),
     ...draftMirrors(draft).flatMap(({ path, mirror }) => {
       const file = typeof mirror === "object" ? mirror.credentialsFile : undefined;
-      return file === undefined ? [] : checkFile([...path, "credentialsFile"], file, facts);
+      return file === undefined ? [] : checkFile([...path, "credentialsFile"], file, deps);
     }),
     ...draftRemotes(draft).flatMap(({ path, remote: { credentialsFile: file } }) =>
-      file === undefined ? [] : checkFile([...path, "credentialsFile"], file, facts)
+      file === undefined ? [] : checkFile([...path, "credentialsFile"], file, deps)
     ),
     ...(credentials === undefined
       ? []
-      : checkFile(["snapshots", "s3", "credentialsFile"], credentials, facts)),
-    ...(isFile ? checkFile(["hooks", "cloudProviderConfig"], config, facts) : []),
+      : checkFile(["snapshots", "s3", "credentialsFile"], credentials, deps)),
+    ...(isFile ? checkFile(["hooks", "cloudProviderConfig"], config, deps) : []),
     ...(draft.addons ?? []).flatMap(({ secretFile: file } = {}, index) =>
-      file === undefined ? [] : checkFile(["addons", index, "secretFile"], file, facts)
+      file === undefined ? [] : checkFile(["addons", index, "secretFile"], file, deps)
     ),
   ];
 }
 
-function checkFile(path: JsonPath, file: string, facts: DefinitionFacts): Finding[] {
-  if (facts.hasSecretFile(file)) return [];
+function checkFile(path: JsonPath, file: string, deps: DefinitionDeps): Finding[] {
+  if (deps.hasSecretFile(file)) return [];
   const variable = checkVariable(path, file);
   if (variable.length > 0) return variable;
   const message = `${pathLabel(path)} ${quote(file)} does not exist`;

@@ -1,12 +1,12 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { checkCA } from "./check_ca.ts";
 
 /** Checks `proxy` and `trustedCAs`. */
-export function checkSite(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkSite(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const trusted = (draft.trustedCAs ?? []).flatMap((reference, index) =>
-    reference === undefined ? [] : checkCA(["trustedCAs", index], reference, facts)
+    reference === undefined ? [] : checkCA(["trustedCAs", index], reference, deps)
   );
   return [...checkProxy(draft), ...trusted];
 }

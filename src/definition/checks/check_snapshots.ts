@@ -1,5 +1,5 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type Finding } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { durationIn } from "../../formats/duration.ts";
@@ -9,10 +9,10 @@ import { whenApplied } from "./when_applied.ts";
 /** Checks `snapshots`. */
 export function checkSnapshots(
   { snapshots }: DefinitionDraft,
-  facts: DefinitionFacts,
+  deps: DefinitionDeps,
 ): Finding[] {
   const { every, recipient, s3 } = snapshots ?? {};
-  const findings = s3?.ca === undefined ? [] : checkCA(["snapshots", "s3", "ca"], s3.ca, facts);
+  const findings = s3?.ca === undefined ? [] : checkCA(["snapshots", "s3", "ca"], s3.ca, deps);
   if (every !== undefined && durationIn("h", every) < 1) {
     const message = `snapshots.every ${quote(every)} is shorter than one hour`;
     findings.push(errorAt(["snapshots", "every"], "duration-range", message, 'write "1h" or more'));
@@ -28,7 +28,7 @@ export function checkSnapshots(
         } has a wrong checksum, so the masters cannot encrypt snapshots`,
         "copy the public key again: age-keygen -y FILE",
       ),
-      facts,
+      deps,
     ));
   }
   return findings;

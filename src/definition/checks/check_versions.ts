@@ -1,5 +1,5 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import type { KnownRelease } from "../known_releases.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { quote } from "../../text.ts";
@@ -18,25 +18,25 @@ const oldestPackaged = "1.24.0";
 const firstFixed = ["1.10.11", "1.11.5", "1.12.3", "1.13.0"] as const;
 
 /** Checks that the versions can be installed and work together. */
-export function checkVersions(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+export function checkVersions(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   return [
-    ...checkKubernetes(draft, facts),
-    ...checkEtcd(draft, facts),
-    ...checkContainerd(draft, facts),
+    ...checkKubernetes(draft, deps),
+    ...checkEtcd(draft, deps),
+    ...checkContainerd(draft, deps),
     ...checkDocker(draft),
   ];
 }
 
 /** Finds the Kubernetes release of the definition; undefined if the catalog does not have it. */
-function findRelease(draft: DefinitionDraft, facts: DefinitionFacts): KnownRelease | undefined {
+function findRelease(draft: DefinitionDraft, deps: DefinitionDeps): KnownRelease | undefined {
   if (isInvalid(draft, "kubernetesVersion")) return undefined;
-  return facts.releases.release(
-    minorVersion(draft.kubernetesVersion ?? facts.releases.defaultVersion),
+  return deps.releases.release(
+    minorVersion(draft.kubernetesVersion ?? deps.releases.defaultVersion),
   );
 }
 
-function checkKubernetes(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
-  const { releases, today } = facts;
+function checkKubernetes(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+  const { releases, today } = deps;
   const version = draft.kubernetesVersion ?? releases.defaultVersion;
   if (draft.kubernetesVersion === undefined && version === releases.recommended) return [];
   const path = ["kubernetesVersion"];
@@ -71,11 +71,11 @@ export function tooOldReason(version: string, minors: readonly string[]): string
   return `${removed}, and CVE-2018-1002105 lets anyone become cluster admin`;
 }
 
-function checkEtcd(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+function checkEtcd(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const path = ["etcdVersion"];
   const version = draft.etcdVersion;
   if (version === undefined) return [];
-  const recommended = findRelease(draft, facts)?.etcd;
+  const recommended = findRelease(draft, deps)?.etcd;
   const hint = `remove it${
     recommended === undefined || recommended === version ? "" : `, or write ${quote(recommended)}`
   }`;
@@ -84,7 +84,7 @@ function checkEtcd(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
       "version that kubeadm accepts";
     return [errorAt(path, "etcd-too-old", message, hint)];
   }
-  if (facts.releases.hasEtcdSha256(version) || hasUserEtcdSha256(draft)) return [];
+  if (deps.releases.hasEtcdSha256(version) || hasUserEtcdSha256(draft)) return [];
   const message = `hakube does not know the SHA-256 of etcd ${quote(version)}`;
   return [errorAt(path, "etcd-sha256", message, `${hint}, or set mirrors.etcdReleases.sha256`)];
 }
@@ -96,9 +96,9 @@ function hasUserEtcdSha256(draft: DefinitionDraft): boolean {
   return sha256.amd64 !== undefined || sha256.arm64 !== undefined;
 }
 
-function checkContainerd(draft: DefinitionDraft, facts: DefinitionFacts): Finding[] {
+function checkContainerd(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
   const version = draft.containerdVersion;
-  const release = findRelease(draft, facts);
+  const release = findRelease(draft, deps);
   if (version === undefined) return [];
   const subject = `containerdVersion ${quote(version)}`;
   const hint = release === undefined

@@ -1,4 +1,4 @@
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 import type { Finding } from "../finding.ts";
 
 /**
@@ -7,7 +7,7 @@ import type { Finding } from "../finding.ts";
  */
 export function whenApplied(
   error: Finding,
-  { changesSettings }: Pick<DefinitionFacts, "changesSettings">,
+  { changesSettings }: Pick<DefinitionDeps, "changesSettings">,
 ): Finding {
   return changesSettings ? error : { ...error, severity: "warning" };
 }

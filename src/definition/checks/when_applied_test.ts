@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 import { siteCA } from "../../../tests/support/samples/site_ca.ts";
-import type { DefinitionFacts } from "../definition_facts.ts";
+import type { DefinitionDeps } from "../definition_deps.ts";
 
 type Overrides = Record<string, unknown>;
 
@@ -17,8 +17,8 @@ const skipping = (...skipPhases: string[]): Overrides => ({
 const argument = (program: string, name: string, value: unknown): Overrides =>
   cluster({ [program]: { extraArgs: [{ name, value }] } });
 
-function errors(overrides: Overrides, facts: Partial<DefinitionFacts>): string[] {
-  return brokenRules(overrides, facts).filter((rule) => !rule.startsWith("warning:"));
+function errors(overrides: Overrides, deps: Partial<DefinitionDeps>): string[] {
+  return brokenRules(overrides, deps).filter((rule) => !rule.startsWith("warning:"));
 }
 
 Deno.test("harmless settings that an earlier hakube accepted stop no command", () => {
@@ -36,7 +36,7 @@ Deno.test("harmless settings that an earlier hakube accepted stop no command", (
 });
 
 Deno.test("harmful settings that an earlier hakube accepted stop only commands that apply them", () => {
-  const cases: [Overrides, Partial<DefinitionFacts>?][] = [
+  const cases: [Overrides, Partial<DefinitionDeps>?][] = [
     [cluster({ apiServer: "none", dns: [] })],
     [skipping("addon/coredns")],
     [argument("apiServer", "anonymous-auth", "false")],
@@ -56,10 +56,10 @@ Deno.test("harmful settings that an earlier hakube accepted stop only commands t
     }],
     [{ trustedCAs: ["./ca.pem"] }, { today: "2200-01-01", fileText: () => siteCA }],
   ];
-  for (const [overrides, facts] of cases) {
-    const name = JSON.stringify([overrides, facts]);
-    assert.notDeepEqual(errors(overrides, { ...facts, changesSettings: true }), [], name);
-    assert.deepEqual(errors(overrides, { ...facts, changesSettings: false }), [], name);
+  for (const [overrides, deps] of cases) {
+    const name = JSON.stringify([overrides, deps]);
+    assert.notDeepEqual(errors(overrides, { ...deps, changesSettings: true }), [], name);
+    assert.deepEqual(errors(overrides, { ...deps, changesSettings: false }), [], name);
   }
 });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../../tests/support/samples/definition_deps.ts";
 import {
   kubeadmMachine,
   memberList,
@@ -124,7 +124,7 @@ Deno.test("describeCluster() writes a valid definition for a standard cluster of
     adoption: { ...adoption, masters: "node/a\n", etcdVersion: '{"etcdserver":"3.7.0"}' },
   });
   const parsed = parseDefinition(JSON.stringify(described), "cluster.json");
-  const { definition } = checkDefinition(parsed, definitionFacts({ releases: releaseCatalog }));
+  const { definition } = checkDefinition(parsed, definitionDeps({ releases: releaseCatalog }));
   assert.match(definition.etcdVersion, /^3\.7\./);
 });
 

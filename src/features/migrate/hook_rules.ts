@@ -17,7 +17,7 @@ const networkPath = ["hooks", "networkProvider"];
 export function cloudProviderRule(old: OldDefinition): MigrationFinding[] {
   const provider = textAt(old, providerPath);
   if (provider === undefined || !builtInProviders.includes(provider)) return [];
-  const isBundled = old.facts.bundledHooks.cloudControllerManager.includes(provider);
+  const isBundled = old.deps.bundledHooks.cloudControllerManager.includes(provider);
   const what = `changed from ${quote(provider)} to "external"`;
   const edits = old.editor.set(providerPath, "external");
   const reason = "Kubernetes has no built-in cloud providers since 1.31";
@@ -126,7 +126,7 @@ function oldHooks(old: OldDefinition): OldHook[] {
     const written = textAt(old, path);
     if (written === undefined || isHookPath(written)) return [];
     const name = bundledHookName(written);
-    const isBundled = old.facts.bundledHooks[kind].includes(name);
+    const isBundled = old.deps.bundledHooks[kind].includes(name);
     // weaveRule replaces it.
     if (kind === "networkProvider" && name === "weave") return [];
     return name === written ? [] : [{ path, written, name, isBundled }];

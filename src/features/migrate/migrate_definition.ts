@@ -3,7 +3,7 @@
  */
 
 import { DefinitionError } from "../../errors.ts";
-import type { DefinitionFacts } from "../../definition/definition_facts.ts";
+import type { DefinitionDeps } from "../../definition/definition_deps.ts";
 import { definitionEditor } from "../../definition/edit/edit_definition.ts";
 import { hasYamlName } from "../../definition/file_format.ts";
 import { hashCommentsToJsonc } from "../../definition/hash_comments.ts";
@@ -72,7 +72,7 @@ const rules: readonly MigrationRule[] = [
 export function migrateDefinition(
   text: string,
   file: string,
-  facts: Pick<DefinitionFacts, "releases" | "bundledHooks">,
+  deps: Pick<DefinitionDeps, "releases" | "bundledHooks">,
 ): Migration {
   // hakube-installer did not read YAML.
   if (hasYamlName(file)) return { text, changes: [] };
@@ -80,12 +80,12 @@ export function migrateDefinition(
   const comments = hashCommentsToJsonc(text.slice(mark.length));
   const { problems } = parseDefinition(comments.text, file, "json");
   if (problems.length > 0) throw new DefinitionError(file, problems);
-  const converted = applyRules(comments.text, rules, facts);
+  const converted = applyRules(comments.text, rules, deps);
   if (converted === undefined) return { text, changes: [] };
   // An up-to-date definition may belong to a running cluster with another version.
   const isOld = converted.findings.some(({ edits }) => edits.length > 0);
   // This rule comes after the others, which may remove the first key.
-  const added = isOld ? applyRules(converted.text, [missingVersionRule], facts) : undefined;
+  const added = isOld ? applyRules(converted.text, [missingVersionRule], deps) : undefined;
   const findings = [...converted.findings, ...added?.findings ?? []];
   const changes = [...findings.map(toChange), ...commentChanges(comments.count)];
   return { text: mark + (added ?? converted).text, changes: [...clusterNote(changes), ...changes] };
@@ -95,12 +95,12 @@ export function migrateDefinition(
 function applyRules(
   text: string,
   chosen: readonly MigrationRule[],
-  facts: OldDefinition["facts"],
+  deps: OldDefinition["deps"],
 ): { readonly text: string; readonly findings: readonly MigrationFinding[] } | undefined {
   const { root } = parseJsonSyntax(text);
   if (root?.type !== "object") return undefined;
   const editor = definitionEditor(text, "json");
-  const findings = chosen.flatMap((rule) => rule({ editor, root, facts }));
+  const findings = chosen.flatMap((rule) => rule({ editor, root, deps }));
   return { text: editor.apply(findings.flatMap(({ edits }) => edits)), findings };
 }
 

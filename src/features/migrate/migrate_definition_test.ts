@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, ok, throws } from "node:assert/strict";
 import { parse, stripComments } from "jsonc-parser";
-import { definitionFacts } from "../../../tests/support/samples/definition_facts.ts";
+import { definitionDeps } from "../../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../../tests/support/in_process/definition_problems.ts";
 import { oldDefinitions } from "../../../tests/support/samples/old_definitions.ts";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
@@ -8,11 +8,11 @@ import { fc } from "../../../tests/support/property/fast_check.ts";
 import { DefinitionError } from "../../errors.ts";
 import { migrateDefinition, type Migration } from "./migrate_definition.ts";
 
-const facts = definitionFacts();
-const bundledHooks = { ...facts.bundledHooks, networkProvider: ["calico", "flannel", "weave"] };
+const deps = definitionDeps();
+const bundledHooks = { ...deps.bundledHooks, networkProvider: ["calico", "flannel", "weave"] };
 
 function migrate(text: string): Migration {
-  return migrateDefinition(text, "old.json", { ...facts, bundledHooks });
+  return migrateDefinition(text, "old.json", { ...deps, bundledHooks });
 }
 
 /** Returns the description of the change to a setting, or undefined if there is none. */

@@ -1,5 +1,5 @@
 import { findNodeAtLocation, type Node } from "jsonc-parser";
-import type { DefinitionFacts } from "../../definition/definition_facts.ts";
+import type { DefinitionDeps } from "../../definition/definition_deps.ts";
 import type { JsonPath } from "../../definition/json_path.ts";
 import type { TextEdit, TextEditor } from "../../formats/editor/text_editor.ts";
 
@@ -7,7 +7,7 @@ import type { TextEdit, TextEditor } from "../../formats/editor/text_editor.ts";
 export interface OldDefinition {
   readonly editor: TextEditor;
   readonly root: Node;
-  readonly facts: Pick<DefinitionFacts, "releases" | "bundledHooks">;
+  readonly deps: Pick<DefinitionDeps, "releases" | "bundledHooks">;
 }
 
 /** An outdated part of the definition. Without edits, it is only reported. */

@@ -6,7 +6,7 @@ import { type MigrationFinding, type OldDefinition, textAt } from "./old_definit
 /** Replaces a Kubernetes version that can no longer be installed with the recommended one. */
 export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["kubernetesVersion"];
-  const { recommended, minors } = old.facts.releases;
+  const { recommended, minors } = old.deps.releases;
   const version = versionAt(old, path);
   if (version === undefined || !isRemoved(old, version)) return [];
   return [changeVersion(old, path, recommended, `it ${tooOldReason(version, minors)}`)];
@@ -16,7 +16,7 @@ export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
 export function missingVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["kubernetesVersion"];
   if (!old.root.children?.length || old.editor.has(path)) return [];
-  const kubernetesVersion = old.facts.releases.recommended;
+  const kubernetesVersion = old.deps.releases.recommended;
   return [{
     path,
     what: `added ${quote(kubernetesVersion)}`,
@@ -56,7 +56,7 @@ function versionAt(old: OldDefinition, path: readonly string[]): string | undefi
   return /^v?(\d{1,5}\.\d{1,5}\.\d{1,5})$/.exec(textAt(old, path) ?? "")?.[1];
 }
 
-function isRemoved({ facts: { releases } }: OldDefinition, version: string): boolean {
+function isRemoved({ deps: { releases } }: OldDefinition, version: string): boolean {
   return compareVersions(version, `${releases.minors[0]}.0`) < 0;
 }
 

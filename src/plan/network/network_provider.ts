@@ -8,7 +8,7 @@ import type {
   JsonObject,
   PodNetwork,
 } from "../../definition/cluster_definition.ts";
-import type { KnownNetwork } from "../../definition/definition_facts.ts";
+import type { KnownNetwork } from "../../definition/definition_deps.ts";
 import type { ArchiveSha256 } from "../package_sources.ts";
 
 /** A pod network that is bundled with hakube. */

@@ -1,7 +1,7 @@
 import type { NetworkRelease } from "../../catalog/pod_networks.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { usesKubeProxy } from "../kubeadm_documents.ts";
-import type { KnownNetwork } from "../../definition/definition_facts.ts";
+import type { KnownNetwork } from "../../definition/definition_deps.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { calico } from "./calico.ts";
 import { cilium } from "./cilium.ts";

@@ -1,7 +1,7 @@
 import type { Manifest } from "../../assets/manifest.ts";
 import { readAddonFiles } from "../../assets/rendered_inputs.ts";
 import { archivePath } from "../../definition/cluster_definition.ts";
-import type { LocalChart } from "../../definition/definition_facts.ts";
+import type { LocalChart } from "../../definition/definition_deps.ts";
 import { fileReferences } from "../../definition/file_references.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import type { ParsedDefinition } from "../../definition/parse_definition.ts";

@@ -1,6 +1,6 @@
 import { basename, join, resolve } from "node:path";
 import { archivePath } from "../../definition/cluster_definition.ts";
-import type { LocalChart } from "../../definition/definition_facts.ts";
+import type { LocalChart } from "../../definition/definition_deps.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import { quote } from "../../text.ts";
 import type { Files } from "../../ports.ts";

@@ -5,7 +5,7 @@ import {
   kustomizationNames,
   readReferences,
 } from "../../definition/addons/kustomization.ts";
-import type { ManifestDirectory } from "../../definition/definition_facts.ts";
+import type { ManifestDirectory } from "../../definition/definition_deps.ts";
 import { formatLimit, maxFileSize } from "../../definition/limits.ts";
 import type { Files } from "../../ports.ts";
 import { quote } from "../../text.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { type FileReference, pathsOfKind } from "../../definition/file_references.ts";
 import { maxFileSize } from "../../definition/limits.ts";
-import type { LocalChart, ManifestDirectory } from "../../definition/definition_facts.ts";
+import type { LocalChart, ManifestDirectory } from "../../definition/definition_deps.ts";
 import { HakubeError } from "../../errors.ts";
 import type { Files } from "../../ports.ts";
 import { decodeText } from "../../formats/decode_text.ts";

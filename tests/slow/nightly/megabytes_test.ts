@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitionFacts } from "../../support/samples/definition_facts.ts";
+import { definitionDeps } from "../../support/samples/definition_deps.ts";
 import { textProblems } from "../../support/in_process/definition_problems.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
 import { resolvedNode } from "../../support/samples/resolved_definition.ts";
@@ -71,7 +71,7 @@ const definitions: readonly string[] = [
 Deno.test("a definition of one megabyte is checked within seconds", async (t) => {
   for (const text of definitions) {
     await t.step(text.slice(0, 40), async () => {
-      const problems = await readSafely(() => textProblems(text, definitionFacts()));
+      const problems = await readSafely(() => textProblems(text, definitionDeps()));
       assert.ok(problems !== undefined && problems.length <= 101);
     });
   }

@@ -1,8 +1,8 @@
 import { checkDefinition } from "../../../src/definition/check_definition.ts";
-import type { DefinitionFacts } from "../../../src/definition/definition_facts.ts";
+import type { DefinitionDeps } from "../../../src/definition/definition_deps.ts";
 import { parseDefinition } from "../../../src/definition/parse_definition.ts";
 import { DefinitionError, type Problem } from "../../../src/errors.ts";
-import { definitionFacts } from "../samples/definition_facts.ts";
+import { definitionDeps } from "../samples/definition_deps.ts";
 import { validDefinition } from "../fakes/valid_definition.ts";
 
 /**
@@ -11,11 +11,11 @@ import { validDefinition } from "../fakes/valid_definition.ts";
  */
 export function textProblems(
   text: string,
-  facts: DefinitionFacts = definitionFacts(),
+  deps: DefinitionDeps = definitionDeps(),
   file = "cluster.json",
 ): readonly Problem[] {
   try {
-    return checkDefinition(parseDefinition(text, file), facts).warnings;
+    return checkDefinition(parseDefinition(text, file), deps).warnings;
   } catch (error) {
     if (error instanceof DefinitionError) return error.problems;
     throw error;
@@ -28,10 +28,10 @@ export function textProblems(
  */
 export function brokenRules(
   overrides: Record<string, unknown>,
-  facts: Partial<DefinitionFacts> = {},
+  deps: Partial<DefinitionDeps> = {},
 ): string[] {
   const text = JSON.stringify(validDefinition({ dockerVersion: undefined, ...overrides }));
-  return textProblems(text, definitionFacts(facts)).map(({ severity, rule, path }) =>
+  return textProblems(text, definitionDeps(deps)).map(({ severity, rule, path }) =>
     `${severity === "warning" ? "warning:" : ""}${rule} ${path}`
   );
 }

@@ -5,7 +5,7 @@ import type { Http } from "../../../src/ports.ts";
 import { checkImages } from "../../../src/preflight/check_images.ts";
 import { measureImages } from "../../../src/preflight/measure_images.ts";
 import { NodeFindings } from "../../../src/preflight/preflight_checks.ts";
-import { definitionFacts } from "../samples/definition_facts.ts";
+import { definitionDeps } from "../samples/definition_deps.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { resolvedDefinition, resolvedNode } from "../samples/resolved_definition.ts";
 
@@ -20,7 +20,7 @@ export function withImages(
   return {
     ...base,
     mirrors: { ...base.mirrors, images: Object.fromEntries(complete) },
-    addons: [completeAddon({ name: "a", manifest: [], images }, definitionFacts())],
+    addons: [completeAddon({ name: "a", manifest: [], images }, definitionDeps())],
   };
 }
 

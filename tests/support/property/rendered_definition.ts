@@ -4,7 +4,7 @@ import {
   checkDefinition,
   type CheckedDefinition,
 } from "../../../src/definition/check_definition.ts";
-import type { DefinitionFacts } from "../../../src/definition/definition_facts.ts";
+import type { DefinitionDeps } from "../../../src/definition/definition_deps.ts";
 import { parseDefinition } from "../../../src/definition/parse_definition.ts";
 import { DefinitionError } from "../../../src/errors.ts";
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
@@ -19,7 +19,7 @@ import { hookTexts, type WrittenDefinition } from "./valid_definitions.ts";
 /** The templates, read only once. */
 export const templates = await readTemplates(denoFiles);
 
-const facts: DefinitionFacts = {
+const deps: DefinitionDeps = {
   releases: releaseCatalog,
   today: "2026-11-23",
   allowTwoMasters: false,
@@ -45,7 +45,7 @@ export function parsePlan(text: string): ClusterPlan {
 
 /** @param text JSON or YAML. @throws DefinitionError */
 export function checkText(text: string): CheckedDefinition {
-  return checkDefinition(parseDefinition(text, "standard input"), facts);
+  return checkDefinition(parseDefinition(text, "standard input"), deps);
 }
 
 /** @throws Error with all problems when the definition is invalid */

@@ -5,7 +5,7 @@ import type {
   NodeDefinition,
 } from "../../../src/definition/cluster_definition.ts";
 import { completeDefinition } from "../../../src/definition/complete_definition.ts";
-import { definitionFacts } from "./definition_facts.ts";
+import { definitionDeps } from "./definition_deps.ts";
 
 /**
  * A valid definition with every default applied: three masters (`m0`, `m1`, `m2`), two workers
@@ -21,7 +21,7 @@ export function resolvedDefinition(overrides: Partial<ClusterDefinition> = {}): 
     containerdVersion: "2.3.7",
   };
   return {
-    ...completeDefinition(input, definitionFacts()),
+    ...completeDefinition(input, definitionDeps()),
     clusterName: "lab",
     masterFQDNs: ["kube.example.com"],
     masters: [
@@ -87,5 +87,5 @@ export function resolvedNode(
  */
 export function resolvedAddon(overrides: Partial<Addon> = {}): Addon {
   const chart = { url: "https://charts.example/web-1.2.3.tgz", sha256: "ab".repeat(32) };
-  return { ...completeAddon({ name: "web", chart }, definitionFacts()), ...overrides };
+  return { ...completeAddon({ name: "web", chart }, definitionDeps()), ...overrides };
 }

@@ -18,7 +18,7 @@ export interface Completion {
 /** The keys of a definition whose entries have names. */
 export type ListKey = "masters" | "workers" | "addons";
 
-export interface CompletionFacts {
+export interface CompletionDeps {
   /** Names of the entries below these keys of a definition; empty when it is unreadable. */
   readonly names: (definition: string, keys: readonly ListKey[]) => Promise<readonly string[]>;
   /** All values of a kind, for example of checks or hooks. */
@@ -34,12 +34,12 @@ const nothing: Completion = { candidates: [], paths: undefined, continues: false
 export async function complete(
   program: CommandUnknownOpts,
   words: readonly string[],
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): Promise<Completion> {
   const parsed = parseWords(program, words);
   const { valueOf, prefix, typed, ended, command } = parsed;
   if (valueOf !== undefined) {
-    const completion = await completeValue(valueOf, parsed, program, facts);
+    const completion = await completeValue(valueOf, parsed, program, deps);
     const candidates = completion.candidates
       .map((candidate) => ({ ...candidate, value: prefix + candidate.value }));
     return { ...completion, candidates };
@@ -49,7 +49,7 @@ export async function complete(
     return matching(commandCandidates(command), typed);
   }
   const argument = argumentAt(command, parsed.positionals.length);
-  return argument === undefined ? nothing : await completeValue(argument, parsed, program, facts);
+  return argument === undefined ? nothing : await completeValue(argument, parsed, program, deps);
 }
 
 function matching(candidates: readonly Candidate[], typed: string): Completion {
@@ -79,7 +79,7 @@ async function completeValue(
   target: Option | Argument,
   parsed: ParsedWords,
   program: CommandUnknownOpts,
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): Promise<Completion> {
   const { typed } = parsed;
   if (target.argChoices !== undefined) return matching(named(target.argChoices), typed);
@@ -90,15 +90,15 @@ async function completeValue(
     case "directory":
       return { ...nothing, paths: kind === "file" ? "files" : "directories" };
     case "node":
-      return matching(named(await otherNames(["masters", "workers"], parsed, facts)), typed);
+      return matching(named(await otherNames(["masters", "workers"], parsed, deps)), typed);
     case "master": {
-      const masters = await otherNames(["masters"], parsed, facts);
+      const masters = await otherNames(["masters"], parsed, deps);
       return isOption ? listCompletion(masters, typed) : matching(named(masters), typed);
     }
     case "addon":
-      return matching(named(await otherNames(["addons"], parsed, facts)), typed);
+      return matching(named(await otherNames(["addons"], parsed, deps)), typed);
     case "preset": {
-      const presets = (await facts.listed(kind)).filter((one) => !parsed.positionals.includes(one));
+      const presets = (await deps.listed(kind)).filter((one) => !parsed.positionals.includes(one));
       return isOption ? listCompletion(presets, typed) : matching(named(presets), typed);
     }
     case "topic":
@@ -106,10 +106,10 @@ async function completeValue(
     case "check":
     case "architecture":
     case "system":
-      return listCompletion(await facts.listed(kind), typed);
+      return listCompletion(await deps.listed(kind), typed);
     case "hook":
     case "network":
-      return { ...matching(named(await facts.listed(kind)), typed), paths: "files" };
+      return { ...matching(named(await deps.listed(kind)), typed), paths: "files" };
     case undefined:
       return nothing;
   }
@@ -127,12 +127,12 @@ function topicCandidates(): Candidate[] {
 async function otherNames(
   keys: readonly ListKey[],
   { command, positionals }: ParsedWords,
-  facts: CompletionFacts,
+  deps: CompletionDeps,
 ): Promise<string[]> {
   const index = command.registeredArguments.findIndex((each) => each.name() === "definition");
   const definition = positionals[index];
   if (definition === undefined) return [];
-  const names = await facts.names(definition, keys);
+  const names = await deps.names(definition, keys);
   return names.filter((name) => !positionals.includes(name));
 }
 

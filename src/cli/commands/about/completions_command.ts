@@ -46,19 +46,19 @@ function addCompleteCommand(program: Program, context: CommandContext): void {
     .command("__complete", { hidden: true })
     .argument("[words...]")
     .action(async (words) => {
-      const [{ complete }, { completionFacts }, { withDefaultDefinition }] = await Promise.all([
+      const [{ complete }, { completionDeps }, { withDefaultDefinition }] = await Promise.all([
         import("./complete.ts"),
-        import("./completion_facts.ts"),
+        import("./completion_deps.ts"),
         import("./default_definition.ts"),
       ]);
-      const facts = completionFacts(context);
-      const { paths, ...asTyped } = await complete(program, words, facts);
+      const deps = completionDeps(context);
+      const { paths, ...asTyped } = await complete(program, words, deps);
       // Without a definition, the next word can be its file, or the name of a node in the default one.
       const before = await withDefaultDefinition(program, words.slice(0, -1), context)
         .catch(() => words.slice(0, -1));
       const { candidates, continues } = before.length === words.length - 1
         ? asTyped
-        : await complete(program, [...before, words.at(-1) ?? ""], facts);
+        : await complete(program, [...before, words.at(-1) ?? ""], deps);
       const lines = candidates.map(({ value, description }) =>
         description === undefined ? value : `${value}\t${description}`
       );

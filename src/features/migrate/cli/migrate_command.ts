@@ -68,8 +68,8 @@ async function runMigrate(
       import("../../../assets/templates.ts"),
     ]);
   const old = await load.readDefinitionText(path, ports.files, readInput);
-  const facts = { releases: releaseCatalog, bundledHooks };
-  const migration = migrateDefinition(old.text, old.file, facts);
+  const deps = { releases: releaseCatalog, bundledHooks };
+  const migration = migrateDefinition(old.text, old.file, deps);
   const file = output ?? "standard output";
   const toYaml = hasYamlName(file) && !hasYamlName(old.file);
   const text = toYaml ? jsoncToYaml(migration.text) : migration.text;

@@ -5,7 +5,7 @@ import type { KnownReleases } from "./known_releases.ts";
 import type { ChartContents } from "./addons/chart_contents.ts";
 
 /** Everything outside the definition that it is checked against. */
-export interface DefinitionFacts {
+export interface DefinitionDeps {
   readonly releases: KnownReleases;
   /** ISO date, for example `2026-11-23`. */
   readonly today: string;
@@ -61,7 +61,7 @@ export interface LocalChart {
   /** Why hakube does not read it: the end of the sentence `chart "x" ...`. */
   readonly problem?: string;
   readonly hint?: string;
-  /** Only with {@link DefinitionFacts.examinesAddons}. */
+  /** Only with {@link DefinitionDeps.examinesAddons}. */
   readonly contents?: ChartContents;
 }
 

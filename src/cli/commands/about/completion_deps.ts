@@ -7,7 +7,7 @@ import { systems } from "../../../plan/sources/systems.ts";
 import { checkIds } from "../../../preflight/preflight_checks.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import type { CliContext } from "../../cli_context.ts";
-import type { CompletionFacts, ListKey, ValueKind } from "./complete.ts";
+import type { CompletionDeps, ListKey, ValueKind } from "./complete.ts";
 
 const lists: Partial<Readonly<Record<ValueKind, readonly string[]>>> = {
   architecture: ["amd64", "arm64"],
@@ -19,7 +19,7 @@ const lists: Partial<Readonly<Record<ValueKind, readonly string[]>>> = {
 };
 
 /** Provides values from files on this machine for completions. */
-export function completionFacts({ ports, environment }: CliContext): CompletionFacts {
+export function completionDeps({ ports, environment }: CliContext): CompletionDeps {
   return {
     listed: (kind) => Promise.resolve(lists[kind] ?? []),
     async names(definition, keys) {

@@ -1,14 +1,14 @@
-import type { DefinitionFacts, KnownNetwork } from "../../../src/definition/definition_facts.ts";
+import type { DefinitionDeps, KnownNetwork } from "../../../src/definition/definition_deps.ts";
 import { isHookPath } from "../../../src/definition/hook_references.ts";
 import { checkMergedSettings } from "../../../src/plan/check_merged_settings.ts";
 import { knownReleases } from "./known_releases.ts";
 
 /**
- * Facts for checking definitions. Kubernetes 1.34 is no longer supported, the hooks `aws`, `flannel` and `none` are
+ * Dependencies for checking definitions. Kubernetes 1.34 is no longer supported, the hooks `aws`, `flannel` and `none` are
  * bundled, and every path that ends in `.sh` is a script.
  * @param overrides facts to replace
  */
-export function definitionFacts(overrides: Partial<DefinitionFacts> = {}): DefinitionFacts {
+export function definitionDeps(overrides: Partial<DefinitionDeps> = {}): DefinitionDeps {
   return {
     releases: knownReleases,
     today: "2026-11-23",
