@@ -3,7 +3,7 @@ import { readClusterRecord } from "./cluster_record.ts";
 import { sha256 } from "./digest.ts";
 import { parseEncryptionKeys } from "./encryption_keys.ts";
 import { NewSecrets } from "./new_secrets.ts";
-import { splitCertificates } from "./pki/certificate_facts.ts";
+import { splitCertificates } from "./pki/certificate_details.ts";
 import { keyPairFromPem, publicKeyToPem } from "./pki/key_pair.ts";
 import { findCertificate } from "./pki/x509_certificates.ts";
 import type { SharedKeyOptions } from "./rotate_shared_keys.ts";

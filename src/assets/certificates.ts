@@ -8,11 +8,11 @@ import type { AssetWriter } from "./asset_writer.ts";
 import { sha256 } from "./digest.ts";
 import { newSecretPath } from "./new_secrets.ts";
 import {
-  type CertificateFacts,
-  certificateFacts,
+  type CertificateDetails,
+  certificateDetails,
   daysUntil,
   renewalDays,
-} from "./pki/certificate_facts.ts";
+} from "./pki/certificate_details.ts";
 import { keyPairFromPem, privateKeyToPem } from "./pki/key_pair.ts";
 import {
   certificateToPem,
@@ -29,7 +29,7 @@ import type { SecretStore } from "./secret_store.ts";
 /** A CA in the assets directory. */
 export interface StoredCA {
   readonly certificatePem: string;
-  readonly facts: CertificateFacts;
+  readonly details: CertificateDetails;
   /** Reads the CA's key. Only needed to issue a certificate. */
   load(): Promise<SigningCA>;
 }
@@ -55,7 +55,7 @@ export async function ensureCAs(
     const ca = await ensureCA(secrets, caPlan, ports);
     byName.set(caPlan.name, ca);
     warnings.push(
-      ...caWarnings(ca.facts, caPlan, secrets.writer, ports.clock.now()),
+      ...caWarnings(ca.details, caPlan, secrets.writer, ports.clock.now()),
       ...await chainWarnings(ca, caPlan, secrets.writer),
     );
   }
@@ -81,11 +81,11 @@ async function ensureCA(
   const isUnchanged = secrets.isUnchanged(plan.certificatePath, certificatePem) &&
     secrets.isUnchanged(plan.keyPath, keyPem);
   if (!isUnchanged) await load();
-  const facts = certificateFacts(certificatePem);
-  assertNotExpired(facts, writer.fullPath(plan.certificatePath), ports.clock.now());
+  const details = certificateDetails(certificatePem);
+  assertNotExpired(details, writer.fullPath(plan.certificatePath), ports.clock.now());
   await writer.put(plan.keyPath, keyPem, secretMode);
   await writer.put(plan.certificatePath, certificatePem, publicMode);
-  return { certificatePem, facts, load };
+  return { certificatePem, details, load };
 }
 
 /** @param keyPem exists if an earlier render was interrupted after it wrote the key */
@@ -110,34 +110,34 @@ async function createStoredCA(
   await writer.put(plan.certificatePath, certificatePem, publicMode);
   return {
     certificatePem,
-    facts: certificateFacts(certificatePem),
+    details: certificateDetails(certificatePem),
     load: () => Promise.resolve({ certificate, signingKey: keys.privateKey }),
   };
 }
 
-function assertNotExpired(facts: CertificateFacts, path: string, now: Date): void {
-  if (facts.notAfter > now) return;
-  throw new AssetsError(`the CA certificate ${path} expired on ${isoDate(facts.notAfter)}`, [
+function assertNotExpired(details: CertificateDetails, path: string, now: Date): void {
+  if (details.notAfter > now) return;
+  throw new AssetsError(`the CA certificate ${path} expired on ${isoDate(details.notAfter)}`, [
     "a cluster cannot use an expired CA, so create a new cluster with new assets",
     "if no cluster uses these assets, create new secrets: hakube render --overwrite-secrets DEFINITION",
   ]);
 }
 
 function caWarnings(
-  facts: CertificateFacts,
+  details: CertificateDetails,
   plan: CAPlan,
   writer: Pick<AssetWriter, "fullPath">,
   now: Date,
 ): string[] {
   const path = writer.fullPath(plan.certificatePath);
-  const days = daysUntil(facts.notAfter, now);
+  const days = daysUntil(details.notAfter, now);
   const warnings: string[] = [];
   if (days < renewalDays) {
     warnings.push(`the CA certificate ${path} expires in ${days} days`);
   }
-  if (facts.commonName !== plan.commonName) {
+  if (details.commonName !== plan.commonName) {
     warnings.push(
-      `the CA certificate ${path} keeps its common name "${facts.commonName}"; ` +
+      `the CA certificate ${path} keeps its common name "${details.commonName}"; ` +
         `the definition has "${plan.commonName}"`,
     );
   }
@@ -231,8 +231,8 @@ async function storedLeafReason(
     secrets.state.manifest?.certificates[leaf.certificatePath] === requestDigest(leaf, ca);
   if (isUnchanged) {
     // The last render checked it, so only the time and the validity can be different.
-    const facts = certificateFacts(pair.certificatePem);
-    return expiryReason(facts, leaf.validityHours, ca.facts.notAfter, now);
+    const details = certificateDetails(pair.certificatePem);
+    return expiryReason(details, leaf.validityHours, ca.details.notAfter, now);
   }
   return await renewalReason(pair.certificatePem, pair.keyPem, leaf, await ca.load(), now);
 }

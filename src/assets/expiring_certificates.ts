@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { ClusterPlan } from "../plan/plan.ts";
 import { leafRenewalDays } from "../plan/plan_certificates.ts";
 import type { CheckedAssets } from "./check_assets.ts";
-import { certificateFacts, daysUntil, renewalDays } from "./pki/certificate_facts.ts";
+import { certificateDetails, daysUntil, renewalDays } from "./pki/certificate_details.ts";
 
 /** A certificate that expires soon or has expired. */
 export interface ExpiringCertificate {
@@ -25,7 +25,7 @@ export async function expiringCertificates(
   ];
   const found = await Promise.all(limits.map(async ([path, minDays]) => {
     const pem = new TextDecoder().decode(await assets.read(path));
-    const daysLeft = daysUntil(certificateFacts(pem).notAfter, now);
+    const daysLeft = daysUntil(certificateDetails(pem).notAfter, now);
     return daysLeft < minDays ? [{ path: join(assets.directory, path), daysLeft }] : [];
   }));
   return found.flat();

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { stringify } from "yaml";
 import type { Ports } from "../ports.ts";
 import type { CheckedAssets } from "./check_assets.ts";
-import { validity } from "./pki/certificate_facts.ts";
+import { validity } from "./pki/certificate_details.ts";
 import { issueCertificate } from "./pki/x509_certificates.ts";
 import { readKubernetesCA } from "./kubernetes_ca.ts";
 

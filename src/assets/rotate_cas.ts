@@ -3,7 +3,7 @@ import type { CAPlan } from "../plan/plan.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { ensureCAs, ensureLeafCertificates } from "./certificates.ts";
 import { changeAssets } from "./change_assets.ts";
-import { splitCertificates } from "./pki/certificate_facts.ts";
+import { splitCertificates } from "./pki/certificate_details.ts";
 import { generateKeyPair, keyPairFromPem, privateKeyToPem } from "./pki/key_pair.ts";
 import { certificateToPem, certifyCA, findCertificate, readCA } from "./pki/x509_certificates.ts";
 import {

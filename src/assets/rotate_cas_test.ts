@@ -4,7 +4,7 @@ import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
-import { splitCertificates } from "./pki/certificate_facts.ts";
+import { splitCertificates } from "./pki/certificate_details.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { CAAssets } from "./rotate_cas.ts";
 

@@ -8,7 +8,7 @@ import { parseEncryptionKeys } from "../assets/encryption_keys.ts";
 import { issueNodeCertificate } from "../assets/kubernetes_ca.ts";
 import { createKubeconfig, kubeconfigText } from "../assets/kubeconfig.ts";
 import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
-import { splitCertificates } from "../assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../assets/pki/certificate_details.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
 import { criLoginToml, hostsToml, kubeletLoginsJson } from "../plan/containerd_config.ts";

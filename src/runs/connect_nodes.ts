@@ -1,6 +1,6 @@
 import type { UnverifiedAssets } from "../assets/check_assets.ts";
 import { sha256 } from "../assets/digest.ts";
-import { splitCertificates } from "../assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../assets/pki/certificate_details.ts";
 import { mapLimit, type Semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { quoteAll } from "../text.ts";

@@ -12,11 +12,11 @@ import {
   type SigningCA,
 } from "./x509_certificates.ts";
 import {
-  certificateFacts,
+  certificateDetails,
   randomSerial,
   splitCertificates,
   validity,
-} from "./certificate_facts.ts";
+} from "./certificate_details.ts";
 import { convertPrivateKey, keyPairFromPem, privateKeyToPem } from "./key_pair.ts";
 
 const ports = () => ({ clock: new FixedClock(), random: new SeededRandom() });
@@ -52,15 +52,15 @@ Deno.test("issueCertificate() issues a certificate that renewalReason() accepts"
 Deno.test("issueCertificate() limits the validity to that of the CA, which is no reason to renew", async () => {
   const issuer = await createSigningCA(48);
   const { certificatePem, keyPem } = await issueCertificate(request, issuer, ports());
-  assert.deepEqual(certificateFacts(certificatePem).notAfter, issuer.certificate.notAfter);
+  assert.deepEqual(certificateDetails(certificatePem).notAfter, issuer.certificate.notAfter);
   const now = new FixedClock().now();
   assert.equal(await renewalReason(certificatePem, keyPem, request, issuer, now), undefined);
 });
 
 Deno.test("createCA() supports a validity of 100 years", async () => {
   const { certificate } = await createSigningCA(876_000);
-  assert.equal(certificateFacts(certificate.toString("pem")).notAfter.getUTCFullYear(), 2126);
-  assert.equal(certificateFacts(certificate.toString("pem")).commonName, "ca");
+  assert.equal(certificateDetails(certificate.toString("pem")).notAfter.getUTCFullYear(), 2126);
+  assert.equal(certificateDetails(certificate.toString("pem")).commonName, "ca");
 });
 
 Deno.test("splitCertificates() keeps every character of the certificates", () => {

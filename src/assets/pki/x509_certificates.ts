@@ -7,7 +7,7 @@ import { AssetsError } from "../../errors.ts";
 import type { CertificatePlan } from "../../plan/plan.ts";
 import { leafRenewalDays } from "../../plan/plan_certificates.ts";
 import type { Ports } from "../../ports.ts";
-import { daysUntil, randomSerial, splitCertificates, validity } from "./certificate_facts.ts";
+import { daysUntil, randomSerial, splitCertificates, validity } from "./certificate_details.ts";
 import {
   generateKeyPair,
   type KeyPair,

@@ -66,7 +66,7 @@ function formatEntry(
   const { dim } = picocolors.createColors(style.color);
   const isMark = (cell: string) => /^\*\*\w+\*\*$/.test(cell);
   const marks = others.filter(isMark).map((cell) => dim(` (${plainText(cell)})`));
-  const facts = others.flatMap((cell, index) =>
+  const details = others.flatMap((cell, index) =>
     cell === "" || isMark(cell)
       ? []
       : [wrap(`${dim(`${head[index + 2]}:`)} ${formatText(cell, style)}`, 6, style)]
@@ -74,7 +74,7 @@ function formatEntry(
   return [
     `  ${formatCode(name, style)}${marks.join("")}`,
     wrap(formatText(meaning, style), 6, style),
-    ...facts,
+    ...details,
   ]
     .join("\n");
 }

@@ -4,7 +4,7 @@
 
 import { z } from "zod";
 import type { CheckedAssets } from "../../assets/check_assets.ts";
-import { certificateFacts, daysUntil } from "../../assets/pki/certificate_facts.ts";
+import { certificateDetails, daysUntil } from "../../assets/pki/certificate_details.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import type { Answers } from "../facts/facts.ts";
@@ -71,15 +71,15 @@ export function describeCertificate(
   { purpose, renewal }: CertificateUse,
   now: Date,
 ): ListedCertificate {
-  const facts = readFacts(pem);
+  const details = readDetails(pem);
   return {
     node,
     path,
     purpose,
     renewal,
-    commonName: facts?.commonName,
-    notAfter: facts?.notAfter.toISOString(),
-    daysLeft: facts === undefined ? undefined : daysUntil(facts.notAfter, now),
+    commonName: details?.commonName,
+    notAfter: details?.notAfter.toISOString(),
+    daysLeft: details === undefined ? undefined : daysUntil(details.notAfter, now),
   };
 }
 
@@ -91,9 +91,9 @@ export function expiringSoon(
   return certificates.filter(({ daysLeft }) => daysLeft === undefined || daysLeft < warnDays);
 }
 
-function readFacts(pem: string): ReturnType<typeof certificateFacts> | undefined {
+function readDetails(pem: string): ReturnType<typeof certificateDetails> | undefined {
   try {
-    return certificateFacts(pem);
+    return certificateDetails(pem);
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { daysUntil, renewalDays } from "../../assets/pki/certificate_facts.ts";
+import { daysUntil, renewalDays } from "../../assets/pki/certificate_details.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { nodeCertificateUse } from "../certificates/list_certificates.ts";

@@ -5,7 +5,7 @@ import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 import type { Files } from "../../ports.ts";
 import { fileConcurrency } from "../../assets/asset_inventory.ts";
 import type { RenderPreview } from "../../assets/preview_render.ts";
-import { certificateFacts, daysUntil } from "../../assets/pki/certificate_facts.ts";
+import { certificateDetails, daysUntil } from "../../assets/pki/certificate_details.ts";
 
 /** A certificate in the assets, and the nodes that get it. */
 export interface InspectedCertificate {
@@ -101,7 +101,7 @@ function sourceAsset(source: SecretSource): string | undefined {
 /** @returns undefined if the certificate is damaged; the next render then renews it */
 function expiryDate(pem: string): Date | undefined {
   try {
-    return certificateFacts(pem).notAfter;
+    return certificateDetails(pem).notAfter;
   } catch {
     return undefined;
   }

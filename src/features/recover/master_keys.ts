@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { formatEncryptionKeys, hasEncryptionKeys } from "../../assets/encryption_keys.ts";
-import { splitCertificates } from "../../assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../../assets/pki/certificate_details.ts";
 import { convertPrivateKey, keyPairFromPem, publicKeyToPem } from "../../assets/pki/key_pair.ts";
 import { findCertificate, parseCertificate } from "../../assets/pki/x509_certificates.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";

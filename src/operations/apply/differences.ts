@@ -5,7 +5,7 @@ import {
   type RecordedSettings,
 } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
-import { daysUntil } from "../../assets/pki/certificate_facts.ts";
+import { daysUntil } from "../../assets/pki/certificate_details.ts";
 import {
   listAssetCertificates,
   nodeCertificateUse,

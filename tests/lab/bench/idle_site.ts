@@ -6,7 +6,7 @@ import { checkAssets, type CheckedAssets } from "../../../src/assets/check_asset
 import { writeClusterRecord } from "../../../src/assets/cluster_record.ts";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { issueNodeCertificate } from "../../../src/assets/kubernetes_ca.ts";
-import { splitCertificates } from "../../../src/assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../../../src/assets/pki/certificate_details.ts";
 import {
   controlPlanePrograms,
   programNames,

@@ -2,7 +2,7 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../../src/assets/digest.ts";
-import { splitCertificates } from "../../../src/assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../../../src/assets/pki/certificate_details.ts";
 import { AssetsError, exitCodes } from "../../../src/errors.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
 import { secretFile } from "../../support/in_process/provocation.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { certificateFacts, daysUntil } from "../../../src/assets/pki/certificate_facts.ts";
+import { certificateDetails, daysUntil } from "../../../src/assets/pki/certificate_details.ts";
 import { definitionPath, installedSite } from "../../support/fakes/installed_site.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
@@ -96,6 +96,6 @@ Deno.test("render renews the certificates in the assets if their validity become
     files.edit(definitionPath, JSON.stringify({ ...definition, kubeadm }));
     await new Workstation({ files }).succeed("render", definitionPath);
     const pem = await read("/site/assets/pki/kubernetes/front-proxy-client.crt");
-    assert.equal(daysUntil(certificateFacts(pem).notAfter, new FixedClock().now()), 730);
+    assert.equal(daysUntil(certificateDetails(pem).notAfter, new FixedClock().now()), 730);
   }
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { pemEntries } from "../../../src/assets/accepted_keys.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
-import { splitCertificates } from "../../../src/assets/pki/certificate_facts.ts";
+import { splitCertificates } from "../../../src/assets/pki/certificate_details.ts";
 import { namesOf } from "../../../src/definition/cluster_definition.ts";
 import { nodePaths } from "../../../src/plan/node_paths.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";

@@ -10,10 +10,10 @@ import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { readKubernetesCA } from "../../../src/assets/kubernetes_ca.ts";
 import {
-  certificateFacts,
+  certificateDetails,
   daysUntil,
   splitCertificates,
-} from "../../../src/assets/pki/certificate_facts.ts";
+} from "../../../src/assets/pki/certificate_details.ts";
 import { issueCertificate } from "../../../src/assets/pki/x509_certificates.ts";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import type { NodeDefinition, Taint } from "../../../src/definition/cluster_definition.ts";
@@ -306,7 +306,7 @@ export class SimulatedCluster extends Rig {
   }
 
   #daysLeft(pem: string | undefined): number {
-    return pem === undefined ? -1 : daysUntil(certificateFacts(pem).notAfter, this.clock.now());
+    return pem === undefined ? -1 : daysUntil(certificateDetails(pem).notAfter, this.clock.now());
   }
 
   async #load(): Promise<void> {

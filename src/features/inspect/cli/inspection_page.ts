@@ -14,7 +14,7 @@ import {
   certificateHolders,
   certificateState,
   changeSummary,
-  clusterFacts,
+  clusterRows,
   decisions,
   editedNote,
   formatDuration,
@@ -23,7 +23,7 @@ import {
   hookNote,
   transientSources,
   usageText,
-} from "./cluster_facts.ts";
+} from "./cluster_rows.ts";
 import { clusterPicture } from "./cluster_picture.ts";
 
 /** Longer lists of nodes are cut. */
@@ -42,7 +42,7 @@ export async function inspectionPage(
   return template({
     clusterName: definition.clusterName,
     // The page has its own line about the assets.
-    facts: clusterFacts(inspection).filter(([name]) => name !== "assets"),
+    rows: clusterRows(inspection).filter(([name]) => name !== "assets"),
     toRender: inspection.filesToRender,
     edited: editedNote(inspection),
     // The wide drawing would be unreadable on a phone.

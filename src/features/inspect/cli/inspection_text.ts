@@ -9,12 +9,12 @@ import type {
 import { type NodeGroup, nodeGroups } from "../node_groups.ts";
 import { listNames } from "../../../text.ts";
 import { limitLines } from "../../../cli/output/table.ts";
-import { addonLines } from "./addon_facts.ts";
+import { addonLines } from "./addon_rows.ts";
 import {
   certificateHolders,
   certificateState,
   changeSummary,
-  clusterFacts,
+  clusterRows,
   decisions,
   formatDuration,
   groupSecretSource,
@@ -22,18 +22,18 @@ import {
   hookNote,
   transientSources,
   usageText,
-} from "./cluster_facts.ts";
+} from "./cluster_rows.ts";
 
 /** The short form: the cluster, and what changes on a machine. @param columns width of paragraphs */
 export function summaryText(inspection: Inspection, columns: number): string {
-  const facts = clusterFacts(inspection).map(([name, value]) => `  ${name.padEnd(9)} ${value}`);
+  const rows = clusterRows(inspection).map(([name, value]) => `  ${name.padEnd(9)} ${value}`);
   const changes = changeSummary(inspection).map(({ kind, parts }) => {
     const lines = parts.map(({ label, text }) => label === "" ? text : `on ${label} also: ${text}`);
     return `  ${kind.padEnd(9)} ${indent(lines.join("\n"), 12, columns).trimStart()}`;
   });
   return [
     `Cluster ${inspection.plan.definition.clusterName}`,
-    ...facts,
+    ...rows,
     "",
     "WHAT CHANGES ON A MACHINE",
     ...changes,

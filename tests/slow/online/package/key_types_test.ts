@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { denoClock } from "../../../../src/adapters/deno_clock.ts";
-import { certificateFacts } from "../../../../src/assets/pki/certificate_facts.ts";
+import { certificateDetails } from "../../../../src/assets/pki/certificate_details.ts";
 import { convertPrivateKey, keyPairFromPem } from "../../../../src/assets/pki/key_pair.ts";
 import {
   issueCertificate,
@@ -62,7 +62,7 @@ Deno.test("renewalReason() recognizes the issuer among CAs of all supported type
 Deno.test("readCA() refuses keys of other types", async () => {
   for (const type of unsupported) {
     const { key, certificate } = await opensslCA(type);
-    assert.equal(certificateFacts(certificate).commonName, "ca");
+    assert.equal(certificateDetails(certificate).commonName, "ca");
     assert.equal(await convertPrivateKey(key), undefined, type.join(" "));
     await assert.rejects(readCA(certificate, key, paths), AssetsError);
   }

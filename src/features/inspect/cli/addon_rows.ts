@@ -31,7 +31,7 @@ export function addonFields(definition: ClusterDefinition): AddonFields[] {
 }
 
 /** The line of the summary, as label and text; none without add-ons. */
-export function addonFacts({ addons }: ClusterDefinition): [string, string][] {
+export function addonRows({ addons }: ClusterDefinition): [string, string][] {
   return addons.length === 0 ? [] : [["add-ons", addons.map(({ name }) => name).join(", ")]];
 }
 

@@ -2,15 +2,15 @@ import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 import type { Random } from "../../ports.ts";
 
-/** Facts about a certificate that are available without loading the X.509 library. */
-export interface CertificateFacts {
+/** Details about a certificate that are available without loading the X.509 library. */
+export interface CertificateDetails {
   readonly notBefore: Date;
   readonly notAfter: Date;
   readonly commonName: string | undefined;
 }
 
-/** Reads the facts of a certificate. @param pem must be a valid certificate */
-export function certificateFacts(pem: string): CertificateFacts {
+/** Reads the details of a certificate. @param pem must be a valid certificate */
+export function certificateDetails(pem: string): CertificateDetails {
   const certificate = new X509Certificate(pem);
   return {
     notBefore: new Date(certificate.validFrom),

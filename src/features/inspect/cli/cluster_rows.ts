@@ -12,12 +12,12 @@ import { hookKinds } from "../../../definition/hook_references.ts";
 import { formatCount, listNames } from "../../../text.ts";
 import { findNetworkProvider, networkRelease } from "../../../plan/network/network_providers.ts";
 import type { PlannedSecret, SecretSource } from "../../../plan/plan.ts";
-import { addonFacts } from "./addon_facts.ts";
+import { addonRows } from "./addon_rows.ts";
 import { type ChangeRow, changeRows } from "./machine_changes.ts";
-import { describeNetworks, settingsFacts } from "./settings_facts.ts";
+import { describeNetworks, settingsRows } from "./settings_rows.ts";
 
-/** The main facts about a cluster, as pairs of label and text. */
-export function clusterFacts(inspection: Inspection): [string, string][] {
+/** The summary of a cluster, as pairs of label and text. */
+export function clusterRows(inspection: Inspection): [string, string][] {
   const { plan, filesToRender, directory } = inspection;
   const { definition } = plan;
   const { masters, workers, masterLoadBalancerAddress: address, loadBalancer } = definition;
@@ -45,9 +45,9 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
     ["API", `${formatEndpoint(address)}, ${balancers[loadBalancer.type]}`],
     ["login", describeLogins([...masters, ...workers])],
     ["networks", describeNetworks(definition, network)],
-    ...settingsFacts(definition),
-    ...addonFacts(definition),
-    ...packFacts(definition),
+    ...settingsRows(definition),
+    ...addonRows(definition),
+    ...packRows(definition),
     [
       "assets",
       filesToRender === 0
@@ -60,7 +60,7 @@ export function clusterFacts(inspection: Inspection): [string, string][] {
   ];
 }
 
-function packFacts({ pack }: ClusterDefinition): [string, string][] {
+function packRows({ pack }: ClusterDefinition): [string, string][] {
   return pack === undefined ? [] : [["pack", `${pack.file}, sha256 ${pack.sha256}`]];
 }
 

@@ -20,7 +20,7 @@ export function describeNetworks(definition: ClusterDefinition, network: string)
 }
 
 /** The protections that remain after the settings below `kubeadm` are merged, as pairs of label and text. */
-export function settingsFacts(definition: ClusterDefinition): [string, string][] {
+export function settingsRows(definition: ClusterDefinition): [string, string][] {
   const settings = apiServerSettings(definition);
   const { authorizers, hasNodeRestriction } = settings;
   const encryption = {
@@ -36,7 +36,7 @@ export function settingsFacts(definition: ClusterDefinition): [string, string][]
       `${authorizers?.join(", ") ?? "as your own authorization-config says"}; ` +
       `${hasNodeRestriction ? "with" : "without"} NodeRestriction`,
     ],
-    ...patchFacts(definition),
+    ...patchRows(definition),
   ];
 }
 
@@ -49,7 +49,7 @@ function describeAudit({ auditLog, auditPolicy, hasAuditWebhook }: ApiServerSett
   return `log to ${places.join(" and ")}${auditPolicy === "own" ? ", with your own policy" : ""}`;
 }
 
-function patchFacts({ kubeadm }: ClusterDefinition): [string, string][] {
+function patchRows({ kubeadm }: ClusterDefinition): [string, string][] {
   const directories = [kubeadm.initConfiguration, kubeadm.joinConfiguration]
     .map((document) => valueAt(document, ["patches", "directory"])).filter(Boolean);
   if (directories.length === 0) return [];
