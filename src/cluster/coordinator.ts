@@ -21,7 +21,8 @@ export async function findCoordinator(cluster: LiveCluster): Promise<string> {
 /** Like {@link findCoordinator}, but it returns all such masters. */
 export async function findCoordinators(cluster: LiveCluster): Promise<string[]> {
   const ready = await findReadyMasters(cluster);
-  const isBusy = (name: string): number => Number(cluster.runs.nodes.get(name)?.facts.run !== null);
+  const isBusy = (name: string): number =>
+    Number(cluster.runs.nodes.get(name)?.greeting.run !== null);
   if (ready.length > 0) return ready.toSorted((one, other) => isBusy(one) - isBusy(other));
   const { clusterName } = cluster.plan.definition;
   throw new UnreadableError(`no API server of "${clusterName}" is ready`, [

@@ -6,7 +6,7 @@ import type { ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
 import type { UserSecrets } from "../runs/bundle.ts";
 import { type ConnectedNode, type ConnectedNodes, pauseSeconds } from "../runs/connect_nodes.ts";
-import type { NodeFacts } from "../runs/launcher.ts";
+import type { NodeGreeting } from "../runs/launcher.ts";
 import type { OnProgress } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
 
@@ -53,14 +53,14 @@ export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
   readonly tryLogin: (node: NodeDefinition, key: string) => Promise<void>;
 }
 
-/** Waits for runs in progress, for example of an interrupted command, and reads the facts of all nodes again. */
-export async function refreshFacts({ runs, ports, stop, say }: LiveCluster): Promise<void> {
+/** Waits for runs in progress, for example of an interrupted command, and reads the greetings of all nodes again. */
+export async function refreshGreetings({ runs, ports, stop, say }: LiveCluster): Promise<void> {
   await Promise.all([...runs.nodes].map(async ([name, node]): Promise<void> => {
     for (let isReported = false;; isReported = true) {
       const session = await node.session();
       session.detach();
-      const { run } = session.facts;
-      if (run === null) return void (node.facts = session.facts);
+      const { run } = session.greeting;
+      if (run === null) return void (node.greeting = session.greeting);
       if (!isReported) {
         say(`${name}: waiting for a run to finish that was started by ${run.startedBy}`);
       }
@@ -70,12 +70,14 @@ export async function refreshFacts({ runs, ports, stop, say }: LiveCluster): Pro
 }
 
 /** What the connected nodes have reported last, by name. */
-export function factsOf({ nodes }: Pick<ConnectedNodes, "nodes">): Map<string, NodeFacts> {
-  return new Map([...nodes].map(([name, { facts }]) => [name, facts]));
+export function greetingsOf({ nodes }: Pick<ConnectedNodes, "nodes">): Map<string, NodeGreeting> {
+  return new Map([...nodes].map(([name, { greeting }]) => [name, greeting]));
 }
 
 /** Who has last started a run that could change the cluster. Workers are not asked, because they may lie. */
-export function findLastChange({ masters }: Pick<LiveCluster, "masters">): NodeFacts["lastChange"] {
-  return masters.flatMap(({ facts }) => facts.lastChange ?? [])
+export function findLastChange(
+  { masters }: Pick<LiveCluster, "masters">,
+): NodeGreeting["lastChange"] {
+  return masters.flatMap(({ greeting }) => greeting.lastChange ?? [])
     .sort((one, other) => Date.parse(other.startedAt) - Date.parse(one.startedAt))[0] ?? null;
 }

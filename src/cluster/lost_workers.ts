@@ -12,7 +12,7 @@ export function isGone(
   { role, nodeName }: NodeDefinition,
 ): boolean {
   return role === "worker" && runs.failures.has(nodeName) &&
-    masters.some(({ facts }) => facts.removedNodes.includes(nodeName));
+    masters.some(({ greeting }) => greeting.removedNodes.includes(nodeName));
 }
 
 /** Leaves out the workers that are gone, although the definition still has them. */

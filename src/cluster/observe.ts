@@ -62,7 +62,7 @@ export async function observe<Readers extends FactReaders>(
   const seen = await observeNodes({
     plan,
     clock,
-    hasJoined: ({ nodeName }) => runs.nodes.get(nodeName)?.facts.joined ?? false,
+    hasJoined: ({ nodeName }) => runs.nodes.get(nodeName)?.greeting.joined ?? false,
     concurrency,
     nodes: nodes.filter(({ nodeName }) => !nodesOfOtherClusters.has(nodeName)),
     program: await runs.scripts.program("state"),
@@ -79,8 +79,8 @@ export async function observe<Readers extends FactReaders>(
 
 /** Looks for a second sign of an outage, because a failed read alone does not prove one. */
 async function isControlPlaneDown(cluster: LiveCluster): Promise<boolean> {
-  const usable = cluster.masters.filter(({ facts }) =>
-    facts.initialised === "yes" && facts.endedCertificates.length === 0
+  const usable = cluster.masters.filter(({ greeting }) =>
+    greeting.initialised === "yes" && greeting.endedCertificates.length === 0
   );
   if (usable.length === 0) return true;
   const { isApiReady: ready } = await observe(cluster, { isApiReady });

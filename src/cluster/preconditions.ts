@@ -4,7 +4,7 @@ import { quote } from "../text.ts";
 import { ConnectionError, PreconditionError, UsageError } from "../errors.ts";
 import { assetPaths } from "../plan/plan.ts";
 import { assertSameCluster, belongsToOtherCluster, readCADigests } from "../runs/connect_nodes.ts";
-import type { NodeFacts } from "../runs/launcher.ts";
+import type { NodeGreeting } from "../runs/launcher.ts";
 import type { LiveCluster, LoadedCluster } from "./live_cluster.ts";
 
 /**
@@ -31,7 +31,7 @@ export function assertClusterInstalled(
  * @throws AssetsError when any other node does
  */
 export async function findNodesOfOtherClusters(
-  nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "caSha256"> }>,
+  nodes: ReadonlyMap<string, { readonly greeting: Pick<NodeGreeting, "caSha256"> }>,
   { plan: { definition: { clusterName } }, assets }: {
     readonly plan: { readonly definition: { readonly clusterName: string } };
     readonly assets: Pick<LoadedCluster["assets"], "read">;
@@ -39,10 +39,13 @@ export async function findNodesOfOtherClusters(
   allowed: readonly string[] = [],
 ): Promise<ReadonlySet<string>> {
   const caSha256 = await readCADigests(assets);
-  const facts = [...nodes].map(([name, { facts }]) => [name, facts] as const);
-  assertSameCluster(facts.filter(([name]) => !allowed.includes(name)), { clusterName, caSha256 });
+  const greetings = [...nodes].map(([name, { greeting }]) => [name, greeting] as const);
+  assertSameCluster(greetings.filter(([name]) => !allowed.includes(name)), {
+    clusterName,
+    caSha256,
+  });
   return new Set(
-    facts.filter(([, known]) => belongsToOtherCluster(known, caSha256)).map(([name]) => name),
+    greetings.filter(([, known]) => belongsToOtherCluster(known, caSha256)).map(([name]) => name),
   );
 }
 

@@ -9,9 +9,9 @@ const cluster = {
   assets: { read: () => Promise.resolve(ca) },
 };
 const nodes = new Map([
-  ["m0", { facts: { caSha256: sha256(ca) } }],
-  ["m1", { facts: { caSha256: "b".repeat(64) } }],
-  ["m2", { facts: { caSha256: "" } }],
+  ["m0", { greeting: { caSha256: sha256(ca) } }],
+  ["m1", { greeting: { caSha256: "b".repeat(64) } }],
+  ["m2", { greeting: { caSha256: "" } }],
 ]);
 
 Deno.test("findNodesOfOtherClusters() refuses nodes of another cluster", async () => {

@@ -40,6 +40,6 @@ export function installedNodes(
   const listed = new Set((unlessDown(seen.kubernetesNodes) ?? []).map(({ name }) => name));
   return withoutGone(cluster, allNodes(plan.definition)).filter(({ nodeName }) =>
     seen.failures.has(nodeName) || listed.has(nodeName) ||
-    Boolean(runs.nodes.get(nodeName)?.facts.kubeletVersion)
+    Boolean(runs.nodes.get(nodeName)?.greeting.kubeletVersion)
   );
 }

@@ -1,7 +1,7 @@
 import { withDeadline } from "../deadline.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Clock } from "../ports.ts";
-import type { LauncherSession, NodeFacts } from "../runs/launcher.ts";
+import type { LauncherSession, NodeGreeting } from "../runs/launcher.ts";
 import { findLastRun, readLog } from "../runs/read_log.ts";
 import type { RunRecord } from "../runs/follow_run.ts";
 import { SecretMask } from "../runs/secret_mask.ts";
@@ -114,10 +114,10 @@ const testRun = /-(verify|drill)-\d+/;
  * Finds the last run on a node that was not a test.
  * @returns its ID; that of a test if the node has no other log, and undefined if it has none at all
  */
-export function findLastChange(facts: NodeFacts): string | undefined {
-  const last = findLastRun(facts)?.runId;
+export function findLastChange(greeting: NodeGreeting): string | undefined {
+  const last = findLastRun(greeting)?.runId;
   if (last === undefined || !testRun.test(last)) return last;
-  return facts.runs.filter((runId) => !testRun.test(runId)).toSorted().at(-1) ?? last;
+  return greeting.runs.filter((runId) => !testRun.test(runId)).toSorted().at(-1) ?? last;
 }
 
 export interface RunsSource {
@@ -138,14 +138,14 @@ const logSeconds = 120;
  */
 export async function readRuns({ node, open, clock }: RunsSource): Promise<RunTimeline[]> {
   let session: LauncherSession | undefined = await open();
-  const clockAhead = session.facts.clock - clock.now().getTime() / 1000;
-  const last = findLastChange(session.facts);
+  const clockAhead = session.greeting.clock - clock.now().getTime() / 1000;
+  const last = findLastChange(session.greeting);
   if (last === undefined) {
     session.detach();
     return [];
   }
   const runs: RunTimeline[] = [];
-  for (const runId of new Set([...session.facts.runs, last])) {
+  for (const runId of new Set([...session.greeting.runs, last])) {
     if (installationId(runId) !== installationId(last)) continue;
     const builder = new RunTimelineBuilder({ node, runId, clockAhead });
     await addRecords(builder, session ?? await open(), { node, runId });

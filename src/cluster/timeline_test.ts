@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RunRecord } from "../runs/follow_run.ts";
-import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../tests/support/samples/node_greeting.ts";
 import {
   findLastChange,
   installationId,
@@ -96,7 +96,7 @@ Deno.test("newestInstallation() selects all runs of the last installation, on al
 
 Deno.test("findLastChange() finds the installation behind later runs of verify and drill", () => {
   const after = (...runs: string[]): string | undefined =>
-    findLastChange(nodeFacts({ runs, lastRun: { runId: runs.at(-1) ?? "", ended: true } }));
+    findLastChange(nodeGreeting({ runs, lastRun: { runId: runs.at(-1) ?? "", ended: true } }));
   const [older, installed] = ["20261122t120000-ffffffff-node", `${id}-node`];
   const verify = "20261124t120000-00000000-verify-1";
   const drill = "20261125t120000-00000000-drill-2";
@@ -104,7 +104,7 @@ Deno.test("findLastChange() finds the installation behind later runs of verify a
   assert.equal(after(installed, older, verify, drill), installed);
   assert.equal(after(installed, verify, upgrade), upgrade);
   assert.equal(after(verify), verify);
-  assert.equal(findLastChange(nodeFacts()), undefined);
+  assert.equal(findLastChange(nodeGreeting()), undefined);
 });
 
 function createRun(node: string, seconds: Readonly<Record<string, number>>): RunTimeline {

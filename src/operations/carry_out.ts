@@ -1,5 +1,5 @@
 import { findCoordinator } from "../cluster/coordinator.ts";
-import { type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../cluster/live_cluster.ts";
 import { UnansweredError } from "../cluster/required_facts.ts";
 import { AssetsError, InterruptedError } from "../errors.ts";
 import { skippedOutcome } from "../runs/node_outcome.ts";
@@ -88,13 +88,13 @@ export async function carryOut(
 /** Earlier stages have changed the cluster, or the user has taken a while to answer. */
 async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
   const check = async (): Promise<void> => {
-    const current = stage.check && await refreshFacts(cluster).then(stage.check);
+    const current = stage.check && await refreshGreetings(cluster).then(stage.check);
     await waitUntilAllowed(current ?? stage, cluster);
   };
   await check().catch(async (error: unknown) => {
     if (!(error instanceof UnansweredError)) throw error;
     // Someone may have reset the node since hakube has logged in. The rules can then say what that means.
-    await refreshFacts(cluster).then(check);
+    await refreshGreetings(cluster).then(check);
   });
 }
 

@@ -69,13 +69,13 @@ export function onlyPlanned(
   scripts: readonly PlannedScript[],
 ): Pick<ScriptRuns, "run"> {
   return {
-    async run(node, operation, inputs = {}, onFact) {
+    async run(node, operation, inputs = {}, onMessage) {
       const isPlanned = scripts.some((script) =>
         script.operation === operation &&
         Object.entries(script.parameters).every(([name, value]) => inputs[name] === value)
       );
       if (!isPlanned) throw new Error(`the plan has no script ${operation} with these parameters`);
-      return await runs.run(node, operation, inputs, onFact);
+      return await runs.run(node, operation, inputs, onMessage);
     },
   };
 }

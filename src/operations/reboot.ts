@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { sha256 } from "../assets/digest.ts";
 import { findCoordinator } from "../cluster/coordinator.ts";
-import { factsOf, type LiveCluster, refreshFacts } from "../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster, refreshGreetings } from "../cluster/live_cluster.ts";
 import type { NodeFactReader } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { assertClusterInstalled, blameUnreachable } from "../cluster/preconditions.ts";
@@ -101,11 +101,11 @@ async function planIdle(
   const plan = await planNow();
   // The runs may be the reboots of an interrupted command, to which this one attaches. Wait for all others, and until
   // all nodes are marked.
-  const mustWait = factsOf(cluster.runs).values().some(({ run }) =>
+  const mustWait = greetingsOf(cluster.runs).values().some(({ run }) =>
     run !== null && (!plan.resumes || !run.runId.includes("-reboot-node-"))
   );
   if (!mustWait) return plan;
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   return await planNow();
 }
 

@@ -1,6 +1,6 @@
 import type { OperationName } from "../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
-import type { NodeOutcome, OnFact, OnProgress } from "../runs/run_events.ts";
+import type { NodeOutcome, OnMessage, OnProgress } from "../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
 
 /** Stands for a master that works when its stage starts. The plan cannot name one if earlier stages change masters. */
@@ -55,10 +55,10 @@ export class OperationSequence {
     nodes: readonly string[],
     operation: OperationName,
     inputs: ScriptInputs = {},
-    onFact?: OnFact,
+    onMessage?: OnMessage,
   ): Promise<boolean> {
     const run = async (node: string) =>
-      this.#skip(node) ?? await this.runs.run(node, operation, inputs, onFact);
+      this.#skip(node) ?? await this.runs.run(node, operation, inputs, onMessage);
     this.add(...await Promise.all(nodes.map(run)));
     return this.#failed === undefined;
   }

@@ -94,7 +94,9 @@ function uploadStage(
 
 function startStages(mirrors: readonly Mirror[]): Stage[] {
   const nodes = mirrors
-    .filter(({ isServing, master: { facts } }) => !isServing && facts.joined && facts.run === null)
+    .filter(({ isServing, master: { greeting } }) =>
+      !isServing && greeting.joined && greeting.run === null
+    )
     .map(({ master }) => master.node.nodeName);
   if (nodes.length === 0) return [];
   const runs = [{ operation: "start_mirror", nodes }] as const;

@@ -1,5 +1,5 @@
 import type { OperationName } from "../plan/operations.ts";
-import type { NodeOutcome, OnFact } from "../runs/run_events.ts";
+import type { NodeOutcome, OnMessage } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
 import { type PlannedScript, type ScriptValues, toInputs } from "./planned_scripts.ts";
 import type { OperationSequence } from "./sequence.ts";
@@ -21,7 +21,7 @@ export interface Run {
   readonly isLast?: boolean;
   /** With `isLast`: a node that is off does not stop the change. */
   readonly mayBeOff?: boolean;
-  readonly onFact?: OnFact;
+  readonly onMessage?: OnMessage;
 }
 
 /**
@@ -66,11 +66,11 @@ export async function runInOrder(sequence: OperationSequence, runs: readonly Run
 /** Starts a run on one node, whatever has happened before. */
 export async function startRun(
   runs: Pick<ScriptRuns, "run">,
-  { operation, parameters, inputs, onFact }: Run,
+  { operation, parameters, inputs, onMessage }: Run,
   node: string,
 ): Promise<NodeOutcome> {
   const values = { ...await inputs?.(node), ...parameters };
-  return await runs.run(node, operation, toInputs(values), onFact);
+  return await runs.run(node, operation, toInputs(values), onMessage);
 }
 
 async function runTogether(sequence: OperationSequence, run: Run): Promise<void> {

@@ -27,7 +27,7 @@ export async function findRuns(
     const failure = connected.failures.get(node);
     if (failure !== undefined) return [{ node, state: "unreachable", message: failure.message }];
     const target = connected.nodes.get(node);
-    return target?.facts.run ? [await readRun(target, false)] : [];
+    return target?.greeting.run ? [await readRun(target, false)] : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -41,7 +41,7 @@ export function cancelRun(connected: ConnectedNode): Promise<NodeRunState> {
 }
 
 async function readRun(connected: ConnectedNode, stop: boolean): Promise<NodeRunState> {
-  const { runId = "", startedBy, startedAt } = connected.facts.run ?? {};
+  const { runId = "", startedBy, startedAt } = connected.greeting.run ?? {};
   const run = { node: connected.node.nodeName, runId };
   const records: RunRecord[] = [];
   try {

@@ -10,7 +10,7 @@ import type { Ports, SshConnection } from "../ports.ts";
 import {
   type LauncherOptions,
   LauncherSession,
-  type NodeFacts,
+  type NodeGreeting,
   type Runner,
   type RunSession,
 } from "./launcher.ts";
@@ -28,8 +28,8 @@ export interface ConnectOptions {
 /** A node that answered, and the connection to it. */
 export class ConnectedNode {
   readonly node: NodeDefinition;
-  /** What the node reported at the login, or when hakube has read its facts again. */
-  facts: NodeFacts;
+  /** What the node reported at the login, or when hakube has read its greeting again. */
+  greeting: NodeGreeting;
   readonly #options: ConnectOptions;
   #connection: SshConnection;
   /** A launcher that waits for its first request. */
@@ -43,7 +43,7 @@ export class ConnectedNode {
     session: LauncherSession,
   ) {
     this.node = node;
-    this.facts = session.facts;
+    this.greeting = session.greeting;
     this.#options = options;
     this.#connection = connection;
     this.#session = session;
@@ -71,7 +71,7 @@ export class ConnectedNode {
       await LauncherSession.open(this.#connection, launcherOptions(this.node, this.#options));
   }
 
-  /** Like {@link session}, for a caller that needs no other facts than those about runs. */
+  /** Like {@link session}, for a caller that only needs to know about runs. */
   async runSession(): Promise<RunSession> {
     return this.#takeSession() ??
       await LauncherSession.openForRun(this.#connection, launcherOptions(this.node, this.#options));
@@ -262,14 +262,14 @@ export async function readCADigests(assets: Pick<UnverifiedAssets, "read">): Pro
 
 /**
  * Protects machines of other clusters, because a definition may contain their addresses by mistake.
- * @param facts what the nodes report, by name
+ * @param greetings what the nodes report, by name
  * @throws AssetsError when a node belongs to another cluster
  */
 export function assertSameCluster(
-  facts: Iterable<readonly [string, Pick<NodeFacts, "caSha256">]>,
+  greetings: Iterable<readonly [string, Pick<NodeGreeting, "caSha256">]>,
   { clusterName, caSha256 }: ClusterIdentity,
 ): void {
-  const installed = [...facts].filter(([, known]) => known.caSha256 !== "");
+  const installed = [...greetings].filter(([, known]) => known.caSha256 !== "");
   const names = installed
     .filter(([, known]) => belongsToOtherCluster(known, caSha256))
     .map(([name]) => name);
@@ -297,10 +297,10 @@ export function assertSameCluster(
 
 /** Whether a node is installed with another Kubernetes CA than this one. */
 export function belongsToOtherCluster(
-  facts: Pick<NodeFacts, "caSha256">,
+  greeting: Pick<NodeGreeting, "caSha256">,
   caSha256: readonly string[],
 ): boolean {
-  return facts.caSha256 !== "" && !caSha256.includes(facts.caSha256);
+  return greeting.caSha256 !== "" && !caSha256.includes(greeting.caSha256);
 }
 
 /**
@@ -310,7 +310,7 @@ export function belongsToOtherCluster(
  * @throws PreconditionError when certificates have expired on a master with etcd data
  */
 export function assertCertificatesValid(
-  masters: Iterable<readonly [string, Pick<NodeFacts, "etcdData" | "endedCertificates">]>,
+  masters: Iterable<readonly [string, Pick<NodeGreeting, "etcdData" | "endedCertificates">]>,
 ): void {
   const expired = [...masters].filter(([, { etcdData, endedCertificates }]) =>
     etcdData && endedCertificates.length > 0

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../tests/support/samples/node_greeting.ts";
 import { resolvedNode } from "../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
@@ -23,7 +23,7 @@ async function reconnectTo(
   { leave = new AbortController().signal, reconnectSeconds = 1800 } = {},
 ) {
   const connection = () =>
-    launcherConnection({ stdout: [`${JSON.stringify(nodeFacts({}))}\n`] }).connection;
+    launcherConnection({ stdout: [`${JSON.stringify(nodeGreeting({}))}\n`] }).connection;
   const left = ["here" as const, ...answers];
   const connected = await ConnectedNode.connect(resolvedNode("worker", "w0", "10.0.0.1"), {
     connect() {
@@ -101,8 +101,8 @@ const theirs = { caSha256: "b".repeat(64) };
 const fresh = { caSha256: "" };
 
 Deno.test("assertSameCluster() names the nodes of another cluster, and suggests a reset", () => {
-  const facts = [["m0", ours], ["m1", theirs], ["w0", fresh], ["w1", theirs]] as const;
-  assert.throws(() => assertSameCluster(facts, own), (error) => {
+  const greeting = [["m0", ours], ["m1", theirs], ["w0", fresh], ["w1", theirs]] as const;
+  assert.throws(() => assertSameCluster(greeting, own), (error) => {
     assert.ok(error instanceof AssetsError);
     assert.match(error.message, /^"m1", "w1" belong to another cluster, not to "lab"/);
     assert.match(error.hints.join("\n"), /hakube reset --other-cluster DEFINITION m1 w1$/);
@@ -111,8 +111,8 @@ Deno.test("assertSameCluster() names the nodes of another cluster, and suggests 
 });
 
 Deno.test("assertSameCluster() suggests no reset if no node has these assets", () => {
-  const facts = [["m0", theirs], ["m1", theirs], ["w0", fresh]] as const;
-  assert.throws(() => assertSameCluster(facts, own), (error) => {
+  const greeting = [["m0", theirs], ["m1", theirs], ["w0", fresh]] as const;
+  assert.throws(() => assertSameCluster(greeting, own), (error) => {
     assert.ok(error instanceof AssetsError);
     assert.doesNotMatch(error.hints.join("\n"), /hakube reset/);
     assert.match(error.hints.join("\n"), /--assets-dir/);
@@ -123,7 +123,7 @@ Deno.test("assertSameCluster() suggests no reset if no node has these assets", (
 Deno.test("assertSameCluster() accepts nodes of this cluster and new machines", () => {
   assertSameCluster([["m0", ours], ["w0", fresh]], own);
   assert.deepEqual(
-    [ours, theirs, fresh].map((facts) => belongsToOtherCluster(facts, own.caSha256)),
+    [ours, theirs, fresh].map((greeting) => belongsToOtherCluster(greeting, own.caSha256)),
     [
       false,
       true,

@@ -5,7 +5,7 @@ import { AssetsError, HakubeError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
 import type { FileAppender, Files } from "../ports.ts";
 import { cleanLine } from "../safe_text.ts";
-import type { OnFact, OnProgress } from "./run_events.ts";
+import type { OnMessage, OnProgress } from "./run_events.ts";
 import { SecretMask } from "./secret_mask.ts";
 
 /** How many lines of output the summary of a failed node shows. */
@@ -29,7 +29,7 @@ export interface FollowOptions {
   readonly mask: SecretMask;
   readonly log: NodeLog;
   readonly onEvent: OnProgress;
-  readonly onFact: OnFact;
+  readonly onMessage: OnMessage;
   /** @returns why hakube could not log in again */
   readonly onLoginRequest?: (request: string) => Promise<string | undefined>;
 }
@@ -110,7 +110,7 @@ export class RunFollower {
   }
 
   async #takeRecord(record: RunRecord): Promise<void> {
-    const { node, onEvent, onFact, onLoginRequest } = this.#options;
+    const { node, onEvent, onMessage, onLoginRequest } = this.#options;
     if (record.event === "end") this.#end = record;
     if (record.event === "fact" && record.name === "loginRequest") {
       const failure = await onLoginRequest?.(record.value);
@@ -120,7 +120,7 @@ export class RunFollower {
           text: `a new login has failed: ${this.#options.mask.hide(failure)}`,
         });
       }
-    } else if (record.event === "fact") await onFact(record.name, record.value);
+    } else if (record.event === "fact") await onMessage(record.name, record.value);
     if (record.event === "stopped") {
       this.#stopped = true;
       this.step = record.before;
@@ -330,7 +330,7 @@ async function assertNoLink(files: Pick<Files, "stat">, path: string): Promise<v
   ]);
 }
 
-/** Formats a piece of output as a line of a log. @returns undefined for facts, which are not logged */
+/** Formats a piece of output as a line of a log. @returns undefined for messages, which are not logged */
 export function logLine(output: RunOutput): string | undefined {
   if (output.kind === "line") return output.text;
   const { record } = output;

@@ -28,13 +28,15 @@ async function* output(...pieces: (string | object)[]): AsyncGenerator<Uint8Arra
   }
 }
 
-function createFollower(onFact: (name: string, value: string) => Promise<void> = async () => {}) {
+function createFollower(
+  onMessage: (name: string, value: string) => Promise<void> = async () => {},
+) {
   const files = new MemoryFiles();
   const events: ProgressEvent[] = [];
   const log = new NodeLog(files, "logs", "m0");
   const mask = new SecretMask([token]);
   const onEvent = (event: ProgressEvent) => events.push(event);
-  return { run: new RunFollower({ node: "m0", mask, log, onEvent, onFact }), events, files };
+  return { run: new RunFollower({ node: "m0", mask, log, onEvent, onMessage }), events, files };
 }
 
 Deno.test("RunFollower reports steps and lines as events, and returns the result", async () => {
@@ -144,15 +146,15 @@ Deno.test("RunFollower returns the next step of a stopped run", async () => {
   assert.deepEqual([end?.ok, end?.result, end?.step], [false, "stopped", "quorum"]);
 });
 
-Deno.test("RunFollower reports facts in order, and fails when one cannot be saved", async () => {
-  const facts: string[] = [];
+Deno.test("RunFollower reports messages in order, and fails when one cannot be saved", async () => {
+  const messages: string[] = [];
   const { run } = createFollower((name, value) => {
-    facts.push(`${name}=${value}`);
+    messages.push(`${name}=${value}`);
     return value === "2" ? Promise.reject(new AssetsError("disk full")) : Promise.resolve();
   });
-  const fact = (value: string) => ({ event: "fact", name: "etcdClusterId", value });
-  await assert.rejects(run.follow(output(fact("1"), fact("2"), succeeded)), AssetsError);
-  assert.deepEqual(facts, ["etcdClusterId=1", "etcdClusterId=2"]);
+  const message = (value: string) => ({ event: "fact", name: "etcdClusterId", value });
+  await assert.rejects(run.follow(output(message("1"), message("2"), succeeded)), AssetsError);
+  assert.deepEqual(messages, ["etcdClusterId=1", "etcdClusterId=2"]);
 });
 
 const encoder = new TextEncoder();

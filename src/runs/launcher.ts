@@ -13,19 +13,19 @@ export interface LauncherOptions {
 }
 
 /** A launcher that has reported the state of its node and waits for a request. */
-export class LauncherSession<Facts extends RunFacts = NodeFacts> {
-  readonly facts: Facts;
+export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
+  readonly greeting: Greeting;
   readonly #channel: SshChannel;
   readonly #reader: LineReader;
   readonly #stderr: Promise<string>;
   readonly #nodeName: string;
 
   private constructor(
-    facts: Facts,
+    greeting: Greeting,
     { channel, reader, stderr }: RemoteSession,
     nodeName: string,
   ) {
-    this.facts = facts;
+    this.greeting = greeting;
     this.#channel = channel;
     this.#reader = reader;
     this.#stderr = stderr;
@@ -34,34 +34,35 @@ export class LauncherSession<Facts extends RunFacts = NodeFacts> {
 
   /** @throws ConnectionError `sudo` when the launcher cannot run as root, `lost` */
   static open(connection: SshConnection, options: LauncherOptions): Promise<LauncherSession> {
-    return LauncherSession.#open(connection, options, "facts", parseFacts);
+    return LauncherSession.#open(connection, options, "facts", parseGreeting);
   }
 
   /** Like {@link open}, but quicker, because the launcher asks neither etcd nor the package manager. */
   static openForRun(connection: SshConnection, options: LauncherOptions): Promise<RunSession> {
-    const parse = (line: string): RunFacts | undefined => runFacts.safeParse(parseJson(line)).data;
+    const parse = (line: string): RunGreeting | undefined =>
+      runGreeting.safeParse(parseJson(line)).data;
     return LauncherSession.#open(connection, options, "run_facts", parse);
   }
 
-  static async #open<Facts extends RunFacts>(
+  static async #open<Greeting extends RunGreeting>(
     connection: SshConnection,
     { launcher, runner, nodeName }: LauncherOptions,
     report: "facts" | "run_facts",
-    parse: (line: string) => Facts | undefined,
-  ): Promise<LauncherSession<Facts>> {
+    parse: (line: string) => Greeting | undefined,
+  ): Promise<LauncherSession<Greeting>> {
     const session = await startAsRoot(connection, {
       name: "hakube-launcher",
       text: launcher,
       args: [runner, report],
       greeting: '{"hakube":"ready"',
     }, nodeName);
-    const { channel, greeting } = session;
-    const facts = parse(greeting);
-    if (facts !== undefined) return new LauncherSession(facts, session, nodeName);
+    const { channel, greeting: line } = session;
+    const greeting = parse(line);
+    if (greeting !== undefined) return new LauncherSession(greeting, session, nodeName);
     channel.end();
     throw new ConnectionError(
       "sudo",
-      `"${nodeName}" sent an invalid answer: ${greeting.slice(0, 300)}`,
+      `"${nodeName}" sent an invalid answer: ${line.slice(0, 300)}`,
       ["check whether a shell startup file or a forced command on the node prints this"],
     );
   }
@@ -197,7 +198,7 @@ export interface Claim {
   readonly startedAt: string;
 }
 
-const nodeFacts = z.object({
+const nodeGreeting = z.object({
   hakube: z.literal("ready"),
   protocol: z.literal(1),
   run: currentRun.nullable(),
@@ -250,15 +251,15 @@ const nodeFacts = z.object({
 });
 
 /** The state of a node, as its launcher reports it. Versions are empty if nothing is installed. */
-export type NodeFacts = z.infer<typeof nodeFacts>;
+export type NodeGreeting = z.infer<typeof nodeGreeting>;
 
-const runFacts = nodeFacts.pick({ hakube: true, protocol: true, run: true, lastRun: true });
+const runGreeting = nodeGreeting.pick({ hakube: true, protocol: true, run: true, lastRun: true });
 
 /** What hakube has to know about a node to start a run there, or to attach to it. */
-export type RunFacts = z.infer<typeof runFacts>;
+export type RunGreeting = z.infer<typeof runGreeting>;
 
-/** A launcher that may have reported only {@link RunFacts}. */
-export type RunSession = LauncherSession<RunFacts>;
+/** A launcher that may have reported only {@link RunGreeting}. */
+export type RunSession = LauncherSession<RunGreeting>;
 
 const description = z.object({ hakube: z.literal("described"), text: z.string() });
 
@@ -277,8 +278,8 @@ const answer = z.discriminatedUnion("hakube", [
 export type LauncherAnswer = z.infer<typeof answer>;
 
 /** Parses a launcher's first line. @returns undefined when it is not valid */
-export function parseFacts(line: string): NodeFacts | undefined {
-  return nodeFacts.safeParse(parseJson(line)).data;
+export function parseGreeting(line: string): NodeGreeting | undefined {
+  return nodeGreeting.safeParse(parseJson(line)).data;
 }
 
 /** Parses a launcher's answer. @returns undefined when it is not valid */

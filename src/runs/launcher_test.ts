@@ -1,23 +1,23 @@
 import assert from "node:assert/strict";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../tests/support/samples/node_greeting.ts";
 import {
   attachRequest,
   LauncherSession,
   parseAnswer,
-  parseFacts,
+  parseGreeting,
   startRequest,
 } from "./launcher.ts";
 
 const options = { launcher: "true", nodeName: "m0", runner: "systemd" } as const;
-const ready = `${JSON.stringify(nodeFacts({ etcdVersion: "3.6.14" }))}\n`;
+const ready = `${JSON.stringify(nodeGreeting({ etcdVersion: "3.6.14" }))}\n`;
 
 Deno.test("LauncherSession.open() skips what the login prints before the launcher starts", async () => {
   const noise = ["welcome\n", "\n", '{"hakube":"busy"}\n', "x".repeat(50_000), "\n"];
   for (const before of [[], noise]) {
     const { connection } = launcherConnection({ stdout: [...before, ready] });
     const session = await LauncherSession.open(connection, options);
-    assert.equal(session.facts.etcdVersion, "3.6.14");
+    assert.equal(session.greeting.etcdVersion, "3.6.14");
   }
 });
 
@@ -36,49 +36,49 @@ const run = {
   startedBy: "ann@admin",
 };
 
-Deno.test("parseFacts() accepts valid facts, and ignores unknown fields", () => {
-  const facts = nodeFacts({ run, etcdVersion: "3.6.14", initialised: "yes", joined: true });
-  assert.deepEqual(parseFacts(JSON.stringify(facts)), facts);
-  assert.deepEqual(parseFacts(JSON.stringify({ ...facts, later: "field" })), facts);
+Deno.test("parseGreeting() accepts valid greetings, and ignores unknown fields", () => {
+  const greeting = nodeGreeting({ run, etcdVersion: "3.6.14", initialised: "yes", joined: true });
+  assert.deepEqual(parseGreeting(JSON.stringify(greeting)), greeting);
+  assert.deepEqual(parseGreeting(JSON.stringify({ ...greeting, later: "field" })), greeting);
 });
 
-Deno.test("parseFacts() rejects invalid facts", () => {
+Deno.test("parseGreeting() rejects invalid greetings", () => {
   const hostile: unknown[] = [
-    { ...nodeFacts(), hakube: "steady" },
-    { ...nodeFacts(), protocol: 2 },
-    { ...nodeFacts(), protocol: "1" },
-    { ...nodeFacts(), etcdData: "false" },
-    { ...nodeFacts(), initialised: "perhaps" },
-    { ...nodeFacts(), caSha256: "A".repeat(64) },
-    { ...nodeFacts(), caSha256: `${"a".repeat(64)}\n` },
-    { ...nodeFacts(), kubeadmVersion: "1.37.2\u001b[2J" },
-    { ...nodeFacts(), etcdVersion: "1".repeat(41) },
-    { ...nodeFacts(), run: { ...run, runId: "../../etc/x" } },
-    { ...nodeFacts(), run: { ...run, runId: "" } },
-    { ...nodeFacts(), run: { ...run, runId: "a".repeat(65) } },
-    { ...nodeFacts(), run: { ...run, scriptSha256: "" } },
-    { ...nodeFacts(), run: { ...run, startedBy: "x".repeat(201) } },
-    { ...nodeFacts(), run: undefined },
-    { ...nodeFacts(), runs: ["../../etc/x"] },
-    { ...nodeFacts(), runs: Array.from({ length: 101 }, (_, index) => `run-${index}`) },
-    { ...nodeFacts(), scriptSha256: "a".repeat(63) },
-    { ...nodeFacts(), clock: 1e15 },
+    { ...nodeGreeting(), hakube: "steady" },
+    { ...nodeGreeting(), protocol: 2 },
+    { ...nodeGreeting(), protocol: "1" },
+    { ...nodeGreeting(), etcdData: "false" },
+    { ...nodeGreeting(), initialised: "perhaps" },
+    { ...nodeGreeting(), caSha256: "A".repeat(64) },
+    { ...nodeGreeting(), caSha256: `${"a".repeat(64)}\n` },
+    { ...nodeGreeting(), kubeadmVersion: "1.37.2\u001b[2J" },
+    { ...nodeGreeting(), etcdVersion: "1".repeat(41) },
+    { ...nodeGreeting(), run: { ...run, runId: "../../etc/x" } },
+    { ...nodeGreeting(), run: { ...run, runId: "" } },
+    { ...nodeGreeting(), run: { ...run, runId: "a".repeat(65) } },
+    { ...nodeGreeting(), run: { ...run, scriptSha256: "" } },
+    { ...nodeGreeting(), run: { ...run, startedBy: "x".repeat(201) } },
+    { ...nodeGreeting(), run: undefined },
+    { ...nodeGreeting(), runs: ["../../etc/x"] },
+    { ...nodeGreeting(), runs: Array.from({ length: 101 }, (_, index) => `run-${index}`) },
+    { ...nodeGreeting(), scriptSha256: "a".repeat(63) },
+    { ...nodeGreeting(), clock: 1e15 },
     null,
     [],
     "ready",
   ];
-  for (const facts of hostile) assert.equal(parseFacts(JSON.stringify(facts)), undefined);
+  for (const greeting of hostile) assert.equal(parseGreeting(JSON.stringify(greeting)), undefined);
   for (
     const line of ["", "{", "Welcome to Ubuntu 24.04", "sudo: a password is required", "\u0000"]
   ) {
-    assert.equal(parseFacts(line), undefined);
+    assert.equal(parseGreeting(line), undefined);
   }
 });
 
-Deno.test("parseFacts() ignores __proto__", () => {
-  const { etcdData: _etcdData, ...rest } = nodeFacts();
+Deno.test("parseGreeting() ignores __proto__", () => {
+  const { etcdData: _etcdData, ...rest } = nodeGreeting();
   const text = JSON.stringify(rest).replace("{", '{"__proto__":{"etcdData":false},');
-  assert.equal(parseFacts(text), undefined);
+  assert.equal(parseGreeting(text), undefined);
 });
 
 Deno.test("parseAnswer() accepts every answer", () => {

@@ -2,7 +2,7 @@ import { isNewerHakube, updateHint } from "../assets/versions.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
 import { hakubeVersion } from "../version.ts";
-import type { NodeFacts } from "./launcher.ts";
+import type { NodeGreeting } from "./launcher.ts";
 
 /**
  * With an old copy of the assets, an older hakube would undo what a newer one has installed. Workers are not asked,
@@ -12,10 +12,10 @@ import type { NodeFacts } from "./launcher.ts";
  */
 export function assertNoNewerMaster(
   { masters }: Pick<ClusterDefinition, "masters">,
-  nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "hakubeVersion"> }>,
+  nodes: ReadonlyMap<string, { readonly greeting: Pick<NodeGreeting, "hakubeVersion"> }>,
 ): void {
   for (const { nodeName } of masters) {
-    const version = nodes.get(nodeName)?.facts.hakubeVersion ?? "";
+    const version = nodes.get(nodeName)?.greeting.hakubeVersion ?? "";
     if (!isNewerHakube(version)) continue;
     throw new PreconditionError(
       `hakube ${version} installed "${nodeName}", but this is hakube ${hakubeVersion}`,

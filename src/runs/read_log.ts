@@ -9,7 +9,7 @@ import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
 import { isIssuedPerRun } from "../plan/plan_secrets.ts";
 import { bundleSecrets, isAvailable, type SecretSources } from "./bundle.ts";
 import { type RunOutput, RunOutputParser } from "./follow_run.ts";
-import type { LauncherSession, NodeFacts } from "./launcher.ts";
+import type { LauncherSession, NodeGreeting } from "./launcher.ts";
 import { createSecretMask, type SecretMask } from "./secret_mask.ts";
 
 /** A run whose log is on the node. */
@@ -19,7 +19,7 @@ export interface LoggedRun {
 }
 
 /** Finds the run that is in progress on a node, or else the last one. @returns undefined when there was none */
-export function findLastRun({ run, lastRun }: NodeFacts): LoggedRun | undefined {
+export function findLastRun({ run, lastRun }: NodeGreeting): LoggedRun | undefined {
   if (run !== null) return { runId: run.runId, inProgress: true };
   return lastRun === null ? undefined : { runId: lastRun.runId, inProgress: false };
 }
@@ -93,15 +93,15 @@ const scriptSeconds = 120;
 
 /**
  * Reads the boot script that last ran on a node. The launcher keeps a copy there.
- * @param session whose facts say that there is one
- * @throws ConnectionError `lost`; PreconditionError when the script is missing or does not match the facts
+ * @param session whose greeting says that there is one
+ * @throws ConnectionError `lost`; PreconditionError when the script is missing or does not match the greeting
  */
 export async function readLastScript(session: LauncherSession): Promise<string> {
   const late = () =>
     new ConnectionError("lost", `the node did not send its last script within ${scriptSeconds} s`);
   const bytes = await withDeadline(readAll(session), scriptSeconds, late);
   // A run that started in the meantime has replaced the script.
-  if (sha256(bytes) !== session.facts.scriptSha256) {
+  if (sha256(bytes) !== session.greeting.scriptSha256) {
     throw new PreconditionError("another run replaced the last script while hakube read it", [
       "run the command again",
     ]);

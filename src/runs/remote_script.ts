@@ -157,7 +157,7 @@ interface Greeting {
 async function readGreeting(reader: LineReader, greeting: string): Promise<Greeting> {
   let noise = "";
   while (noise.length <= maxNoise) {
-    // The greeting of the launcher has the facts of its node.
+    // The greeting of the launcher describes its node.
     const line = await reader.line(2 * maxLineLength);
     if (line === undefined) return { line, noise: noise + reader.remainder };
     if (line.startsWith(greeting)) return { line, noise };

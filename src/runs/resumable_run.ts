@@ -29,7 +29,7 @@ import {
   type RunSoFar,
   withLogFailure,
 } from "./node_outcome.ts";
-import type { NodeOutcome, OnFact, OnProgress } from "./run_events.ts";
+import type { NodeOutcome, OnMessage, OnProgress } from "./run_events.ts";
 import type { SecretGuard } from "./secret_guard.ts";
 import { createSecretMask, SecretMask } from "./secret_mask.ts";
 
@@ -69,7 +69,7 @@ export interface NodeRun {
   readonly secrets: readonly PlannedSecret[];
   /** See `SecretSources`. */
   readonly mayJoin?: boolean;
-  readonly onFact: OnFact;
+  readonly onMessage: OnMessage;
   readonly onStepPassed?: (step: string) => void;
 }
 
@@ -127,10 +127,10 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
 
 function listeners(
   context: RunContext,
-  { connected, onFact, onStepPassed }: NodeRun,
-): Pick<FollowOptions, "onFact" | "onEvent" | "onLoginRequest"> {
+  { connected, onMessage, onStepPassed }: NodeRun,
+): Pick<FollowOptions, "onMessage" | "onEvent" | "onLoginRequest"> {
   return {
-    onFact,
+    onMessage,
     onLoginRequest: (request) =>
       context.connecting(() => confirmLogin(connected.node, request, context)),
     onEvent(event) {
@@ -225,7 +225,7 @@ export class ResumableRun {
   async #startOrAttach(): Promise<RunSession> {
     const { connected, follower } = this.#request;
     const session = await connected.runSession();
-    const { run, lastRun } = session.facts;
+    const { run, lastRun } = session.greeting;
     if (run !== null) return await this.#attachOrWait(session, run);
     const ours = this.#requestedRunId ?? follower.runId;
     if (ours === undefined || lastRun?.runId !== ours) return await this.#start(session);

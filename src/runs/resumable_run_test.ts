@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { FixedClock } from "../../tests/support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../tests/support/fakes/launcher_connection.ts";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
-import { nodeFacts } from "../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../tests/support/samples/node_greeting.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import {
   resolvedDefinition,
@@ -15,15 +15,15 @@ import { planCluster } from "../plan/plan_cluster.ts";
 import type { RunSettings } from "./bundle.ts";
 import { ConnectedNode } from "./connect_nodes.ts";
 import { NodeLog, RunFollower } from "./follow_run.ts";
-import type { NodeFacts } from "./launcher.ts";
+import type { NodeGreeting } from "./launcher.ts";
 import { ResumableRun } from "./resumable_run.ts";
 import type { ProgressEvent } from "./run_events.ts";
 import { SecretGuard } from "./secret_guard.ts";
 import { SecretMask } from "./secret_mask.ts";
 
-/** How one launcher behaves: the facts it reports, its answer, and the run's output. */
+/** How one launcher behaves: its greeting, its answer, and the run's output. */
 interface LauncherCall {
-  readonly facts: Partial<NodeFacts>;
+  readonly greeting: Partial<NodeGreeting>;
   readonly answer: object;
   readonly output: readonly object[];
   /** Whether the connection breaks afterwards. Otherwise the launcher exits. */
@@ -82,8 +82,8 @@ function launcherCalls(next: () => LauncherCall | undefined) {
   return {
     ...connection,
     run: async (command: string) => {
-      const { facts = {}, answer = {}, output = [], breaks = false } = next() ?? {};
-      const lines = [nodeFacts(facts), answer].map((line) => `${JSON.stringify(line)}\n`);
+      const { greeting = {}, answer = {}, output = [], breaks = false } = next() ?? {};
+      const lines = [nodeGreeting(greeting), answer].map((line) => `${JSON.stringify(line)}\n`);
       const records = output.map((record) => `\x1e${JSON.stringify(record)}\n`);
       const { connection } = launcherConnection({ stdout: [...lines, ...records] });
       const channel = await connection.run(command);
@@ -117,13 +117,13 @@ async function createContext(events: ProgressEvent[]) {
     signing: semaphore(1),
     connecting: semaphore(1),
     onEvent: (event: ProgressEvent) => void events.push(event),
-    onFact: () => Promise.resolve(),
+    onMessage: () => Promise.resolve(),
   };
 }
 
 Deno.test("ResumableRun starts a run and returns its result", async () => {
   const { end, runIds, events } = await completeRun([
-    { facts: {}, answer: started, output: [done, success] },
+    { greeting: {}, answer: started, output: [done, success] },
   ]);
   assert.deepEqual(end, {
     ok: true,
@@ -138,9 +138,9 @@ Deno.test("ResumableRun starts a run and returns its result", async () => {
 
 Deno.test("ResumableRun restarts an interrupted run under a new id", async () => {
   const { end, runIds, events } = await completeRun([
-    { facts: {}, answer: started, output: [done] },
-    { facts: interrupted("r"), answer: attached, output: [] },
-    { facts: {}, answer: started, output: [{ ...done, result: "ok" }, success] },
+    { greeting: {}, answer: started, output: [done] },
+    { greeting: interrupted("r"), answer: attached, output: [] },
+    { greeting: {}, answer: started, output: [{ ...done, result: "ok" }, success] },
   ]);
   assert.ok(end !== null && typeof end === "object" && "ok" in end && end.ok, String(end));
   assert.deepEqual(runIds, ["r", "r-2"]);
@@ -149,8 +149,8 @@ Deno.test("ResumableRun restarts an interrupted run under a new id", async () =>
 
 Deno.test("ResumableRun does not start a run twice when the answer to the start was lost", async () => {
   const { end, runIds } = await completeRun([
-    { facts: {}, answer: {}, output: [], breaks: true },
-    { facts: { lastRun: { runId: "r", ended: true } }, answer: attached, output: [success] },
+    { greeting: {}, answer: {}, output: [], breaks: true },
+    { greeting: { lastRun: { runId: "r", ended: true } }, answer: attached, output: [success] },
   ]);
   assert.ok(end !== null && typeof end === "object" && "ok" in end && end.ok, String(end));
   assert.deepEqual(runIds, ["r"]);
@@ -158,15 +158,15 @@ Deno.test("ResumableRun does not start a run twice when the answer to the start 
 
 Deno.test("ResumableRun starts again when the bundle did not arrive", async () => {
   const { end, runIds } = await completeRun([
-    { facts: {}, answer: {}, output: [], breaks: true },
-    { facts: {}, answer: started, output: [success] },
+    { greeting: {}, answer: {}, output: [], breaks: true },
+    { greeting: {}, answer: started, output: [success] },
   ]);
   assert.ok(end !== null && typeof end === "object" && "ok" in end && end.ok, String(end));
   assert.deepEqual(runIds, ["r", "r-2"]);
 });
 
 Deno.test("ResumableRun does not retry when the launcher cannot start the run", async () => {
-  const { end, runIds } = await completeRun([{ facts: {}, answer: {}, output: [] }]);
+  const { end, runIds } = await completeRun([{ greeting: {}, answer: {}, output: [] }]);
   assert.ok(end instanceof PreconditionError, String(end));
   assert.match(end.message, /^"w0" did not start the run: /);
   assert.deepEqual(runIds, ["r"]);
@@ -174,16 +174,16 @@ Deno.test("ResumableRun does not retry when the launcher cannot start the run", 
 
 Deno.test("ResumableRun gives up after too many interruptions in the same step", async () => {
   const { end } = await completeRun([
-    { facts: {}, answer: started, output: [done] },
-    { facts: interrupted("r"), answer: attached, output: [] },
-    { facts: interrupted("r"), answer: started, output: [] },
+    { greeting: {}, answer: started, output: [done] },
+    { greeting: interrupted("r"), answer: attached, output: [] },
+    { greeting: interrupted("r"), answer: started, output: [] },
   ]);
   assert.ok(end instanceof PreconditionError, String(end));
   assert.equal(end.message, 'the run on "w0" was interrupted 6 times in the same step');
 });
 
 const otherRun: LauncherCall = {
-  facts: {
+  greeting: {
     run: {
       runId: "theirs",
       scriptSha256,
@@ -203,7 +203,7 @@ Deno.test("ResumableRun attaches to another user's run of the same script", asyn
 });
 
 Deno.test("ResumableRun waits for another user's run if it may not attach", async () => {
-  const own = { facts: { run: null }, answer: started, output: [done, success] };
+  const own = { greeting: { run: null }, answer: started, output: [done, success] };
   const { runIds, events } = await completeRun([otherRun, otherRun, own], false);
   assert.deepEqual(runIds, ["r"]);
   assert.deepEqual(events.filter((kind) => kind === "waiting").length, 1);

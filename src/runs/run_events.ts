@@ -108,5 +108,5 @@ export type PublicEvent = {
 /** Called for each event, in order. Must not throw. */
 export type OnProgress = (event: ProgressEvent) => void;
 
-/** Called with each fact that a script reports, for example `etcdClusterId`. */
-export type OnFact = (name: string, value: string) => unknown;
+/** Called with each message that a script reports, for example `etcdClusterId`. */
+export type OnMessage = (name: string, value: string) => unknown;

@@ -28,7 +28,7 @@ import {
 } from "./connect_nodes.ts";
 import { skippedOutcome, unreachableOutcome } from "./node_outcome.ts";
 import { type NodeRun, type RunContext, runOnNode } from "./resumable_run.ts";
-import type { NodeOutcome, OnFact } from "./run_events.ts";
+import type { NodeOutcome, OnMessage } from "./run_events.ts";
 import { SecretGuard } from "./secret_guard.ts";
 
 export interface ScriptRunsOptions extends ConnectOptions {
@@ -187,7 +187,7 @@ export class ScriptRuns implements AsyncDisposable {
     nodeName: string,
     operation: OperationName,
     inputs: ScriptInputs = {},
-    onFact: OnFact = () => {},
+    onMessage: OnMessage = () => {},
   ): Promise<NodeOutcome> {
     const { plan, scripts } = this.#options;
     return await this.runScript(nodeName, {
@@ -196,7 +196,7 @@ export class ScriptRuns implements AsyncDisposable {
       inputs: () => inputs,
       code: () => scripts.operation(operation, nodeName, inputs, plan),
       secrets: this.#secretsOf(nodeName, operation),
-      onFact,
+      onMessage,
     });
   }
 

@@ -7,7 +7,7 @@ import { SecretHistory } from "./secret_history.ts";
 import { type SecretVersion, secretVersions, type VersionSources } from "./secret_versions.ts";
 import { pullHint } from "../assets/sealed/sealed_paths.ts";
 
-type Node = Pick<ConnectedNode, "node" | "facts">;
+type Node = Pick<ConnectedNode, "node" | "greeting">;
 
 /** The name of a node's list of secrets in a bundle. The launcher keeps it if the run succeeds. */
 const listFile = "secret-history";
@@ -52,14 +52,14 @@ export class SecretGuard {
    * @throws AssetsError if a boot script would install an old secret
    */
   async admit(
-    { node: { nodeName, role }, facts }: Node,
+    { node: { nodeName, role }, greeting }: Node,
     phase: string,
     secrets: readonly PlannedSecret[],
   ): Promise<[path: string, text: string][]> {
     const sshKeyOf = phase === "node" || phase === "ssh_key" ? nodeName : undefined;
     const sent = await secretVersions(this.plan, { secrets, sshKeyOf }, this.sources);
     if (sent.length === 0) return [];
-    const previous = `${facts.secretHistory} ${this.#lists.get(nodeName) ?? ""}`;
+    const previous = `${greeting.secretHistory} ${this.#lists.get(nodeName) ?? ""}`;
     // What a worker remembers can stop only its own boot script.
     const history = role === "master" ? this.#masters() : new SecretHistory().merge(previous);
     const old = this.#findOld(sent, history);
@@ -77,8 +77,8 @@ export class SecretGuard {
   }
 
   #masters(): SecretHistory {
-    for (const { node, facts } of this.nodes.values()) {
-      if (node.role === "master") this.#ofMasters.merge(facts.secretHistory);
+    for (const { node, greeting } of this.nodes.values()) {
+      if (node.role === "master") this.#ofMasters.merge(greeting.secretHistory);
     }
     return this.#ofMasters;
   }

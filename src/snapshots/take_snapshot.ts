@@ -32,7 +32,7 @@ import { SnapshotSession, type TakenSnapshot } from "./snapshot_session.ts";
 import { pickSnapshotSource } from "./snapshot_source.ts";
 import { transferProgress } from "./transfer_progress.ts";
 
-type Master = Pick<ConnectedNode, "connection" | "node" | "facts">;
+type Master = Pick<ConnectedNode, "connection" | "node" | "greeting">;
 
 /** The connected masters, and why others are unreachable. */
 interface Masters extends Pick<ConnectedNodes, "failures"> {
@@ -80,7 +80,7 @@ export async function findSnapshotSource(
   if (source !== undefined) return source;
   const failures = [...nodes.failures.values()].map(({ message }) => message);
   if (members === undefined) {
-    assertCertificatesValid(nodes.connected.map(({ node, facts }) => [node.nodeName, facts]));
+    assertCertificatesValid(nodes.connected.map(({ node, greeting }) => [node.nodeName, greeting]));
     throw new PreconditionError("etcd does not answer on any master that hakube can reach", [
       ...failures,
       ...quorumHints(members),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { NodeFacts } from "../../src/runs/launcher.ts";
+import type { NodeGreeting } from "../../src/runs/launcher.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 
 /** Tests which nodes get a certificate for joining with their boot script. */
@@ -24,7 +24,7 @@ Deno.test("a worker gets a certificate for joining unless it and the API say tha
   const cluster = await SimulatedCluster.install();
   assert.deepEqual(await certifiedNodes(cluster), masters);
 
-  const doubts: Partial<NodeFacts>[] = [
+  const doubts: Partial<NodeGreeting>[] = [
     { joined: false },
     { unfinished: true },
     { kubeletHasCertificate: false },

@@ -12,7 +12,7 @@ export type Block =
   | { readonly kind: "code"; readonly language: string; readonly lines: readonly string[] }
   /** Short cells; only the last one of each row can be long. */
   | { readonly kind: "table"; readonly head: readonly string[]; readonly rows: Rows }
-  /** A term, its meaning, and further facts named by the head. */
+  /** A term, its meaning, and further details named by the head. */
   | { readonly kind: "entries"; readonly head: readonly string[]; readonly rows: Rows };
 
 type Rows = readonly (readonly string[])[];

@@ -3,7 +3,7 @@ import { compareWithAssets, keyMismatchError } from "../../cluster/compare_keys.
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import type { AssetsError } from "../../errors.ts";
 import type { Operation } from "../../operations/change.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 import { safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags } from "../options.ts";
@@ -21,13 +21,13 @@ type SharedKeyCheck = ClusterFlags & Pick<Operation, "installsKeys"> & { readonl
  * @throws AssetsError if they differ, and the command would install keys. Other commands only warn
  */
 export async function checkSharedKeys(
-  nodes: ReadonlyMap<string, { readonly facts: Pick<NodeFacts, "sharedKeys"> }>,
+  nodes: ReadonlyMap<string, { readonly greeting: Pick<NodeGreeting, "sharedKeys"> }>,
   { plan, assets: { directory } }: Pick<LoadedCluster, "plan" | "assets">,
   check: SharedKeyCheck,
   context: CommandContext,
 ): Promise<AssetsError | undefined> {
   const reported = plan.definition.masters
-    .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.facts.sharedKeys ?? ""] as const);
+    .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.greeting.sharedKeys ?? ""] as const);
   const keys = await readAcceptedKeys({ plan, directory, ports: context.ports });
   const mismatches = compareWithAssets(keys, new Map(reported));
   const error = keyMismatchError(

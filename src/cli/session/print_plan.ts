@@ -5,7 +5,7 @@ import { allScripts, type Change, type Stage } from "../../operations/change.ts"
 import type { CheckedChange } from "../../operations/check_work.ts";
 import { describeOperations } from "../../operations/planned_scripts.ts";
 import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import type { OperationOptions } from "../options.ts";
 import { assetDifferences, diffText, wordsOfScripts } from "../output/diff_view.ts";
@@ -25,7 +25,7 @@ export interface ShownPlan {
   readonly render: PendingRender | undefined;
   readonly outsideFiles: readonly OutsideFile[];
   readonly scripts: Pick<RunnableScripts, "operationsDirectory">;
-  readonly lastChange: NodeFacts["lastChange"];
+  readonly lastChange: NodeGreeting["lastChange"];
 }
 
 /**

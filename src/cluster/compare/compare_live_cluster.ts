@@ -36,8 +36,8 @@ export async function compareLiveCluster(cluster: LiveCluster): Promise<Compared
   }
   const differences = await compareCluster(plan, seen, assets, userSecrets);
   // The damage may be in the files with which a master reads the cluster.
-  const areAllDamaged = cluster.masters.every(({ node: { nodeName }, facts }) =>
-    facts.unfinished ||
+  const areAllDamaged = cluster.masters.every(({ node: { nodeName }, greeting }) =>
+    greeting.unfinished ||
     differences.some(({ node, repair }) =>
       node === nodeName && ["start", "boot-script", "install"].includes(repair)
     )

@@ -14,7 +14,7 @@ import {
 import { findUndoneChanges } from "./undone_changes.ts";
 
 function historyOf({ masters, assets }: LiveCluster): ChangeHistory {
-  return newestHistory(masters.map(({ facts }) => facts.changes), assets.manifest.clusterId);
+  return newestHistory(masters.map(({ greeting }) => greeting.changes), assets.manifest.clusterId);
 }
 
 /**
@@ -63,6 +63,6 @@ export async function rememberChange(cluster: LiveCluster, hasStages: boolean): 
     definitions: [],
   });
   const text = historyText(history);
-  const behind = hasStages ? masters.filter(({ facts }) => facts.changes !== text) : [];
+  const behind = hasStages ? masters.filter(({ greeting }) => greeting.changes !== text) : [];
   await Promise.all(behind.map((master) => master.remember(text)));
 }

@@ -16,7 +16,7 @@ import {
   type ComparedCluster,
   compareLiveCluster,
 } from "../../cluster/compare/compare_live_cluster.ts";
-import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertAllReachable } from "../../cluster/preconditions.ts";
 import { type Answers, answersTo } from "../../cluster/facts/facts.ts";
@@ -148,7 +148,7 @@ async function assertAdoptable(
   const { clusterName } = plan.definition;
   assertAllReachable(runs.failures);
   assertSameAddress(clusterRecord ?? {}, plan);
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   const applied = clusterRecord?.settings === undefined ? [] : appliedSettings(clusterRecord);
   const [inEffect, machines] = await Promise.all([
     compareLiveCluster(cluster),
@@ -186,7 +186,7 @@ async function queryMachines(
 
 function otherPackages({ plan: { definition }, runs }: LiveCluster): string[] {
   const { kubernetesVersion, containerdVersion } = definition;
-  return [...factsOf(runs)].flatMap(([name, known]) =>
+  return [...greetingsOf(runs)].flatMap(([name, known]) =>
     ([
       ["kubeadm", known.kubeadmVersion, kubernetesVersion],
       ["kubelet", known.kubeletVersion, kubernetesVersion],

@@ -153,8 +153,8 @@ async function readCluster(
   await using session = await openStateSession(connection, await readStateScript(files), nodeName);
   return {
     master: nodeName,
-    etcdClusterId: launcher.facts.etcdClusterId,
-    containerdVersion: launcher.facts.containerdVersion,
+    etcdClusterId: launcher.greeting.etcdClusterId,
+    containerdVersion: launcher.greeting.containerdVersion,
     settings: await session.ask("settings"),
     versions: await session.ask("versions"),
     adoption: await session.ask("adoption"),

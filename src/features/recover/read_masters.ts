@@ -6,13 +6,13 @@ import { valueAt } from "../../definition/json_path.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Files, SshConnection } from "../../ports.ts";
-import { LauncherSession, type NodeFacts, type Runner } from "../../runs/launcher.ts";
+import { LauncherSession, type NodeGreeting, type Runner } from "../../runs/launcher.ts";
 import { linesIf, quote } from "../../text.ts";
 
 /** What a master says about its cluster. */
 export interface MasterReport {
   readonly node: NodeDefinition;
-  readonly facts: NodeFacts;
+  readonly greeting: NodeGreeting;
   readonly files: StateAnswer<"recovery">;
   readonly settings: StateAnswer<"settings">;
   readonly apiServerVersion: string;
@@ -69,12 +69,12 @@ async function readMaster(
   const options = { launcher: await readLauncher(files), runner, nodeName };
   const launcher = await LauncherSession.open(connection, options);
   launcher.detach();
-  const { facts } = launcher;
-  if (facts.etcdVersion === "" || facts.caSha256 === "") return undefined;
+  const { greeting } = launcher;
+  if (greeting.etcdVersion === "" || greeting.caSha256 === "") return undefined;
   await using session = await openStateSession(connection, await readStateScript(files), nodeName);
   return {
     node,
-    facts,
+    greeting,
     files: await session.ask("recovery"),
     settings: await session.ask("settings"),
     apiServerVersion: (await session.ask("versions")).apiServer.trim(),
@@ -83,7 +83,7 @@ async function readMaster(
 
 /** With a wrong address, the new certificates of etcd would lock the member out. */
 function identityProblems(report: MasterReport, { clusterName }: ClusterDefinition): string[] {
-  const { node, facts: { etcdPeerUrl } } = report;
+  const { node, greeting: { etcdPeerUrl } } = report;
   const name = valueAt(parseYaml(givenConfiguration(report)), ["clusterName"]) ?? clusterName;
   return linesIf(
     [name !== clusterName, `${node.nodeName}: its cluster has the name ${quote(`${name}`)}`],

@@ -6,7 +6,7 @@
 import { z } from "zod";
 import { NewSecrets } from "../../assets/new_secrets.ts";
 import { etcd, kubernetesNodes } from "../../cluster/facts/facts.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
@@ -67,7 +67,7 @@ async function planRecovery(
   const [failure] = failures.values();
   if (cluster.masters.length === 0 && failure !== undefined) throw failure;
   const replacesCAs = !keysOnly && assets.clusterRecord?.recovery !== undefined;
-  if (!keysOnly) await refreshFacts(cluster);
+  if (!keysOnly) await refreshGreetings(cluster);
   const { masters = [], objections = [], notes = [] } = replacesCAs
     ? await findMembers(cluster)
     : {};

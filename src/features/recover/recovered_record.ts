@@ -26,14 +26,14 @@ export function recoveredRecord(
   const cas = masters.flatMap(({ files }) => pemEntries(files.kubernetesCA)).map(sha256);
   const versions = versionsSchema.safeParse({
     kubernetesVersion: oldest(
-      masters.map((one) => one.apiServerVersion || one.facts.kubeletVersion),
+      masters.map((one) => one.apiServerVersion || one.greeting.kubeletVersion),
     ),
-    etcdVersion: oldest(masters.map(({ facts }) => facts.etcdVersion)),
-    containerdVersion: oldest(masters.map(({ facts }) => facts.containerdVersion)),
+    etcdVersion: oldest(masters.map(({ greeting }) => greeting.etcdVersion)),
+    containerdVersion: oldest(masters.map(({ greeting }) => greeting.containerdVersion)),
   });
   return {
     ...earlier,
-    etcdClusterId: masters.map(({ facts }) => facts.etcdClusterId).find(Boolean) ??
+    etcdClusterId: masters.map(({ greeting }) => greeting.etcdClusterId).find(Boolean) ??
       earlier.etcdClusterId ?? "",
     versions: versions.data ?? earlier.versions,
     recovery: "assets",
@@ -43,7 +43,7 @@ export function recoveredRecord(
 
 /** The oldest hakube whose boot script a master still has; undefined for the first release, which left no version. */
 export function installedWith(masters: readonly MasterReport[]): string | undefined {
-  const versions = masters.map(({ facts }) => facts.hakubeVersion);
+  const versions = masters.map(({ greeting }) => greeting.hakubeVersion);
   return versions.includes("") ? undefined : oldest(versions);
 }
 

@@ -7,7 +7,7 @@ import { recordOpenFirewall, replaceSettings } from "../../assets/cluster_record
 import type { RecordedSettings } from "../../assets/cluster_settings.ts";
 import { recordTaints } from "../../assets/recorded_taints.ts";
 import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
-import { factsOf, type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { inSettings } from "../../cluster/compare/difference.ts";
@@ -70,8 +70,10 @@ export function apply(request: ApplyRequest): Operation {
 
 async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<Change> {
   const { plan, assets } = cluster;
-  // The facts are those of the login, a moment ago.
-  if (factsOf(cluster.runs).values().some(({ run }) => run !== null)) await refreshFacts(cluster);
+  // The greetings are those of the login, a moment ago.
+  if (greetingsOf(cluster.runs).values().some(({ run }) => run !== null)) {
+    await refreshGreetings(cluster);
+  }
   const inEffect = await compareLiveCluster(cluster);
   const corrected = findCorrectedSettings(cluster, inEffect.observed);
   const settings = corrected ?? assets.clusterRecord ?? {};
@@ -164,8 +166,8 @@ async function checkMachines(
     etcdVersion,
     containerdVersion,
   };
-  const expected = [...factsOf(runs)].map(([name, facts]) =>
-    [name, { facts: upgraded.includes(name) ? { ...facts, ...target } : facts }] as const
+  const expected = [...greetingsOf(runs)].map(([name, greeting]) =>
+    [name, { greeting: upgraded.includes(name) ? { ...greeting, ...target } : greeting }] as const
   );
   const connected = { nodes: new Map(expected), failures: runs.failures };
   await planForNodes({ plan, assets, nodes, allowPartial: false }, connected);

@@ -95,11 +95,11 @@ export async function findDifferences(
   const changesAddress = oldAddresses(settings, plan).length > 0;
   const changed: string[] = [];
   const otherScripts: string[] = [];
-  for (const { node: { nodeName }, facts } of connected.filter((node) => !isMissing(node))) {
-    const isCurrent = facts.scriptSha256 === sha256(await assets.script(nodeName));
+  for (const { node: { nodeName }, greeting } of connected.filter((node) => !isMissing(node))) {
+    const isCurrent = greeting.scriptSha256 === sha256(await assets.script(nodeName));
     if (!isCurrent) otherScripts.push(nodeName);
     // Only a boot script removes what a node needed for another address, also if that move was taken back.
-    if (!isCurrent || facts.unfinished || changesAddress) changed.push(nodeName);
+    if (!isCurrent || greeting.unfinished || changesAddress) changed.push(nodeName);
   }
   const names = namesOf(missing.map(({ node }) => node));
   const versions = findUpgrade(definition, workingVersions(cluster, observed, names), request);
@@ -221,15 +221,15 @@ function orderBootScripts(
   return { damaged, changedScripts: [...later] };
 }
 
-function isMissing({ node, facts }: ConnectedNode): boolean {
-  return !facts.joined || node.role === "master" && !facts.controlPlane;
+function isMissing({ node, greeting }: ConnectedNode): boolean {
+  return !greeting.joined || node.role === "master" && !greeting.controlPlane;
 }
 
 function isReplaced(
-  { node, facts }: ConnectedNode,
+  { node, greeting }: ConnectedNode,
   { kubernetesNodes, etcd }: Observed,
 ): boolean {
   const isKnown = (unlessDown(kubernetesNodes) ?? []).some(({ name }) => name === node.nodeName) ||
     (unlessDown(etcd) ?? []).some((member) => member.peerUrl === peerUrl(node));
-  return isKnown && !facts.joined && !facts.etcdData;
+  return isKnown && !greeting.joined && !greeting.etcdData;
 }

@@ -2,14 +2,14 @@ import { quote } from "../../text.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import type { Ports } from "../../ports.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
-import type { Claim, NodeFacts } from "../../runs/launcher.ts";
+import type { Claim, NodeGreeting } from "../../runs/launcher.ts";
 import { runIdPrefix } from "../../runs/script_runs.ts";
 import { SnapshotSession } from "../../snapshots/snapshot_session.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 
 /** The master to claim, and what it reports now. */
 type Master = Pick<ConnectedNode, "connection" | "node"> & {
-  readonly facts: Pick<NodeFacts, "claim">;
+  readonly greeting: Pick<NodeGreeting, "claim">;
 };
 
 /** The `source` of the restore in a rollback starts with this, so that `hakube etcd restore` cannot finish only half of it. */
@@ -74,7 +74,7 @@ export class MasterClaims {
   async take(): Promise<void> {
     const claimed = await Promise.allSettled(this.masters.map(async (master) => {
       await using session = await openSession(master, this.program);
-      await session.claim(this.claim, master.facts.claim?.token);
+      await session.claim(this.claim, master.greeting.claim?.token);
     }));
     const failed = claimed.find((result) => result.status === "rejected");
     if (failed === undefined) return;
@@ -104,9 +104,9 @@ function findResumed(
   masters: readonly Master[],
   { operation: { command, source }, takeOver }: ClaimOptions,
 ): Claim | undefined {
-  const resumed = masters.map(({ facts: { claim } }) => claim)
+  const resumed = masters.map(({ greeting: { claim } }) => claim)
     .find((claim) => claim?.command === command && claim.source === source);
-  for (const { node, facts: { claim } } of masters) {
+  for (const { node, greeting: { claim } } of masters) {
     if (takeOver || claim === undefined || claim.token === resumed?.token) continue;
     const isRollback = claim.command === "restore" && claim.source.startsWith(rollbackSource);
     throw new PreconditionError(

@@ -32,13 +32,15 @@ export async function restorePodRanges(
   nodes: readonly string[],
   say: (message: string) => void,
 ): Promise<void> {
-  await Promise.all(nodes.map((name) =>
-    sequence.runAll([name], "restore_pod_range", {}, (fact) => {
-      if (fact !== "podRange") return;
-      say(
-        `warning: hakube could not confirm that "${name}" uses its restored range of pod addresses; ` +
-          "if hakube verify names this node, reboot it",
-      );
-    })
-  ));
+  await Promise.all(
+    nodes.map((name) =>
+      sequence.runAll([name], "restore_pod_range", {}, (reported) => {
+        if (reported !== "podRange") return;
+        say(
+          `warning: hakube could not confirm that "${name}" uses its restored range of pod addresses; ` +
+            "if hakube verify names this node, reboot it",
+        );
+      })
+    ),
+  );
 }

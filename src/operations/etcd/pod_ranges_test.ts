@@ -5,8 +5,8 @@ import { restorePodRanges } from "./pod_ranges.ts";
 
 Deno.test("restorePodRanges() names a node whose range is unknown, and lets the restore finish", async () => {
   const sequence = new OperationSequence({
-    run: (node, _operation, _inputs, onFact) => {
-      if (node === "w0") onFact?.("podRange", "unknown");
+    run: (node, _operation, _inputs, onMessage) => {
+      if (node === "w0") onMessage?.("podRange", "unknown");
       return Promise.resolve({ ...skippedOutcome(node, ""), state: "ok" });
     },
   });

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { z } from "zod";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { computeQuorum, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
@@ -86,9 +86,9 @@ async function planRecovery(
   takeOver: boolean,
 ): Promise<Recovery> {
   // An interrupted recovery may still be running.
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   const survivor = findSurvivor(cluster, master);
-  assertCertificatesValid(cluster.masters.map(({ node, facts }) => [node.nodeName, facts]));
+  assertCertificatesValid(cluster.masters.map(({ node, greeting }) => [node.nodeName, greeting]));
   const claims = await planClaims(cluster, { command: "recover", source: master }, takeOver);
   const resumes = claims.resumed !== undefined && await isRestored(survivor, claims);
   // If no member answers at all, the quorum is lost too.
@@ -102,7 +102,7 @@ function findSurvivor({ runs }: LiveCluster, nodeName: string): ConnectedNode {
   if (failure !== undefined) throw failure;
   const survivor = runs.nodes.get(nodeName);
   if (survivor === undefined) throw new Error(`"${nodeName}" is not connected`);
-  if (survivor.facts.etcdData) return survivor;
+  if (survivor.greeting.etcdData) return survivor;
   throw new PreconditionError(`"${nodeName}" has no etcd data to recover from`, [
     "name another master; if none has data, restore a snapshot: hakube etcd restore DEFINITION FILE",
   ]);
@@ -139,7 +139,7 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
   const document = recoveryFields(cluster, survivor.node.nodeName, data);
   const { master, unreachable } = document;
   // An earlier recovery that is taken over may have made an unreachable master the only member.
-  const wasRecovered = claims.masters.some(({ facts: { claim } }) =>
+  const wasRecovered = claims.masters.some(({ greeting: { claim } }) =>
     claim?.command === "recover" && unreachable.includes(claim.source)
   );
   const canReturn = unreachable.length > masters.length / 2 || wasRecovered;
@@ -200,7 +200,7 @@ async function saveData(
       etcdClusterId: assertClusterInstalled(cluster).etcdClusterId,
       node: nodeName,
       takenAt: clock.now().toISOString(),
-      etcdVersion: survivor.facts.etcdVersion,
+      etcdVersion: survivor.greeting.etcdVersion,
       kubernetesVersion,
     },
     onReceived: () => {},

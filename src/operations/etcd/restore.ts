@@ -7,7 +7,7 @@ import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
   type LiveCluster,
   type LoadedCluster,
-  refreshFacts,
+  refreshGreetings,
   type WorkContext,
 } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
@@ -120,8 +120,10 @@ export async function planData(
 ): Promise<PlannedRestore> {
   const { masters } = cluster.plan.definition;
   // An interrupted restore may still be running. Plan from the state that it leaves.
-  await refreshFacts(cluster);
-  const bare = namesOf(masters).filter((name) => !cluster.runs.nodes.get(name)?.facts.controlPlane);
+  await refreshGreetings(cluster);
+  const bare = namesOf(masters).filter((name) =>
+    !cluster.runs.nodes.get(name)?.greeting.controlPlane
+  );
   const source = rollback ? rollbackSource + snapshot.sha256 : snapshot.sha256;
   const claims = await planClaims(cluster, { command: "restore", source }, takeOver);
   const inputs = planRestore(

@@ -152,7 +152,7 @@ async function startRestored(
     masters,
     "restore_start",
     inputs,
-    (fact, value) => void reported.set(fact, value),
+    (message, value) => void reported.set(message, value),
   );
   const etcdClusterId = reported.get("etcdClusterId");
   const revision = reported.get("etcdRevision");

@@ -68,13 +68,13 @@ function recordRuns(failing: string, state: NodeOutcome["state"] = "failed") {
       node: string,
       operation: string,
       _inputs?: object,
-      onFact?: (name: string, value: string) => void,
+      onMessage?: (name: string, value: string) => void,
     ): Promise<NodeOutcome> => {
       started.push(`${node} ${operation}`);
       await Promise.resolve();
       if (operation === "restore_start") {
-        onFact?.("etcdClusterId", "77");
-        onFact?.("etcdRevision", "1000000100");
+        onMessage?.("etcdClusterId", "77");
+        onMessage?.("etcdRevision", "1000000100");
       }
       const isOk = `${node} ${operation}` !== failing;
       return { ...skippedOutcome(node, ""), changed: [operation], state: isOk ? "ok" : state };

@@ -17,7 +17,7 @@ export async function waitForRestored(cluster: LiveCluster, awaitsNetwork: boole
   const { ports: { clock }, runs, stop, say } = cluster;
   say(`waiting for the control plane${awaitsNetwork ? " and the pod network" : ""}`);
   const awaitedRules = [...controlPlaneRules, ...awaitsNetwork ? ["pod-network-not-ready"] : []];
-  const hasJoined = (name: string): boolean => runs.nodes.get(name)?.facts.joined ?? false;
+  const hasJoined = (name: string): boolean => runs.nodes.get(name)?.greeting.joined ?? false;
   const start = clock.monotonicSeconds();
   let lastProblem = start;
   for (;;) {

@@ -36,7 +36,7 @@ export async function quickPreflight(
     ...await preflightInputs(definition, assets, ports),
     program: await runs.scripts.program("preflight"),
     credentials: userSecrets.credentials,
-    nodes: nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.facts.run === null),
+    nodes: nodes.filter(({ nodeName }) => runs.nodes.get(nodeName)?.greeting.run === null),
     ignored,
     upgraded,
     pack: choices.pack,
@@ -61,7 +61,7 @@ export function firewallStage(
   const open = async (node: NodeDefinition, program: string): Promise<void> => {
     const { nodeName } = node;
     const connected = runs.nodes.get(nodeName);
-    if (connected?.facts.run !== null) return;
+    if (connected?.greeting.run !== null) return;
     await using session = await openPreflight(connected.connection, program, nodeName);
     const { name, commands } = await completeFirewall("add", session, node, definition);
     if (commands.length === 0) return;

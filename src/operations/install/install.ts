@@ -78,7 +78,9 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   const hasMasters = nodes.some(({ role }) => role === "master");
   const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
-  const working = cluster.masters.filter(({ facts }) => facts.controlPlane).map(({ node }) => node);
+  const working = cluster.masters.filter(({ greeting }) => greeting.controlPlane).map(({ node }) =>
+    node
+  );
   const addons = request.names.length > 0 ? noAddons : await planAddons(cluster, namesOf(working));
   const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
   const repairs = repairStages(cluster, { onlyIfReady: true });
@@ -168,7 +170,7 @@ export function bootScriptStage(
     repairs: namesOf(nodes),
     details: describeScripts(plan, nodes, known, directory),
     effects: namesOf(nodes).map((node) => ({ kind: "join", node })),
-    // Without a check, the facts are not read again, so hakube can still attach to runs in progress.
+    // Without a check, the greetings are not read again, so hakube can still attach to runs in progress.
     ...(planned === undefined &&
       { check: async () => ({ work, observed: (await current()).observed }) }),
     document: async () => installPlanFields(plan, nodes, await current(), directory),
@@ -185,7 +187,7 @@ function bootScriptWork(
   { assets, runs }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): StageWork {
-  const joined = namesOf(nodes).filter((name) => runs.nodes.get(name)?.facts.joined);
+  const joined = namesOf(nodes).filter((name) => runs.nodes.get(name)?.greeting.joined);
   if (assets.clusterRecord === undefined || joined.length === 0) {
     return { exemptBecause: "none of these machines is in a cluster" };
   }
@@ -213,12 +215,12 @@ async function planInstallation(
   });
   const { plan, assets: { clusterRecord } } = cluster;
   if (clusterRecord === undefined) return installation;
-  if (namesOf(nodes).some((name) => cluster.runs.nodes.get(name)?.facts.joined)) {
+  if (namesOf(nodes).some((name) => cluster.runs.nodes.get(name)?.greeting.joined)) {
     installation.observed = await observe(cluster, { kubernetesNodes });
   }
   if (!mayHaveOldEtcd(clusterRecord)) return installation;
-  const masters = cluster.masters.filter(({ node, facts }) =>
-    installation.changed.includes(node.nodeName) && facts.etcdData
+  const masters = cluster.masters.filter(({ node, greeting }) =>
+    installation.changed.includes(node.nodeName) && greeting.etcdData
   );
   const { answers } = await observe(
     cluster,

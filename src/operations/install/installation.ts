@@ -3,7 +3,7 @@ import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import { kubernetesNodes } from "../../cluster/facts/facts.ts";
-import { factsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Observation } from "../../cluster/observation.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { mapLimit } from "../../concurrency.ts";
@@ -56,7 +56,7 @@ export class Installation {
     this.bootstrap = bootstrap;
     this.#trials = new FirstTrials(
       options.nodes.filter(({ nodeName }) =>
-        options.runs.nodes.get(nodeName)?.facts.joined === false
+        options.runs.nodes.get(nodeName)?.greeting.joined === false
       ),
     );
   }
@@ -73,7 +73,7 @@ export class Installation {
     const initMaster = initialized ? "" : first?.nodeName ?? "";
     options.onEvent({ kind: "decided", etcd, hadQuorum, initialized, initMaster });
     const changed = await mapLimit(options.nodes, options.concurrency, async ({ nodeName }) => {
-      const last = options.runs.nodes.get(nodeName)?.facts.scriptSha256 ?? "";
+      const last = options.runs.nodes.get(nodeName)?.greeting.scriptSha256 ?? "";
       return last !== "" && last !== sha256(await options.assets.script(nodeName))
         ? [nodeName]
         : [];
@@ -90,7 +90,7 @@ export class Installation {
 
   #assertOnlyNewNodes(): void {
     const { plan, nodes, runs } = this.#options;
-    const hasJoined = (name: string): boolean => runs.nodes.get(name)?.facts.joined ?? false;
+    const hasJoined = (name: string): boolean => runs.nodes.get(name)?.greeting.joined ?? false;
     assertNoUpdate(
       plan.definition.clusterName,
       this.changed.filter(hasJoined),
@@ -101,7 +101,7 @@ export class Installation {
   /** Names of the nodes where a run is in progress; {@link run} attaches to it. */
   get inProgress(): string[] {
     return [...this.#options.runs.nodes]
-      .filter(([, { facts }]) => facts.run !== null)
+      .filter(([, { greeting }]) => greeting.run !== null)
       .map(([name]) => name);
   }
 
@@ -110,7 +110,7 @@ export class Installation {
     if (!this.bootstrap.initialized) return [];
     const { nodes, runs } = this.#options;
     return namesOf(nodes.filter(({ role }) => role === "master"))
-      .filter((name) => runs.nodes.get(name)?.facts.controlPlane === false);
+      .filter((name) => runs.nodes.get(name)?.greeting.controlPlane === false);
   }
 
   /**
@@ -124,11 +124,11 @@ export class Installation {
     if (
       this.observed &&
       nodes.some(({ role, nodeName }) =>
-        role === "worker" && runs.nodes.get(nodeName)?.facts.joined
+        role === "worker" && runs.nodes.get(nodeName)?.greeting.joined
       )
     ) {
       this.#settledNodes = findSettledNodes(
-        factsOf(runs),
+        greetingsOf(runs),
         unlessDown(this.observed.kubernetesNodes) ?? [],
       );
     }
@@ -186,7 +186,8 @@ export class Installation {
       // A master also joins again if it has lost its control plane.
       mayJoin: phase === "node" && (node.role === "master" || !this.#settledNodes.has(nodeName)),
       // A compromised worker must not decide whether the cluster exists.
-      onFact: (name, value) => node.role === "master" ? this.#takeFact(name, value) : undefined,
+      onMessage: (name, value) =>
+        node.role === "master" ? this.#takeMessage(name, value) : undefined,
       onStepPassed: (step) => step === hostSettings.name && this.#trials.report(nodeName, true),
     });
   }
@@ -226,7 +227,7 @@ export class Installation {
     const states = new Map(outcomes.map(({ node, state }) => [node, state]));
     return masters.find((name) => states.get(name) === "ok") ??
       masters.find((name) =>
-        !states.has(name) && this.#options.runs.nodes.get(name)?.facts.initialised === "yes"
+        !states.has(name) && this.#options.runs.nodes.get(name)?.greeting.initialised === "yes"
       );
   }
 
@@ -240,7 +241,7 @@ export class Installation {
    * When etcd first reaches quorum, records in the assets that the cluster exists. When a control plane runs, also
    * records the settings that cannot change any more.
    */
-  async #takeFact(name: string, value: string): Promise<void> {
+  async #takeMessage(name: string, value: string): Promise<void> {
     const { assets, plan, ports, startedBy } = this.#options;
     if (name === "initialized" && assets.clusterRecord?.settings === undefined) {
       if (this.#hasUnknownSettings) return;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ProgramFiles } from "../../../tests/support/fakes/cli_context.ts";
 import { launcherConnection } from "../../../tests/support/fakes/launcher_connection.ts";
 import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
-import { nodeFacts } from "../../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../../tests/support/samples/node_greeting.ts";
 import { PlannedInstallation } from "../../../tests/support/in_process/planned_installation.ts";
 import { Rendering } from "../../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
@@ -10,7 +10,7 @@ import { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { readTemplates } from "../../assets/templates.ts";
 import { AssetsError, ConnectionError } from "../../errors.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 import {
   type OnProgress,
   type ProgressEvent,
@@ -18,12 +18,12 @@ import {
 } from "../../runs/run_events.ts";
 
 /**
- * Plans an installation in which some nodes are unreachable and all others report the same facts.
+ * Plans an installation in which some nodes are unreachable and all others send the same greeting.
  * @param outputs what a run prints, by node name
  */
 async function planInstallation(
   unreachable: Readonly<Record<string, ConnectionError>>,
-  facts: Partial<NodeFacts> = {},
+  greeting: Partial<NodeGreeting> = {},
   onEvent: OnProgress = () => {},
   outputs: Readonly<Record<string, string>> = {},
   rendering = new Rendering(new MemoryFiles()),
@@ -40,7 +40,7 @@ async function planInstallation(
     connect: ({ nodeName }) => {
       const error = unreachable[nodeName];
       if (error !== undefined) return Promise.reject(error);
-      const stdout = [`${JSON.stringify(nodeFacts(facts))}\n`, outputs[nodeName] ?? ""];
+      const stdout = [`${JSON.stringify(nodeGreeting(greeting))}\n`, outputs[nodeName] ?? ""];
       return Promise.resolve(launcherConnection({ stdout }).connection);
     },
     scripts: new RunnableScripts(plan, assets, await readTemplates(new ProgramFiles()), "binary"),
@@ -94,10 +94,10 @@ Deno.test("Installation.plan() continues without a master when others have data"
 
 Deno.test("Installation.plan() reports only the described fields when a removed node returns", async () => {
   const events: ProgressEvent[] = [];
-  const facts = { initialised: "yes", etcdData: true, controlPlane: true } as const;
+  const greeting = { initialised: "yes", etcdData: true, controlPlane: true } as const;
   await using planned = await planInstallation(
     {},
-    { ...facts, removedNodes: ["w0"] },
+    { ...greeting, removedNodes: ["w0"] },
     (event) => events.push(event),
   );
   assert.deepEqual(planned.installation.bootstrap.returning?.names, ["w0"]);
@@ -108,8 +108,8 @@ Deno.test("Installation.plan() reports only the described fields when a removed 
 Deno.test("Installation.plan() names a first master only for a new cluster", async () => {
   const running = { initialised: "yes", etcdData: true, controlPlane: true } as const;
   const names: string[] = [];
-  for (const facts of [{}, running]) {
-    await using _ = await planInstallation({}, facts, (event) => {
+  for (const greeting of [{}, running]) {
+    await using _ = await planInstallation({}, greeting, (event) => {
       if (event.kind === "decided") names.push(event.initMaster);
     });
   }
@@ -170,9 +170,9 @@ async function earlierAssets(): Promise<Rendering<MemoryFiles>> {
 const running = { initialised: "yes", etcdData: true, controlPlane: true, joined: true } as const;
 
 Deno.test("Installation.plan() leaves new scripts for a cluster of the first release to apply", async () => {
-  const facts = { ...running, scriptSha256: "a".repeat(64) };
+  const greeting = { ...running, scriptSha256: "a".repeat(64) };
   await assert.rejects(
-    planInstallation({}, facts, undefined, {}, await earlierAssets()),
+    planInstallation({}, greeting, undefined, {}, await earlierAssets()),
     ({ message, hints }) => /cannot update "m0"/.test(message) && /hakube apply/.test(hints[0]),
   );
 });

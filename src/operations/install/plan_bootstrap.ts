@@ -22,14 +22,14 @@ import {
   type ConnectedNodes,
   readCADigests,
 } from "../../runs/connect_nodes.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 import { otherRunError } from "../../runs/resumable_run.ts";
 
 /** Everything that the plan is based on. */
-export interface ClusterFacts {
+export interface BootstrapInput {
   readonly definition: ClusterDefinition;
   /** By node name. Every master was asked; a node that did not answer is missing. */
-  readonly facts: ReadonlyMap<string, NodeFacts>;
+  readonly greetings: ReadonlyMap<string, NodeGreeting>;
   /** Names of the nodes to install. */
   readonly selected: ReadonlySet<string>;
   readonly postponed?: BootstrapRequest["postponed"];
@@ -50,7 +50,7 @@ export interface BootstrapPlan {
   readonly returning: { readonly master: string; readonly names: readonly string[] } | undefined;
 }
 
-type NamedFacts = readonly [name: string, facts: NodeFacts];
+type NamedGreeting = readonly [name: string, greeting: NodeGreeting];
 
 /**
  * Plans how the nodes form a cluster (docs/development/design.md). etcd starts as a new cluster only if every master answered, none
@@ -58,13 +58,13 @@ type NamedFacts = readonly [name: string, facts: NodeFacts];
  * @throws AssetsError when a node belongs to another cluster; PreconditionError when continuing could damage this one;
  *   ConnectionError when too few masters answered
  */
-export function planBootstrap(cluster: ClusterFacts): BootstrapPlan {
-  const { definition, facts, selected, caSha256 } = cluster;
-  assertSameCluster(facts, { clusterName: definition.clusterName, caSha256 });
+export function planBootstrap(cluster: BootstrapInput): BootstrapPlan {
+  const { definition, greetings, selected, caSha256 } = cluster;
+  assertSameCluster(greetings, { clusterName: definition.clusterName, caSha256 });
   assertInstalledVersions(cluster);
   const names = namesOf(definition.masters);
-  const masters = names.flatMap((name): NamedFacts[] => {
-    const known = facts.get(name);
+  const masters = names.flatMap((name): NamedGreeting[] => {
+    const known = greetings.get(name);
     return known === undefined ? [] : [[name, known]];
   });
   const initialized = masters.some(([, { initialised }]) => initialised === "yes");
@@ -82,12 +82,12 @@ export function planBootstrap(cluster: ClusterFacts): BootstrapPlan {
 }
 
 function planEtcd(
-  cluster: ClusterFacts,
+  cluster: BootstrapInput,
   names: readonly string[],
-  masters: readonly NamedFacts[],
+  masters: readonly NamedGreeting[],
 ): "new" | "existing" {
   if (masters.some(([, { etcdData }]) => etcdData)) return "existing";
-  const silent = names.filter((name) => !cluster.facts.has(name));
+  const silent = names.filter((name) => !cluster.greetings.has(name));
   if (silent.length > 0) {
     throw new ConnectionError(
       "unreachable",
@@ -119,7 +119,7 @@ function planEtcd(
 
 /** Only masters know which nodes were removed. What a node reports about itself does not matter. */
 function returningNodes(
-  masters: readonly NamedFacts[],
+  masters: readonly NamedGreeting[],
   selected: ReadonlySet<string>,
 ): BootstrapPlan["returning"] {
   for (const [master, known] of masters) {
@@ -130,26 +130,26 @@ function returningNodes(
 }
 
 /** The selected nodes that are not part of the cluster yet. */
-function joiningNodes({ definition, selected, facts }: ClusterFacts): NodeDefinition[] {
+function joiningNodes({ definition, selected, greetings }: BootstrapInput): NodeDefinition[] {
   return allNodes(definition).filter(({ nodeName, role }) => {
-    const known = facts.get(nodeName);
+    const known = greetings.get(nodeName);
     return selected.has(nodeName) && known !== undefined &&
       (!known.joined || (role === "master" && !known.controlPlane));
   });
 }
 
 /** Whether the master runs a control plane of the initialized cluster. */
-function isServing({ initialised, controlPlane }: NodeFacts): boolean {
+function isServing({ initialised, controlPlane }: NodeGreeting): boolean {
   return initialised === "yes" && controlPlane;
 }
 
 /** The other members know an etcd member by its address, so a member with data cannot move. */
 function assertEtcdNotMoved(
-  { definition, facts, selected }: ClusterFacts,
+  { definition, greetings, selected }: BootstrapInput,
   hadQuorum: boolean,
 ): void {
   const moved = definition.masters.filter((master) => {
-    const url = facts.get(master.nodeName)?.etcdPeerUrl ?? "";
+    const url = greetings.get(master.nodeName)?.etcdPeerUrl ?? "";
     return selected.has(master.nodeName) && url !== "" && url !== peerUrl(master);
   });
   const [first] = moved;
@@ -157,7 +157,7 @@ function assertEtcdNotMoved(
   const names = namesOf(moved).join(" ");
   throw new PreconditionError(
     `${quote(first.nodeName)} has the data of the etcd member at ${
-      facts.get(first.nodeName)?.etcdPeerUrl
+      greetings.get(first.nodeName)?.etcdPeerUrl
     }, but its address in the definition is ${peerUrl(first)}`,
     [
       hadQuorum
@@ -168,9 +168,11 @@ function assertEtcdNotMoved(
   );
 }
 
-function assertInstalledVersions({ facts, definition, selected, postponed }: ClusterFacts): void {
+function assertInstalledVersions(
+  { greetings, definition, selected, postponed }: BootstrapInput,
+): void {
   const differences = allNodes(definition).flatMap(({ nodeName, role }) => {
-    const known = facts.get(nodeName);
+    const known = greetings.get(nodeName);
     if (known === undefined || !selected.has(nodeName) || postponed?.includes(nodeName)) return [];
     const versions: [string, string, string][] = [
       ["kubeadm", known.kubeadmVersion, definition.kubernetesVersion],
@@ -198,13 +200,13 @@ function assertInstalledVersions({ facts, definition, selected, postponed }: Clu
  * an upgrade has begun. During an upgrade at least one master has the new release, so joining nodes may have it too.
  */
 function assertReleaseOfRunningCluster(
-  cluster: ClusterFacts,
-  masters: readonly NamedFacts[],
+  cluster: BootstrapInput,
+  masters: readonly NamedGreeting[],
 ): void {
   const { definition: { kubernetesVersion, etcdVersion } } = cluster;
   const nodes = joiningNodes(cluster);
   const serving = masters.map(([, known]) => known).filter(isServing);
-  const otherReleases = (defined: string, versionOf: (known: NodeFacts) => string): string[] => {
+  const otherReleases = (defined: string, versionOf: (known: NodeGreeting) => string): string[] => {
     const installed = [...new Set(serving.map(versionOf).filter((version) => version !== ""))];
     return installed.some((version) => minorVersion(version) === minorVersion(defined))
       ? []
@@ -250,13 +252,13 @@ export interface BootstrapRequest {
 export async function planForNodes(
   { plan, assets, nodes, allowPartial, postponed }: BootstrapRequest,
   connected: Pick<ConnectedNodes, "failures"> & {
-    readonly nodes: ReadonlyMap<string, { readonly facts: NodeFacts }>;
+    readonly nodes: ReadonlyMap<string, { readonly greeting: NodeGreeting }>;
   },
 ): Promise<BootstrapPlan> {
   const { definition } = plan;
-  const cluster: ClusterFacts = {
+  const cluster: BootstrapInput = {
     definition,
-    facts: new Map([...connected.nodes].map(([name, { facts }]) => [name, facts])),
+    greetings: new Map([...connected.nodes].map(([name, { greeting }]) => [name, greeting])),
     selected: new Set(namesOf(nodes)),
     postponed,
     hasClusterRecord: assets.clusterRecord !== undefined,
@@ -269,7 +271,7 @@ export async function planForNodes(
       definition.masters.some(({ nodeName }) => nodeName === name)
     ),
   );
-  for (const [name, { facts: { run } }] of connected.nodes) {
+  for (const [name, { greeting: { run } }] of connected.nodes) {
     if (run !== null && sha256(await assets.script(name)) !== run.scriptSha256) {
       throw otherRunError(name, run);
     }

@@ -1,22 +1,22 @@
 import assert from "node:assert/strict";
-import { nodeFacts } from "../../../tests/support/samples/node_facts.ts";
+import { nodeGreeting } from "../../../tests/support/samples/node_greeting.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../../errors.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
-import { type BootstrapPlan, type ClusterFacts, planBootstrap } from "./plan_bootstrap.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
+import { type BootstrapInput, type BootstrapPlan, planBootstrap } from "./plan_bootstrap.ts";
 
 const caSha256 = "c".repeat(64);
 const all = ["m0", "m1", "m2", "w0", "w1"];
 
 /** What nodes of a running cluster report. */
-const worker: Partial<NodeFacts> = {
+const worker: Partial<NodeGreeting> = {
   joined: true,
   caSha256,
   kubeadmVersion: "1.37.2",
   kubeletVersion: "1.37.2",
   containerdVersion: "2.3.7",
 };
-const master: Partial<NodeFacts> = {
+const master: Partial<NodeGreeting> = {
   ...worker,
   etcdData: true,
   etcdHadQuorum: true,
@@ -25,19 +25,19 @@ const master: Partial<NodeFacts> = {
   controlPlane: true,
 };
 
-/** @param reported facts by node name. Other nodes are new; `undefined` means no answer. */
+/** @param reported greetings by node name. Other nodes are new; `undefined` means no answer. */
 function cluster(
-  reported: Record<string, Partial<NodeFacts> | undefined> = {},
-  changes: Partial<ClusterFacts> = {},
-): ClusterFacts {
-  const facts = new Map<string, NodeFacts>();
+  reported: Record<string, Partial<NodeGreeting> | undefined> = {},
+  changes: Partial<BootstrapInput> = {},
+): BootstrapInput {
+  const greetings = new Map<string, NodeGreeting>();
   for (const name of all) {
     const known = name in reported ? reported[name] : {};
-    if (known !== undefined) facts.set(name, nodeFacts(known));
+    if (known !== undefined) greetings.set(name, nodeGreeting(known));
   }
   return {
     definition: resolvedDefinition(),
-    facts,
+    greetings,
     selected: new Set(all),
     hasClusterRecord: false,
     caSha256: [caSha256],
@@ -48,17 +48,17 @@ function cluster(
 
 const running = { m0: master, m1: master, m2: master, w0: worker, w1: worker };
 
-function assertPlan(expected: Partial<BootstrapPlan>, facts: ClusterFacts): void {
-  const plan = planBootstrap(facts);
+function assertPlan(expected: Partial<BootstrapPlan>, greetings: BootstrapInput): void {
+  const plan = planBootstrap(greetings);
   assert.deepEqual({ ...plan, ...expected }, plan);
 }
 
 function assertRefused(
   kind: typeof AssetsError | typeof PreconditionError | typeof ConnectionError,
   text: RegExp,
-  facts: ClusterFacts,
+  greetings: BootstrapInput,
 ): void {
-  assert.throws(() => planBootstrap(facts), (error) => {
+  assert.throws(() => planBootstrap(greetings), (error) => {
     assert.ok(error instanceof kind, String(error));
     assert.match([error.message, ...error.hints].join("\n"), text);
     return true;
@@ -122,10 +122,10 @@ Deno.test("planBootstrap() knows from masters or from the assets that etcd had q
 });
 
 Deno.test("planBootstrap() picks a working master to allow removed nodes to join again", () => {
-  const knows: Partial<NodeFacts> = { ...master, removedNodes: ["w1", "w7"] };
-  const facts = { m0: { ...knows, controlPlane: false }, m1: knows, m2: knows, w0: worker };
-  assertPlan({ returning: { master: "m1", names: ["w1"] } }, cluster(facts));
-  assertPlan({ returning: undefined }, cluster(facts, { selected: new Set(["m0", "w0"]) }));
+  const knows: Partial<NodeGreeting> = { ...master, removedNodes: ["w1", "w7"] };
+  const greetings = { m0: { ...knows, controlPlane: false }, m1: knows, m2: knows, w0: worker };
+  assertPlan({ returning: { master: "m1", names: ["w1"] } }, cluster(greetings));
+  assertPlan({ returning: undefined }, cluster(greetings, { selected: new Set(["m0", "w0"]) }));
 });
 
 Deno.test("planBootstrap() knows from etcd whether the cluster is initialized", () => {
@@ -190,7 +190,7 @@ Deno.test("planBootstrap() refuses masters with expired certificates", () => {
 });
 
 Deno.test("planBootstrap() refuses nodes with other versions and lists all differences", () => {
-  const facts = cluster({
+  const greetings = cluster({
     ...running,
     m1: { ...master, etcdVersion: "3.5.1", kubeadmVersion: "1.36.4" },
     w0: { ...worker, kubeletVersion: "1.36.4", containerdVersion: "2.0.0" },
@@ -202,7 +202,7 @@ Deno.test("planBootstrap() refuses nodes with other versions and lists all diffe
       "w0: kubelet 1.36.4 is installed, the definition has 1.37.2",
       "w0: containerd 2.0.0 is installed, the definition has 2.3.7",
     ]
-  ) assertRefused(PreconditionError, new RegExp(`^${finding}$`, "m"), facts);
+  ) assertRefused(PreconditionError, new RegExp(`^${finding}$`, "m"), greetings);
 });
 
 Deno.test("planBootstrap() ignores etcd on workers, and versions on nodes that are not selected", () => {
@@ -217,7 +217,7 @@ Deno.test("planBootstrap() ignores etcd on workers, and versions on nodes that a
 Deno.test("planBootstrap() refuses to join nodes with another release than the masters run", () => {
   const older = { ...master, kubeletVersion: "1.36.4", kubeadmVersion: "1.36.4" };
   const before = { m0: older, m1: older, m2: older, w0: worker };
-  const joining = (reported: Record<string, Partial<NodeFacts>>, ...names: string[]) =>
+  const joining = (reported: Record<string, Partial<NodeGreeting>>, ...names: string[]) =>
     cluster(reported, { selected: new Set(names) });
   assertRefused(
     PreconditionError,

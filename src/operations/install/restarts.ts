@@ -35,7 +35,7 @@ async function observeJoined(
   nodes: readonly NodeDefinition[],
 ): Promise<JoinedNode[]> {
   const joined = nodes.flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
-    .filter(({ facts }) => facts.joined && facts.run === null);
+    .filter(({ greeting }) => greeting.joined && greeting.run === null);
   return await mapLimit(joined, concurrency, async (connected): Promise<JoinedNode> => {
     const { nodeName } = connected.node;
     const text = await connected.describe([

@@ -9,7 +9,7 @@ import {
   type ListedCertificate,
 } from "../../cluster/certificates/list_certificates.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
 import { blameUnreachable, confirmQuorumLoss } from "../../cluster/preconditions.ts";
@@ -72,7 +72,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
     async plan(cluster) {
       const { definition } = cluster.plan;
       const choices = { force, forceQuorumLoss: forceQuorumLoss !== undefined };
-      await refreshFacts(cluster);
+      await refreshGreetings(cluster);
       const renewal = await blameUnreachable(
         cluster,
         definition.masters,
@@ -115,7 +115,7 @@ export function renewalStage(
   upgraded: readonly string[] = [],
 ): Stage {
   const startedAt = new Map(
-    upgraded.map((name) => [name, cluster.runs.nodes.get(name)?.facts.clock]),
+    upgraded.map((name) => [name, cluster.runs.nodes.get(name)?.greeting.clock]),
   );
   let planned: Promise<Renewal> | undefined;
   const options = { force: true, forceQuorumLoss: false };
@@ -179,7 +179,7 @@ async function planRenewal(
     etcdMembers,
     certificates: certificates.filter(({ node }) => namesOf(masters).includes(node ?? "")),
     etcdClusters: new Map(
-      cluster.masters.map(({ node, facts }) => [node.nodeName, facts.etcdClusterId]),
+      cluster.masters.map(({ node, greeting }) => [node.nodeName, greeting.etcdClusterId]),
     ),
     forceQuorumLoss,
   });

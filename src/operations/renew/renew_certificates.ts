@@ -157,7 +157,7 @@ export interface RenewalOptions {
 /**
  * Renews the certificates on masters, and then those of the kubelets on all nodes. If a master fails, the kubelets keep
  * their certificates, because they need an API server to get new ones.
- * @param startedAt certificates that a node has got since this time count as new. Default: the time of its facts.
+ * @param startedAt certificates that a node has got since this time count as new. Default: the time of its greeting.
  */
 export function renewalRuns(
   { runs, plan }: Pick<LiveCluster, "runs" | "plan">,
@@ -167,7 +167,7 @@ export function renewalRuns(
 ): Run[] {
   // The scripts compare this with the times of files, so it has to be the node's own clock.
   const since = (name: string): number =>
-    Math.floor(startedAt.get(name) ?? runs.nodes.get(name)?.facts.clock ?? 0);
+    Math.floor(startedAt.get(name) ?? runs.nodes.get(name)?.greeting.clock ?? 0);
   const together = order === "together";
   const masters: Run = {
     operation: "renew",
@@ -178,7 +178,7 @@ export function renewalRuns(
   return [...together ? [masters] : oneByOne(masters), {
     operation: "renew_kubelet",
     // Machines that were never installed have no CA.
-    nodes: namesOf(nodes).filter((name) => runs.nodes.get(name)?.facts.caSha256 !== ""),
+    nodes: namesOf(nodes).filter((name) => runs.nodes.get(name)?.greeting.caSha256 !== ""),
     parameters: { force },
     inputs: (name) => ({ since: since(name) }),
   }];

@@ -13,7 +13,7 @@ import {
 import { quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
-import type { NodeFacts } from "../../runs/launcher.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 
 /** A node to remove from the cluster. */
 export interface LeavingNode {
@@ -37,12 +37,12 @@ export interface ResetPlan {
 type IdentifiedMember = Member & { readonly id?: string };
 
 /** Everything that the plan is based on. */
-export interface ResetFacts {
+export interface ResetInput {
   readonly definition: ClusterDefinition;
   /** Names of the nodes to reset. The definition may not contain all of them anymore. */
   readonly names: readonly string[];
-  /** Facts of the connected nodes, by name. */
-  readonly facts: ReadonlyMap<string, NodeFacts>;
+  /** Greetings of the connected nodes, by name. */
+  readonly greetings: ReadonlyMap<string, NodeGreeting>;
   /** Names of the masters whose API servers are ready. */
   readonly ready: ReadonlySet<string>;
   /** Why the other nodes are unreachable, by name. */
@@ -59,14 +59,14 @@ export interface ResetFacts {
  * Plans the removal of nodes from a cluster that continues without them.
  * @throws PreconditionError when etcd would lose quorum, or no master remains that can remove the nodes
  */
-export function planReset(facts: ResetFacts): ResetPlan {
-  const { definition, members, forceQuorumLoss } = facts;
-  assertMasterRemains(facts);
+export function planReset(input: ResetInput): ResetPlan {
+  const { definition, members, forceQuorumLoss } = input;
+  assertMasterRemains(input);
   if (members === undefined || ["no leader", "lost"].includes(computeQuorum(members).state)) {
-    if (forceQuorumLoss) return { coordinator: undefined, nodes: leavingNodes(facts, []) };
-    throw noQuorumError(facts);
+    if (forceQuorumLoss) return { coordinator: undefined, nodes: leavingNodes(input, []) };
+    throw noQuorumError(input);
   }
-  const nodes = leavingNodes(facts, members);
+  const nodes = leavingNodes(input, members);
   const violation = removalViolation(nodes.map(({ peerUrl }) => peerUrl), members);
   if (violation !== undefined && !forceQuorumLoss) {
     const hints = computeQuorum(members).state === "ok"
@@ -79,7 +79,7 @@ export function planReset(facts: ResetFacts): ResetPlan {
       `to accept the loss of etcd, add --force-quorum-loss ${definition.clusterName}`,
     ]);
   }
-  return { coordinator: pickCoordinator(facts), nodes };
+  return { coordinator: pickCoordinator(input), nodes };
 }
 
 /** Finds a master's member by its address, or else by its name, because the machine may have a new address. */
@@ -90,7 +90,7 @@ function memberUrl(master: NodeDefinition, members: readonly Member[]): string {
 }
 
 function leavingNodes(
-  { definition, names, failures, foreign }: ResetFacts,
+  { definition, names, failures, foreign }: ResetInput,
   members: readonly IdentifiedMember[],
 ): LeavingNode[] {
   return names.map((name) => {
@@ -111,7 +111,7 @@ function leavingNodes(
   });
 }
 
-function assertMasterRemains({ definition, names }: ResetFacts): void {
+function assertMasterRemains({ definition, names }: ResetInput): void {
   const { clusterName, masters } = definition;
   if (masters.some(({ nodeName }) => !names.includes(nodeName))) return;
   const removed = quoteAll(namesOf(masters));
@@ -124,10 +124,10 @@ function assertMasterRemains({ definition, names }: ResetFacts): void {
   );
 }
 
-function noQuorumError({ definition, facts, members }: ResetFacts): PreconditionError {
+function noQuorumError({ definition, greetings, members }: ResetInput): PreconditionError {
   const { masters, clusterName } = definition;
-  const reached = masters.filter(({ nodeName }) => facts.has(nodeName));
-  const working = reached.filter(({ nodeName }) => facts.get(nodeName)?.initialised === "yes");
+  const reached = masters.filter(({ nodeName }) => greetings.has(nodeName));
+  const working = reached.filter(({ nodeName }) => greetings.get(nodeName)?.initialised === "yes");
   const problem = members === undefined
     ? "etcd does not answer"
     : quorumProblem(computeQuorum(members));
@@ -142,9 +142,10 @@ function noQuorumError({ definition, facts, members }: ResetFacts): Precondition
 }
 
 /** Picks the first remaining master that is part of the cluster and has a ready API server. */
-function pickCoordinator({ definition, names, facts, ready }: ResetFacts): string {
+function pickCoordinator({ definition, names, greetings, ready }: ResetInput): string {
   const master = definition.masters.find(({ nodeName }) =>
-    !names.includes(nodeName) && ready.has(nodeName) && facts.get(nodeName)?.initialised === "yes"
+    !names.includes(nodeName) && ready.has(nodeName) &&
+    greetings.get(nodeName)?.initialised === "yes"
   );
   if (master !== undefined) return master.nodeName;
   throw new PreconditionError("no API server is ready on the masters that remain", [

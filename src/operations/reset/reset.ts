@@ -4,7 +4,7 @@
 
 import { z } from "zod";
 import { removedNodes } from "../../assets/orphans.ts";
-import { factsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import {
   assertClusterInstalled,
@@ -150,7 +150,7 @@ export async function planRemoval(
   return planReset({
     definition: cluster.plan.definition,
     names,
-    facts: factsOf(cluster.runs),
+    greetings: greetingsOf(cluster.runs),
     ready: new Set(seen.isApiReady.keys().filter((name) => seen.isApiReady.get(name))),
     failures: message === undefined
       ? cluster.runs.failures

@@ -19,7 +19,7 @@ import type { Rollback } from "./rollback_parts.ts";
 
 /** Whether the masters are in the middle of the restore of a rollback. */
 export function isRestoring({ masters }: LiveCluster): boolean {
-  return masters.some(({ facts: { claim } }) =>
+  return masters.some(({ greeting: { claim } }) =>
     claim?.command === "restore" && claim.source.startsWith(rollbackSource)
   );
 }
@@ -89,7 +89,7 @@ async function findObjections(
   // A restore gives all members new IDs.
   const hasNewMember = today.etcdClusterId === then.etcdClusterId &&
     today.members.some((id) => !then.members.includes(id));
-  const isReplaced = hasNewMember || cluster.masters.some(({ facts }) => !facts.etcdData);
+  const isReplaced = hasNewMember || cluster.masters.some(({ greeting }) => !greeting.etcdData);
   return isReplaced ? ["a master was replaced since the upgrade"] : findCurable(rollback);
 }
 

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { versionsOf } from "../../assets/versions.ts";
 import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import {
   assertClusterInstalled,
   assertClusterName,
@@ -116,7 +116,7 @@ async function readRollback(current: LiveCluster, request: RollbackRequest): Pro
       ],
     );
   }
-  await refreshFacts(current);
+  await refreshGreetings(current);
   const compared = await compareLiveCluster(current);
   const chosen = chosenNodes(current.plan, request, compared.observed.kubernetesNodes);
   if (isPartial(request)) assertOnlyWorkers(chosen);

@@ -105,10 +105,10 @@ export class HelpingMasters {
     const inputs = toInputs({ nodes: taken.map(({ node }) => node).join(" "), ...values });
     let outcome: NodeOutcome | undefined;
     try {
-      outcome = await this.sequence.runs.run(master, operation, inputs, (fact, index) => {
+      outcome = await this.sequence.runs.run(master, operation, inputs, (message, index) => {
         // A master that is drained cannot start its own run before this one has ended.
         const waiting = taken[Number(index)];
-        if (fact === "drained" && waiting?.node !== master) waiting?.resolve(true);
+        if (message === "drained" && waiting?.node !== master) waiting?.resolve(true);
       });
       this.sequence.add(outcome);
     } finally {

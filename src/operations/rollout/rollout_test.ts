@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { plainControls } from "../../../tests/support/samples/plain_controls.ts";
 import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
-import type { NodeOutcome, OnFact } from "../../runs/run_events.ts";
+import type { NodeOutcome, OnMessage } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
 import { onlyPlanned } from "../planned_scripts.ts";
 import { OperationSequence } from "../sequence.ts";
@@ -25,7 +25,7 @@ class Site {
     node: string,
     operation: string,
     inputs: ScriptInputs = {},
-    onFact?: OnFact,
+    onMessage?: OnMessage,
   ): Promise<NodeOutcome> {
     assert.ok(!this.#busy.has(node), `${node} has another run`);
     this.#busy.add(node);
@@ -40,7 +40,7 @@ class Site {
         this.#timers.push({ at: this.now + this.secondsOf(operation, target), resolve })
       );
       if (operation === "uncordon_nodes") this.out.delete(target);
-      if (operation === "drain_nodes" && line !== this.failing) onFact?.("drained", `${index}`);
+      if (operation === "drain_nodes" && line !== this.failing) onMessage?.("drained", `${index}`);
     }));
     this.#busy.delete(node);
     return { ...skippedOutcome(node, ""), state: line === this.failing ? "failed" : "ok" };

@@ -11,7 +11,7 @@ import {
   type SharedKeyAssets,
   type SharedKeyOptions,
 } from "../../assets/rotate_shared_keys.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { withoutGone } from "../../cluster/lost_workers.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
@@ -118,7 +118,7 @@ async function planRotation<Key extends SharedKeyAssets>(
 ): Promise<Change> {
   const { plan, assets: { directory }, ports } = cluster;
   const { clusterName } = plan.definition;
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   const nodes = namesOf(withoutGone(cluster, rotation.nodes(plan.definition)));
   await rotation.assertPossible?.(cluster);
   const key = rotation.open({ plan, directory, ports });

@@ -1,5 +1,5 @@
 import { type NewSshKey, SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
@@ -35,7 +35,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
   const started = await keys.started();
   const action = started.length === 0 ? "start" : "continue";
   const names = namesOf(withoutGone(cluster, selectNodes(plan, namesOf(started))));
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   const document = sshKeysPlan({ clusterName, action }, names, failures);
   const run = async (sequence: OperationSequence): Promise<void> => {
     const all = action === "start" ? await keys.start() : started;

@@ -64,18 +64,18 @@ export function installedVersions(
     stored: /^kubernetesVersion: v(\S+)$/m.exec(unlessDown(observed.stored)?.cluster ?? "")?.[1],
     nodes: installedNodes(cluster, observed).map((node): NodeVersions => {
       const { nodeName } = node;
-      const facts = runs.nodes.get(nodeName)?.facts;
+      const greeting = runs.nodes.get(nodeName)?.greeting;
       const found = node.role === "master" ? observed.nodes.get(nodeName) : undefined;
       const member = unlessDown(observed.etcd)?.find((one) => one.peerUrl === peerUrl(node));
       const manifests = found?.controlPlane.controlPlane ?? "";
       return {
         node,
-        kubeadm: facts?.kubeadmVersion ?? "",
-        kubelet: facts?.kubeletVersion ?? "",
-        containerd: facts?.containerdVersion ?? "",
+        kubeadm: greeting?.kubeadmVersion ?? "",
+        kubelet: greeting?.kubeletVersion ?? "",
+        containerd: greeting?.containerdVersion ?? "",
         apiServer: /image: .*kube-apiserver:v(\S+)/.exec(manifests)?.[1] ?? "",
         etcd: node.role === "worker" ? undefined : {
-          installed: facts?.etcdVersion ?? "",
+          installed: greeting?.etcdVersion ?? "",
           running: member?.status?.version ?? "",
           hasSettings: hasEtcdSettings(plan, nodeName, (path) => found?.files.get(path)?.sha256),
           tuning: found && etcdTuning(plan.definition, node, found, member?.status?.dbSize ?? 0),

@@ -6,7 +6,7 @@ import { recordVersions } from "../../assets/cluster_record.ts";
 import { expiringSoon } from "../../cluster/certificates/list_certificates.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
 import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
-import { type LiveCluster, refreshFacts } from "../../cluster/live_cluster.ts";
+import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
@@ -53,7 +53,7 @@ export function upgrade(request: Pace & NodeChoice): Operation {
 
 async function planChange(cluster: LiveCluster, request: Pace & NodeChoice): Promise<Change> {
   const { definition } = cluster.plan;
-  await refreshFacts(cluster);
+  await refreshGreetings(cluster);
   const { observed, differences } = await compareLiveCluster(cluster);
   const versions = installedVersions(cluster, observed);
   const target = targetVersions(definition);

@@ -41,7 +41,7 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
       const { clusterName, masters } = cluster.plan.definition;
       const node = await blameUnreachable(cluster, masters, () => findCoordinator(cluster));
       const findings = new VerifyFindings();
-      const onFact = (name: string, value: string): void => {
+      const onMessage = (name: string, value: string): void => {
         // Another verify is in progress, possibly on another master.
         if (name === "waiting") cluster.show({ kind: "waiting", node, startedBy: value });
         else findings.add(name, value);
@@ -54,7 +54,7 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
           title: "verify",
           work: { exemptBecause: "it only tests the cluster, and is meant to find its faults" },
           details: [],
-          runs: [{ operation: "verify", nodes: [node], onFact }],
+          runs: [{ operation: "verify", nodes: [node], onMessage }],
           after: () => onReport(findings.report({ clusterName, masters: masters.length, node })),
         }],
         confirmation: { kind: "none" },

@@ -41,14 +41,14 @@ export const verifyReportSchema = z.object({
 export type VerifyReport = DeepReadonly<z.infer<typeof verifyReportSchema>>;
 type VerifyCheck = VerifyReport["checks"][number];
 
-/** Collects the facts that a run reports: `CHECK`, `CHECK problem`, `CHECK detail`. */
+/** Collects the messages that a run reports: `CHECK`, `CHECK problem`, `CHECK detail`. */
 export class VerifyFindings {
-  readonly #facts = new Map<string, Set<string>>();
+  readonly #messages = new Map<string, Set<string>>();
 
-  /** Adds a fact. Duplicates are ignored, because a run may be followed from its start again. */
+  /** Adds a message. Duplicates are ignored, because a run may be followed from its start again. */
   add(name: string, value: string): void {
-    const values = this.#facts.get(name) ?? new Set();
-    this.#facts.set(name, values.add(value));
+    const values = this.#messages.get(name) ?? new Set();
+    this.#messages.set(name, values.add(value));
   }
 
   /** @param cluster its name, its number of masters, and the master that ran the checks */
@@ -66,7 +66,7 @@ export class VerifyFindings {
   }
 
   #check(check: VerifyCheckName): VerifyCheck {
-    const values = (name: string) => [...this.#facts.get(name) ?? []];
+    const values = (name: string) => [...this.#messages.get(name) ?? []];
     const problems = values(`${check} problem`);
     const [reported] = values(check).slice(-1);
     // A check with problems has failed, even if the node reports "ok".

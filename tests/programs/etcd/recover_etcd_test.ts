@@ -7,7 +7,7 @@ import { readSnapshotScript, readTemplates } from "../../../src/assets/templates
 import { PreconditionError } from "../../../src/errors.ts";
 import { MasterClaims } from "../../../src/operations/etcd/master_claims.ts";
 import { planRestore } from "../../../src/operations/etcd/restore_etcd.ts";
-import { type Claim, LauncherSession, type NodeFacts } from "../../../src/runs/launcher.ts";
+import { type Claim, LauncherSession, type NodeGreeting } from "../../../src/runs/launcher.ts";
 import { client, type Master, Masters } from "../../support/kubernetes/etcd_masters.ts";
 
 /** Recovers a real etcd cluster with hakube's scripts. There must never be two clusters. */
@@ -22,7 +22,7 @@ async function planClaims(
   const claimable = masters.all.map(({ plan, member }) => ({
     node: plan.node,
     connection: member.connection(),
-    facts: { claim },
+    greeting: { claim },
   }));
   return await MasterClaims.plan(claimable, {
     clusterName: "lab",
@@ -102,12 +102,12 @@ async function keepSnapshot({ member }: Master, { claim, program }: MasterClaims
 }
 
 /** What the launcher reports. */
-async function facts({ member, name }: Master): Promise<NodeFacts> {
+async function greeting({ member, name }: Master): Promise<NodeGreeting> {
   const { launcher } = await readTemplates(denoFiles);
   const options = { launcher, runner: "setsid", nodeName: name } as const;
   const session = await LauncherSession.open(member.connection(), options);
   session.detach();
-  return session.facts;
+  return session.greeting;
 }
 
 Deno.test("MasterClaims lets only one operation change the masters", async () => {
@@ -118,7 +118,7 @@ Deno.test("MasterClaims lets only one operation change the masters", async () =>
   const bob = await planClaims(masters, "m1");
   assert.ok(Number(ann.claim.revisionFloor) >= 21, ann.claim.revisionFloor);
   await ann.take();
-  const { etcdClusterId, claim: reported } = await facts(m0);
+  const { etcdClusterId, claim: reported } = await greeting(m0);
   assert.equal(etcdClusterId, await m0.clusterId());
   const { startedAt, ...words } = reported ?? {};
   assert.deepEqual(words, ann.claim);

@@ -18,7 +18,7 @@ async function run(node: NodeNamespace, runId: string, script: string): Promise<
 
 async function lastRun(node: NodeNamespace): Promise<unknown> {
   await using launcher = await LauncherProcess.open(node);
-  return launcher.facts.lastRun;
+  return launcher.greeting.lastRun;
 }
 
 Deno.test("the launcher reports the newest run, and whether it has ended", async () => {

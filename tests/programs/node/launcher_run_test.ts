@@ -125,15 +125,15 @@ for (const ending of ["hangUp", "kill"] as const) {
     assert.equal(await first.rest(), "");
 
     await using second = await LauncherProcess.open(node);
-    assert.equal(second.facts.run?.runId, "run-1");
-    assert.equal(second.facts.run?.startedBy, "ann@admin");
+    assert.equal(second.greeting.run?.runId, "run-1");
+    assert.equal(second.greeting.run?.startedBy, "ann@admin");
     assert.deepEqual(await second.request("attach run-1 7\n"), { hakube: "attached" });
     await resume(node);
     const [rest] = splitOutput(await second.rest());
     assert.equal(rest, "after\n");
 
     await using third = await LauncherProcess.open(node);
-    assert.equal(third.facts.run, null);
+    assert.equal(third.greeting.run, null);
     await third.request("attach run-1 0\n");
     const [whole] = splitOutput(await third.rest());
     assert.equal(whole, "before\nafter\n");
@@ -212,7 +212,7 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
   await using node = await makeNodeNamespace();
   {
     await using launcher = await LauncherProcess.open(node);
-    assert.equal(launcher.facts.scriptSha256, "");
+    assert.equal(launcher.greeting.scriptSha256, "");
     assert.deepEqual(await launcher.request("script\n"), {
       hakube: "refused",
       reason: "no script has run on this node",
@@ -225,7 +225,7 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
       await launcher.rest();
     }
     await using launcher = await LauncherProcess.open(node);
-    assert.equal(launcher.facts.scriptSha256, sha256(script));
+    assert.equal(launcher.greeting.scriptSha256, sha256(script));
     assert.deepEqual(await launcher.request("script\n"), { hakube: "script" });
     assert.equal(await launcher.rest(), script);
   }
@@ -236,7 +236,7 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
   }
   await using launcher = await LauncherProcess.open(node);
   assert.equal(
-    launcher.facts.scriptSha256,
+    launcher.greeting.scriptSha256,
     sha256("echo second; exit 1"),
     "leave is not a boot script",
   );
@@ -245,7 +245,7 @@ Deno.test("the launcher keeps the last boot script, readable only by root, and r
     stdout,
     "600 journal.jsonl\n600 last-change.json\n600 script.sh\n600 unfinished\n600 version\n",
   );
-  assert.equal(launcher.facts.hakubeVersion, hakubeVersion);
+  assert.equal(launcher.greeting.hakubeVersion, hakubeVersion);
   await assertCleanedUp(node);
 });
 
@@ -275,7 +275,7 @@ Deno.test("the launcher keeps who started a change, and the secrets' history aft
   };
   const kept = async () => {
     await using launcher = await LauncherProcess.open(node);
-    return [launcher.facts.lastChange?.startedBy, launcher.facts.secretHistory];
+    return [launcher.greeting.lastChange?.startedBy, launcher.greeting.secretHistory];
   };
   assert.deepEqual(await run("a-renew-1", "true", "ann@one"), ["ann@one", "0a:0b:1"]);
   assert.deepEqual(await run("a-renew-2", "false", "bob@two"), ["bob@two", "0a:0b:1"]);
@@ -292,12 +292,12 @@ Deno.test("the launcher reports whether the last boot script has succeeded", asy
   const reports: boolean[] = [];
   for (const script of ["exit 1", "true", "exit 1"]) {
     await using launcher = await LauncherProcess.open(node);
-    reports.push(launcher.facts.unfinished);
+    reports.push(launcher.greeting.unfinished);
     await launcher.start(`run-${reports.length}-node`, script);
     await launcher.rest();
   }
   await using launcher = await LauncherProcess.open(node);
-  assert.deepEqual([...reports, launcher.facts.unfinished], [false, true, false, true]);
+  assert.deepEqual([...reports, launcher.greeting.unfinished], [false, true, false, true]);
 });
 
 Deno.test("a run continues if its script cannot be saved, and the older copy is deleted", async () => {
@@ -313,7 +313,7 @@ Deno.test("a run continues if its script cannot be saved, and the older copy is 
   assert.deepEqual(await launcher.start("run-2", "echo second"), { hakube: "started" });
   assert.match(await launcher.rest(), /^second\n/);
   await using after = await LauncherProcess.open(node);
-  assert.equal(after.facts.scriptSha256, "");
+  assert.equal(after.greeting.scriptSha256, "");
 });
 
 Deno.test("while etcd is recovered, only the runs of this operation and resets may start", async () => {
@@ -325,7 +325,7 @@ Deno.test("while etcd is recovered, only the runs of this operation and resets m
     chmod +x /usr/local/bin/systemctl`);
   const start = async (phase: string, inputs = {}) => {
     await using launcher = await LauncherProcess.open(node);
-    assert.equal(launcher.facts.claim?.token, "lab-1");
+    assert.equal(launcher.greeting.claim?.token, "lab-1");
     const answer = await launcher.start(`run-${phase.replace("_", "-")}`, "true", {
       phase,
       inputs,

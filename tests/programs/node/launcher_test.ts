@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
 import { LauncherProcess } from "../../support/node/launcher_process.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../../support/node/node_namespace.ts";
@@ -21,7 +21,7 @@ async function assertNothingLeft(node: NodeNamespace): Promise<void> {
   );
   assert.equal(remains.stdout.replaceAll(/^(\/.*:)?\n/gm, ""), "");
   await using launcher = await LauncherProcess.open(node);
-  assert.equal(launcher.facts.run, null);
+  assert.equal(launcher.greeting.run, null);
 }
 
 /** Adds a program to the node. It takes precedence over the machine's own. */
@@ -33,9 +33,9 @@ async function addProgram(node: NodeNamespace, name: string, commands: string): 
 Deno.test("the launcher reports that a new machine is empty", async () => {
   await using node = await makeNodeNamespace();
   await using launcher = await LauncherProcess.open(node);
-  const { clock } = launcher.facts;
+  const { clock } = launcher.greeting;
   assert.ok(Math.abs(clock - Date.now() / 1000) < 60, `${clock}`);
-  assert.deepEqual(launcher.facts, nodeFacts({ clock }));
+  assert.deepEqual(launcher.greeting, nodeGreeting({ clock }));
 });
 
 Deno.test("the launcher reports a master's state, and whether etcd knows the cluster", async () => {
@@ -59,12 +59,12 @@ Deno.test("the launcher reports a master's state, and whether etcd knows the clu
   for (const commands of [all, "echo /hakube/upgrading", "exit 1"]) {
     await addProgram(node, "etcdctl", commands);
     await using launcher = await LauncherProcess.open(node);
-    keys.push([launcher.facts.initialised, launcher.facts.removedNodes]);
+    keys.push([launcher.greeting.initialised, launcher.greeting.removedNodes]);
   }
   assert.deepEqual(keys, [["yes", ["w1", "w2.lan"]], ["no", []], ["unknown", []]]);
   await using launcher = await LauncherProcess.open(node);
-  const { run: _run, initialised: _initialised, clock: _clock, ...facts } = launcher.facts;
-  assert.deepEqual(facts, {
+  const { run: _run, initialised: _initialised, clock: _clock, ...greeting } = launcher.greeting;
+  assert.deepEqual(greeting, {
     hakube: "ready",
     protocol: 1,
     lastRun: null,
@@ -110,7 +110,7 @@ Deno.test("the launcher lists expired certificates, but not damaged or foreign o
     await copy("kubernetes/front-proxy-ca.crt", "/etc/kubernetes/pki/front-proxy-client.crt");
     await Deno.writeTextFile(`${node.directory}/etc/etcd/pki/peer.crt`, "nothing");
     await using launcher = await LauncherProcess.open(node);
-    assert.deepEqual(launcher.facts.endedCertificates, ["/etc/etcd/pki/server.crt"]);
+    assert.deepEqual(launcher.greeting.endedCertificates, ["/etc/etcd/pki/server.crt"]);
   } finally {
     await Deno.remove(assets, { recursive: true });
   }

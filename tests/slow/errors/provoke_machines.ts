@@ -15,13 +15,13 @@ import { expandPath } from "../../../src/ssh/expand_value.ts";
 import { assertValidUser, parseJumpHops, parseSeconds } from "../../../src/ssh/route_settings.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { launcherConnection } from "../../support/fakes/launcher_connection.ts";
-import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { SeededRandom } from "../../support/fakes/seeded_random.ts";
 import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
 
 const program = { name: "test", text: "true", args: [], greeting: '{"hakube":' };
 const call = { launcher: "true", nodeName: "m0", runner: "systemd" } as const;
-const ready = `${JSON.stringify(nodeFacts())}\n`;
+const ready = `${JSON.stringify(nodeGreeting())}\n`;
 
 /** Starts a script on a machine that only prints this error. */
 function startedAs(user: string, stderr: string): Promise<unknown> {
@@ -58,7 +58,7 @@ async function* noOutput(): AsyncGenerator<Uint8Array> {
 /** A launcher session with this answer, followed by this number of bytes. */
 function fakeSession(answer: LauncherAnswer | { readonly hakube: string }, bytes = 0) {
   return {
-    facts: nodeFacts({ scriptSha256: "0" }),
+    greeting: nodeGreeting({ scriptSha256: "0" }),
     script: () => Promise.resolve(answer),
     read: () => Promise.resolve(answer),
     async *output() {
@@ -97,8 +97,8 @@ function reconnectWithoutTime(): Promise<void> {
 }
 
 function checkForeignNode(): void {
-  const facts = nodeFacts({ caSha256: "d".repeat(64) });
-  assertSameCluster([["m0", facts]], { clusterName: "lab", caSha256: ["0".repeat(64)] });
+  const greeting = nodeGreeting({ caSha256: "d".repeat(64) });
+  assertSameCluster([["m0", greeting]], { clusterName: "lab", caSha256: ["0".repeat(64)] });
 }
 
 const setting = (name: string, ...args: readonly string[]) => ({

@@ -16,7 +16,7 @@ import {
   chooseRenewalOrder,
   type RenewalState,
 } from "../../../src/operations/renew/renew_certificates.ts";
-import { planReset, type ResetFacts } from "../../../src/operations/reset/plan_reset.ts";
+import { planReset, type ResetInput } from "../../../src/operations/reset/plan_reset.ts";
 import { judgeEffects } from "../../../src/operations/room_for_pods.ts";
 import { assertEncrypted } from "../../../src/operations/rotate/rotate_shared_key.ts";
 import { assertNothingIsLost } from "../../../src/operations/settings/check_settings.ts";
@@ -26,7 +26,7 @@ import { stillRunningError } from "../../../src/operations/virtual_ip.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../../support/fakes/guard_table.ts";
 import { networkInEffect } from "../../support/samples/network_in_effect.ts";
-import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { inEffectAnswer } from "../../support/fakes/nodes_in_effect.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { byCall, byCommand, type Provocation } from "../../support/in_process/provocation.ts";
@@ -92,7 +92,7 @@ const resets: readonly Provocation[] = [
       planReset(leaving({
         names: ["m0"],
         members: undefined,
-        facts: new Map([["m0", nodeFacts({ initialised: "unknown" })]]),
+        greetings: new Map([["m0", nodeGreeting({ initialised: "unknown" })]]),
       })),
   ),
   byCall(
@@ -101,12 +101,12 @@ const resets: readonly Provocation[] = [
   ),
 ];
 
-function leaving(changes: Partial<ResetFacts>): ResetFacts {
-  const serving = nodeFacts({ initialised: "yes", controlPlane: true, joined: true });
+function leaving(changes: Partial<ResetInput>): ResetInput {
+  const serving = nodeGreeting({ initialised: "yes", controlPlane: true, joined: true });
   return {
     definition,
     names: [],
-    facts: new Map(["m0", "m2"].map((name) => [name, serving])),
+    greetings: new Map(["m0", "m2"].map((name) => [name, serving])),
     ready: new Set(["m0", "m2"]),
     failures: new Map([["m1", off]]),
     foreign: new Set(),

@@ -27,6 +27,6 @@ export const releaseErrors: readonly Provocation[] = [
   byCall(
     "a master that a newer hakube installed",
     () =>
-      assertNoNewerMaster(definition, new Map([["m1", { facts: { hakubeVersion: "99.0.0" } }]])),
+      assertNoNewerMaster(definition, new Map([["m1", { greeting: { hakubeVersion: "99.0.0" } }]])),
   ),
 ];

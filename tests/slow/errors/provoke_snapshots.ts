@@ -88,7 +88,7 @@ async function planOtherRecovery(): Promise<unknown> {
     forward: unexpected,
   };
   const master = { node, connection: { ...connection, [Symbol.asyncDispose]: unexpected } };
-  return await MasterClaims.plan([{ ...master, facts: { claim } }], {
+  return await MasterClaims.plan([{ ...master, greeting: { claim } }], {
     clusterName: "lab",
     operation: { command: "recover", source: "m0" },
     startedBy: "bob@laptop",

@@ -6,7 +6,7 @@ import { checkMeasurements } from "../../../src/preflight/preflight.ts";
 import { answers } from "../../../src/preflight/preflight_protocol.ts";
 import { makeReport } from "../../../src/preflight/preflight_report.ts";
 import { RunOutputParser } from "../../../src/runs/follow_run.ts";
-import { parseAnswer, parseFacts } from "../../../src/runs/launcher.ts";
+import { parseAnswer, parseGreeting } from "../../../src/runs/launcher.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
 import { FakeTerminal } from "../../support/fakes/fake_terminal.ts";
 import {
@@ -15,7 +15,7 @@ import {
   memberFacts,
   nodeMeasurement,
 } from "../../support/samples/machine_facts.ts";
-import { nodeFacts } from "../../support/samples/node_facts.ts";
+import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
@@ -41,8 +41,8 @@ const run = {
   startedBy: "ann@here",
 };
 const launcherLines: [string, ...string[]] = [
-  JSON.stringify(nodeFacts()),
-  JSON.stringify(nodeFacts({ run, lastRun: { runId: "1", ended: true } })),
+  JSON.stringify(nodeGreeting()),
+  JSON.stringify(nodeGreeting({ run, lastRun: { runId: "1", ended: true } })),
   JSON.stringify({ hakube: "busy", run }),
   JSON.stringify({ hakube: "refused", reason: "no room" }),
 ];
@@ -74,10 +74,10 @@ Deno.test("any output of a run is shown, without control sequences for the termi
 
 Deno.test("invalid launcher lines are ignored without an error", async () => {
   await fuzz(fc.asyncProperty(fc.oneof(mutated(launcherLines), anyText), async (line) => {
-    const facts = await readSafely(() => parseFacts(line) ?? "nothing");
+    const facts = await readSafely(() => parseGreeting(line) ?? "nothing");
     const answer = await readSafely(() => parseAnswer(line) ?? "nothing");
     assert.ok(facts !== undefined && answer !== undefined);
-    if (facts !== "nothing") assert.deepEqual(parseFacts(JSON.stringify(facts)), facts);
+    if (facts !== "nothing") assert.deepEqual(parseGreeting(JSON.stringify(facts)), facts);
   }));
 });
 

@@ -6,7 +6,7 @@ import { resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { validDefinition, validHostKey } from "../../support/fakes/valid_definition.ts";
 import { readManifest } from "../../../src/assets/manifest.ts";
 import { cleanLine } from "../../../src/safe_text.ts";
-import { parseAnswer, parseFacts } from "../../../src/runs/launcher.ts";
+import { parseAnswer, parseGreeting } from "../../../src/runs/launcher.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
 import { KnownHosts } from "../../../src/ssh/known_hosts.ts";
 import { LoginResolver } from "../../../src/ssh/resolve_login.ts";
@@ -194,7 +194,7 @@ Deno.test("one megabyte that is not a launcher's line is rejected within seconds
     assert.ok(reader.remainder.length <= 65 * 1024);
   });
   for (const line of [many("["), many('{"hakube":'), `{"hakube":"${many("\\u0000")}"}`]) {
-    await readSafely(() => [parseFacts(line), parseAnswer(line)]);
+    await readSafely(() => [parseGreeting(line), parseAnswer(line)]);
   }
 });
 

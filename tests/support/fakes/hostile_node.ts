@@ -4,9 +4,9 @@ import { answers as preflightAnswers } from "../../../src/preflight/preflight_pr
 import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";
 import type { LoginKey, Ssh, SshChannel, SshConnection } from "../../../src/ports.ts";
-import { parseFacts } from "../../../src/runs/launcher.ts";
+import { parseGreeting } from "../../../src/runs/launcher.ts";
 import { machineFacts } from "../samples/machine_facts.ts";
-import { nodeFacts } from "../samples/node_facts.ts";
+import { nodeGreeting } from "../samples/node_greeting.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
 import { healthyAnswer } from "../samples/observed_masters.ts";
@@ -99,7 +99,7 @@ class HostileNode implements SshConnection {
     const run = { runId: "1", scriptSha256: "a".repeat(64), startedAt: words, startedBy: words };
     const isMaster = getNodePlan(plan, this.#nodeName).node.role === "master";
     const facts = {
-      ...nodeFacts({
+      ...nodeGreeting({
         run: this.#busy.delete(this.#nodeName) ? run : null,
         lastRun: { runId: "1", ended: true },
         runs: ["1"],
@@ -125,7 +125,7 @@ class HostileNode implements SshConnection {
       greeting: infect(
         facts,
         words,
-        (changed) => parseFacts(JSON.stringify(changed)) !== undefined,
+        (changed) => parseGreeting(JSON.stringify(changed)) !== undefined,
       ),
       answer: (request) => {
         if (request === "describe") {

@@ -24,7 +24,7 @@ import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src
 import type { HostKey, LoginKey, Ssh, SshChannel } from "../../../src/ports.ts";
 import type { MachineFacts } from "../../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
-import type { NodeFacts } from "../../../src/runs/launcher.ts";
+import type { NodeGreeting } from "../../../src/runs/launcher.ts";
 import { Rig } from "../rig.ts";
 import { definitionPath, installedSite } from "./installed_site.ts";
 import {
@@ -36,7 +36,7 @@ import {
 import { FixedClock } from "./fixed_clock.ts";
 import { loadCluster } from "../in_process/load_cluster.ts";
 import { machineFacts } from "../samples/machine_facts.ts";
-import { nodeFacts } from "../samples/node_facts.ts";
+import { nodeGreeting } from "../samples/node_greeting.ts";
 import { isBundledData, untar } from "../in_process/received_files.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
@@ -129,7 +129,7 @@ export class SimulatedCluster extends Rig {
   /** Lets a request about the state fail: its programs print nothing, or the session ends without an answer. */
   failRequest: (request: string, node: string) => "empty" | "lost" | undefined = () => undefined;
   /** What one node reports in place of the usual facts and answers. */
-  ownState: (name: string) => { facts?: Partial<NodeFacts>; answers?: Record<string, object> } =
+  ownState: (name: string) => { facts?: Partial<NodeGreeting>; answers?: Record<string, object> } =
     () => ({});
   /** The rules of the machines that have a firewall. */
   readonly firewalls = new Map<string, string[]>();
@@ -140,7 +140,7 @@ export class SimulatedCluster extends Rig {
   /** Starts the program that receives a pack on a master. */
   runPackProgram: ((node: string, command: string) => Promise<SshChannel>) | undefined;
   /** What the launcher of each machine has kept from earlier runs. */
-  readonly kept = new Map<string, Partial<NodeFacts>>();
+  readonly kept = new Map<string, Partial<NodeGreeting>>();
   readonly files: ProgramFiles;
   /** The plan whose settings the cluster stores. */
   #stored!: ClusterPlan;
@@ -498,12 +498,12 @@ export class SimulatedCluster extends Rig {
     };
   }
 
-  async #facts(name: string): Promise<NodeFacts> {
-    if (!this.#isInstalled(name)) return nodeFacts();
+  async #facts(name: string): Promise<NodeGreeting> {
+    if (!this.#isInstalled(name)) return nodeGreeting();
     const { etcdVersion, containerdVersion } = this.#loaded.plan.definition;
     const { kubernetesVersion, script } = this.#node(name);
     const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
-    return nodeFacts({
+    return nodeGreeting({
       ...(this.#isMaster(name) ? { ...master, etcdVersion } : {}),
       ...this.kept.get(name),
       removedNodes: [...this.#removed],

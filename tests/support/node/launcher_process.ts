@@ -4,9 +4,9 @@ import { readTemplates } from "../../../src/assets/templates.ts";
 import { type BootInputs, packBundle, type RunSettings } from "../../../src/runs/bundle.ts";
 import {
   type LauncherAnswer,
-  type NodeFacts,
+  type NodeGreeting,
   parseAnswer,
-  parseFacts,
+  parseGreeting,
   startRequest,
 } from "../../../src/runs/launcher.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
@@ -18,7 +18,7 @@ export const { launcher: launcherText } = await readTemplates(denoFiles);
 /** A launcher that runs on a node. Tests talk to it like hakube does. */
 export class LauncherProcess implements AsyncDisposable {
   /** The facts from the launcher's greeting. */
-  readonly facts: NodeFacts;
+  readonly greeting: NodeGreeting;
   readonly #node: NodeNamespace;
   /** The process ID inside the node. */
   readonly #pid: string;
@@ -27,13 +27,13 @@ export class LauncherProcess implements AsyncDisposable {
   readonly #reader: LineReader;
 
   private constructor(
-    facts: NodeFacts,
+    greeting: NodeGreeting,
     node: NodeNamespace,
     pid: string,
     process: Deno.ChildProcess,
     reader: LineReader,
   ) {
-    this.facts = facts;
+    this.greeting = greeting;
     this.#node = node;
     this.#pid = pid;
     this.#process = process;
@@ -50,9 +50,9 @@ export class LauncherProcess implements AsyncDisposable {
     const reader = new LineReader(process.stdout);
     const pid = await reader.line() ?? "";
     const line = await reader.line() ?? "";
-    const facts = parseFacts(line);
-    if (facts === undefined) throw new Error(`not a launcher's greeting: ${line}`);
-    return new LauncherProcess(facts, node, pid, process, reader);
+    const greeting = parseGreeting(line);
+    if (greeting === undefined) throw new Error(`not a launcher's greeting: ${line}`);
+    return new LauncherProcess(greeting, node, pid, process, reader);
   }
 
   /** Sends a bundle with the script. @param changes wrong values for the request */

@@ -31,7 +31,7 @@ import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
 import { MemoryFiles } from "../fakes/memory_files.ts";
-import { nodeFacts } from "./node_facts.ts";
+import { nodeGreeting } from "./node_greeting.ts";
 import { observedMasters } from "./observed_masters.ts";
 import { plainControls } from "./plain_controls.ts";
 import { resolvedDefinition } from "./resolved_definition.ts";
@@ -217,11 +217,11 @@ function rebooting(command: string | undefined) {
 }
 
 function leaving() {
-  const serving = nodeFacts({ initialised: "yes", controlPlane: true, joined: true });
+  const serving = nodeGreeting({ initialised: "yes", controlPlane: true, joined: true });
   return planReset({
     definition,
     names: ["m2", "w0"],
-    facts: new Map(["m0", "m1", "w0"].map((name) => [name, serving])),
+    greetings: new Map(["m0", "m1", "w0"].map((name) => [name, serving])),
     ready: new Set(["m0", "m1"]),
     failures: new Map([["m2", unreached]]),
     foreign: new Set(),

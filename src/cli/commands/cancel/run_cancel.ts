@@ -46,9 +46,9 @@ export async function runCancel(
   await using connected = await connectNodes(nodes, access);
   const { assets } = access;
   const caSha256 = assets === undefined ? [] : await readCADigests(assets);
-  const busy = [...connected.nodes].filter(([, { facts }]) => facts.run !== null);
-  const facts = busy.map(([name, { facts }]) => [name, facts] as const);
-  if (caSha256.length > 0) assertSameCluster(facts, { ...plan.definition, caSha256 });
+  const busy = [...connected.nodes].filter(([, { greeting }]) => greeting.run !== null);
+  const greetings = busy.map(([name, { greeting }]) => [name, greeting] as const);
+  if (caSha256.length > 0) assertSameCluster(greetings, { ...plan.definition, caSha256 });
 
   const runs = await stopRuns(await findRuns(nodes, connected), connected, options, context);
   if (options.json) {

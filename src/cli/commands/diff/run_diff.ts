@@ -193,7 +193,7 @@ async function compareScripts(
   const comparer = new ScriptComparer();
   return await visitNodes(changed, access, async (name, open) => {
     const session = await open();
-    const hasRun = session.facts.scriptSha256 !== "";
+    const hasRun = session.greeting.scriptSha256 !== "";
     if (!hasRun) session.detach();
     const last = hasRun ? await readLastScript(session) : undefined;
     const path = scriptPath(definition, name);

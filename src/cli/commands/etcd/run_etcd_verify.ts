@@ -148,7 +148,7 @@ function contentFields(
 
 /** The first master is busy with most other commands. @throws ConnectionError, PreconditionError */
 function pickMaster({ connected, failures }: MasterConnections): ConnectedNode {
-  const master = connected.findLast(({ facts }) => facts.etcdVersion !== "");
+  const master = connected.findLast(({ greeting }) => greeting.etcdVersion !== "");
   if (master !== undefined) return master;
   const [failure] = failures.values();
   throw failure ?? new PreconditionError("no master has the programs of etcd", [

@@ -46,7 +46,7 @@ export async function runLogs(
   await using access = await reachNodes(plan, [node], options, context);
   await using connection = await access.connect(node);
   const session = await LauncherSession.open(connection, { ...access, nodeName: name });
-  const run = findLastRun(session.facts);
+  const run = findLastRun(session.greeting);
   if (run === undefined) {
     throw new PreconditionError(`"${name}" has no runs yet`, [
       `to install it: hakube install DEFINITION ${name}`,

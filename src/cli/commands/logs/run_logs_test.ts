@@ -30,7 +30,7 @@ Deno.test("TextLogView prints the lines of a log without control characters", ()
   );
 });
 
-Deno.test("JsonLogView prints one document per event and skips facts", () => {
+Deno.test("JsonLogView prints one document per event and skips the messages of scripts", () => {
   const text = printed((terminal) => new JsonLogView(terminal, "m0", "run-1"));
   const documents = text.trimEnd().split("\n").map((line) => JSON.parse(line));
   const common = { apiVersion: "hakube/v1", kind: "LogEvent", runId: "run-1", node: "m0", time };

@@ -6,14 +6,14 @@ import {
 } from "../../../operations/verify/verify_report.ts";
 import { verifyText } from "./run_verify.ts";
 
-/** All checks passed, and then these facts were reported. */
+/** All checks passed, and then these messages were reported. */
 function createReport(
   masters: number,
-  ...facts: readonly (readonly [string, string])[]
+  ...messages: readonly (readonly [string, string])[]
 ): VerifyReport {
   const findings = new VerifyFindings();
   for (const check of Object.keys(verifyChecks)) findings.add(check, "ok");
-  for (const [name, value] of facts) findings.add(name, value);
+  for (const [name, value] of messages) findings.add(name, value);
   return findings.report({ clusterName: "lab", masters, node: "m0" });
 }
 

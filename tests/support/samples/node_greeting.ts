@@ -1,7 +1,7 @@
-import type { NodeFacts } from "../../../src/runs/launcher.ts";
+import type { NodeGreeting } from "../../../src/runs/launcher.ts";
 
 /** The facts that the launcher reports about a new machine. @param overrides facts to replace */
-export function nodeFacts(overrides: Partial<NodeFacts> = {}): NodeFacts {
+export function nodeGreeting(overrides: Partial<NodeGreeting> = {}): NodeGreeting {
   return {
     hakube: "ready",
     protocol: 1,
