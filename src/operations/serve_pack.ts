@@ -12,7 +12,7 @@ import {
 import { localPack, uploadedPack } from "../pack/upload/readable_pack.ts";
 import { planTransfers, sizeOf, type StoredPack, storedPack } from "../pack/upload/stored_pack.ts";
 import { assertRoom, mebibytes } from "../pack/upload/upload_pack.ts";
-import type { PackFacts } from "../preflight/check_pack.ts";
+import type { PackSupport } from "../preflight/check_pack.ts";
 import type { ConnectedNode } from "../runs/connect_nodes.ts";
 import type { Stage } from "./change.ts";
 import { distributePack } from "./distribute_pack.ts";
@@ -21,7 +21,7 @@ import { distributePack } from "./distribute_pack.ts";
 export interface PackService {
   readonly stages: readonly Stage[];
   /** For the preflight checks. */
-  readonly pack?: PackFacts | undefined;
+  readonly pack?: PackSupport | undefined;
 }
 
 export interface PackServiceOptions {

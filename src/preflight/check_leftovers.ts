@@ -18,16 +18,16 @@ export function checkLeftovers(
   context: CheckContext,
   findings: NodeFindings,
 ): void {
-  const { facts } = measurement;
+  const { profile } = measurement;
   checkOtherCluster(measurement, context, findings);
-  const others = facts.activeUnits.filter((unit) => otherKubernetes.test(unit));
+  const others = profile.activeUnits.filter((unit) => otherKubernetes.test(unit));
   if (others.length > 0) findings.add("other-kubernetes", `${others.join(", ")} is active`);
   checkRuntimes(measurement, findings);
   checkCni(measurement, context, findings);
   checkPorts(measurement, context, findings);
-  if (facts.dpkgInterrupted) findings.add("apt", "dpkg was interrupted");
-  else if (facts.aptBusy) findings.add("apt", "apt or dpkg is running");
-  if (facts.aptError !== "") findings.add("apt-sources", facts.aptError);
+  if (profile.dpkgInterrupted) findings.add("apt", "dpkg was interrupted");
+  else if (profile.aptBusy) findings.add("apt", "apt or dpkg is running");
+  if (profile.aptError !== "") findings.add("apt-sources", profile.aptError);
 }
 
 function checkOtherCluster(
@@ -35,9 +35,9 @@ function checkOtherCluster(
   context: CheckContext,
   findings: NodeFindings,
 ): void {
-  const { facts, node } = measurement;
+  const { profile, node } = measurement;
   const { assets } = context;
-  const { caSha256, joined, journal, etcdData, etcdClusterId } = facts;
+  const { caSha256, joined, journal, etcdData, etcdClusterId } = profile;
   // A node of an adopted cluster has no journal yet.
   if ((caSha256 !== "" || joined) && !isPartOfCluster(measurement, context)) {
     if (!journal) {
@@ -61,8 +61,8 @@ function checkOtherCluster(
   ) findings.add("etcd-data", `data of etcd cluster ${etcdClusterId}`);
 }
 
-function checkRuntimes({ facts, node }: NodeMeasurement, findings: NodeFindings): void {
-  const installed = facts.packages.map((text) => text.split(" ")[0] ?? "");
+function checkRuntimes({ profile, node }: NodeMeasurement, findings: NodeFindings): void {
+  const installed = profile.packages.map((text) => text.split(" ")[0] ?? "");
   const conflicting = installed.filter((name) =>
     !hakubePackages.includes(name) && !harmlessPackages.includes(name)
   );
@@ -87,17 +87,17 @@ function checkCni(
   // The files of a custom network can have any name.
   if (provider === undefined && isPartOfCluster(measurement, context)) return;
   const own = ["99-loopback.conf", ...provider?.cniFiles ?? []];
-  const others = measurement.facts.cniFiles.filter((name) => !own.includes(name));
+  const others = measurement.profile.cniFiles.filter((name) => !own.includes(name));
   if (others.length > 0) findings.add("cni", `/etc/cni/net.d contains ${others.join(", ")}`);
 }
 
 function checkPorts(
-  { node, facts }: NodeMeasurement,
+  { node, profile }: NodeMeasurement,
   { definition }: CheckContext,
   findings: NodeFindings,
 ): void {
   for (const { port, process } of listOf("ports", definition, node)) {
-    const users = facts.listeners.filter((listener) =>
+    const users = profile.listeners.filter((listener) =>
       listener.port === port && listener.process !== process
     );
     const names = [...new Set(users.map((user) => user.process || "the kernel"))];
@@ -107,7 +107,7 @@ function checkPorts(
 
 /** Checks installed versions, also on nodes of this cluster, because `install` fails if they differ. */
 export function checkVersions(
-  { node, facts }: NodeMeasurement,
+  { node, profile }: NodeMeasurement,
   { definition }: CheckContext,
   findings: NodeFindings,
 ): void {
@@ -118,13 +118,13 @@ export function checkVersions(
     kubectl: kubernetesVersion,
     "containerd.io": containerdVersion,
   };
-  for (const text of facts.packages) {
+  for (const text of profile.packages) {
     const [name = "", version = ""] = text.split(" ");
     const defined = definedVersions[name];
     if (defined === undefined || version.startsWith(`${defined}-`)) continue;
     findings.add("versions", `${name} ${version} is installed, the definition has ${defined}`);
   }
-  const { etcdVersion: installed } = facts;
+  const { etcdVersion: installed } = profile;
   if (node.role === "master" && installed !== "" && installed !== etcdVersion) {
     findings.add("versions", `etcd ${installed} is installed, the definition has ${etcdVersion}`);
   }

@@ -6,7 +6,7 @@ import { keepsSwap } from "../plan/node_settings.ts";
 import { etcdDownload } from "../plan/package_sources.ts";
 import { type CheckContext, findingsOn, type NodeMeasurement } from "./measurements.ts";
 import type { CheckId, NodeFinding, NodeFindings } from "./preflight_checks.ts";
-import type { MachineFacts } from "./preflight_protocol.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** The systems that the boot scripts support. */
 const systems = ["debian 12", "debian 13", "ubuntu 22.04", "ubuntu 24.04", "ubuntu 26.04"];
@@ -23,11 +23,11 @@ export function checkSystem(
   context: CheckContext,
   findings: NodeFindings,
 ): void {
-  const { facts, node } = measurement;
-  const system = `${facts.osId} ${facts.osVersion}`.trim();
-  if (facts.packageManager !== node.packageManager) {
-    const remedy = `write "packageManager": "${facts.packageManager}" for this node, and render`;
-    findings.add("os", `${system} uses ${facts.packageManager}`, { remedy });
+  const { profile, node } = measurement;
+  const system = `${profile.osId} ${profile.osVersion}`.trim();
+  if (profile.packageManager !== node.packageManager) {
+    const remedy = `write "packageManager": "${profile.packageManager}" for this node, and render`;
+    findings.add("os", `${system} uses ${profile.packageManager}`, { remedy });
   } else if (redHatSystem.test(system)) {
     const remedy = "try it with a test cluster first: hakube has only been tested on machines " +
       "that imitate this system";
@@ -36,45 +36,45 @@ export function checkSystem(
   if (system === "ubuntu 22.04" && node.role === "master" && context.definition.snapshots) {
     findings.add("snapshots", `the curl of ${system} is too old`);
   }
-  const architecture = facts.architecture || "unknown";
+  const architecture = profile.architecture || "unknown";
   const { sha256 } = etcdDownload(context.definition);
   if (!["amd64", "arm64"].includes(architecture)) findings.add("architecture", architecture);
   else if (node.role === "master" && sha256[architecture as "amd64" | "arm64"] === undefined) {
     const remedy = "add its SHA-256 to mirrors.etcdReleases";
     findings.add("architecture", `no checksum of etcd for ${architecture}`, { remedy });
   }
-  if (!facts.systemd) findings.add("systemd", "systemd is not running");
-  if (facts.missingCommands.length > 0) {
-    const isPerl = facts.packageManager === "dnf" && facts.missingCommands.join() === "perl";
+  if (!profile.systemd) findings.add("systemd", "systemd is not running");
+  if (profile.missingCommands.length > 0) {
+    const isPerl = profile.packageManager === "dnf" && profile.missingCommands.join() === "perl";
     const remedy = "run there: dnf install perl-interpreter perl-Fcntl perl-IO-Socket-IP";
     findings.add(
       "commands",
-      `missing: ${facts.missingCommands.join(", ")}`,
+      `missing: ${profile.missingCommands.join(", ")}`,
       isPerl ? { remedy } : {},
     );
   }
-  const kernel = /^\d+\.\d+/.exec(facts.kernel)?.[0];
+  const kernel = /^\d+\.\d+/.exec(profile.kernel)?.[0];
   if (kernel === undefined) findings.addSkipped("kernel", "unknown version");
-  else if (compareVersions(`${kernel}.0`, minKernel) < 0) findings.add("kernel", facts.kernel);
+  else if (compareVersions(`${kernel}.0`, minKernel) < 0) findings.add("kernel", profile.kernel);
   checkModules(measurement, context, findings);
   checkCgroup(measurement, context, findings);
-  if (facts.noexec.length > 0) {
-    findings.add("noexec", `mounted with noexec: ${facts.noexec.join(", ")}`);
+  if (profile.noexec.length > 0) {
+    findings.add("noexec", `mounted with noexec: ${profile.noexec.join(", ")}`);
   }
 }
 
 /** A container uses the modules of its host, and may not see them. */
 function checkModules(
-  { facts }: NodeMeasurement,
+  { profile }: NodeMeasurement,
   { definition }: CheckContext,
   findings: NodeFindings,
 ): void {
   const network = findNetworkProvider(definition)?.kernelModules ?? [];
   const needed = ["overlay", "br_netfilter", ...network];
-  const missing = needed.filter((module) => facts.missingModules.includes(module));
+  const missing = needed.filter((module) => profile.missingModules.includes(module));
   if (missing.length === 0) return;
   const measured = `missing: ${missing.join(", ")}`;
-  if (facts.container) findings.addSkipped("kernel-modules", `in a container (${measured})`);
+  if (profile.container) findings.addSkipped("kernel-modules", `in a container (${measured})`);
   else findings.add("kernel-modules", measured);
 }
 
@@ -83,12 +83,12 @@ const cgroupControllers = ["cpu", "cpuset", "memory", "pids"];
 
 /** Since 1.35 the kubelet refuses cgroup v1 unless `failCgroupV1` is false (KEP-5573). */
 function checkCgroup(
-  { facts }: NodeMeasurement,
+  { profile }: NodeMeasurement,
   { definition: { kubernetesVersion, kubeadm } }: CheckContext,
   findings: NodeFindings,
 ): void {
-  if (facts.cgroup === 2) {
-    const available = facts.cgroupControllers.split(" ");
+  if (profile.cgroup === 2) {
+    const available = profile.cgroupControllers.split(" ");
     const missing = cgroupControllers.filter((name) => !available.includes(name));
     if (missing.length === 0) return;
     const remedy = "boot without cgroup_disable; on a Raspberry Pi, add cgroup_enable=memory to " +
@@ -136,13 +136,13 @@ export function checkResources(
   { definition }: CheckContext,
   findings: NodeFindings,
 ): void {
-  const { facts, node } = measurement;
+  const { profile, node } = measurement;
   const isMaster = node.role === "master";
-  if (facts.cpus === null) findings.addSkipped("cpus", "unknown number");
-  else if (isMaster && facts.cpus < minCpus) findings.add("cpus", `${facts.cpus} CPU`);
-  if (facts.memoryKB === null) findings.addSkipped("memory", "unknown size");
-  else if (facts.memoryKB / 1024 < minMemoryMiB) {
-    const measured = `${Math.floor(facts.memoryKB / 1024)} MiB`;
+  if (profile.cpus === null) findings.addSkipped("cpus", "unknown number");
+  else if (isMaster && profile.cpus < minCpus) findings.add("cpus", `${profile.cpus} CPU`);
+  if (profile.memoryKB === null) findings.addSkipped("memory", "unknown size");
+  else if (profile.memoryKB / 1024 < minMemoryMiB) {
+    const measured = `${Math.floor(profile.memoryKB / 1024)} MiB`;
     findings.add("memory", measured, isMaster ? {} : { severity: "warning" });
   }
   if (!keepsSwap(definition)) checkSwap(measurement, findings);
@@ -154,11 +154,11 @@ export function checkResources(
   checkEtcdDisk(measurement, findings);
 }
 
-function checkSwap({ facts }: NodeMeasurement, findings: NodeFindings): void {
-  const { swapKB, swapUsedKB, availableKB } = facts;
+function checkSwap({ profile }: NodeMeasurement, findings: NodeFindings): void {
+  const { swapKB, swapUsedKB, availableKB } = profile;
   if (swapKB === null || swapKB === 0) return;
   const measured = `${Math.ceil(swapKB / 1024)} MiB of swap`;
-  if (facts.container) {
+  if (profile.container) {
     const remedy = "turn swap off on the host, or keep it: set failSwapOn to false in " +
       "kubeadm.kubeletConfiguration";
     findings.add("swap", `${measured}, which belongs to the host of this container`, { remedy });
@@ -172,14 +172,14 @@ function checkSwap({ facts }: NodeMeasurement, findings: NodeFindings): void {
 }
 
 function checkDisk(
-  { facts }: NodeMeasurement,
+  { profile }: NodeMeasurement,
   limits: (typeof diskLimits)[number],
   { kubeadm }: ClusterDefinition,
   findings: NodeFindings,
 ): void {
   const id: CheckId = "disk-space";
   const { evictionHard } = kubeadm.kubeletConfiguration;
-  const disk = facts.disks.find(({ path }) => path === limits.path);
+  const disk = profile.disks.find(({ path }) => path === limits.path);
   if (disk === undefined || disk.availableKB === null || disk.sizeKB === null) {
     findings.addSkipped(id, `no answer from df for ${limits.path}`);
     return;
@@ -245,13 +245,13 @@ export function checkClocks(
   });
 }
 
-function checkTimeSync({ facts }: NodeMeasurement, findings: NodeFindings): void {
-  if (facts.ntpSynchronized === "yes") return;
-  if (facts.container) findings.addSkipped("time-sync", "a container uses the clock of its host");
-  else if (facts.ntpSynchronized !== "no") {
+function checkTimeSync({ profile }: NodeMeasurement, findings: NodeFindings): void {
+  if (profile.ntpSynchronized === "yes") return;
+  if (profile.container) findings.addSkipped("time-sync", "a container uses the clock of its host");
+  else if (profile.ntpSynchronized !== "no") {
     findings.addSkipped("time-sync", "no answer from timedatectl");
   } else {
-    const reason = facts.ntp === "yes" ? "not synchronized yet" : "no time service is running";
+    const reason = profile.ntp === "yes" ? "not synchronized yet" : "no time service is running";
     findings.add("time-sync", reason);
   }
 }
@@ -262,13 +262,13 @@ function formatOffset(seconds: number): string {
 
 /** Checks the hostname and the private address. */
 export function checkIdentity(measurement: NodeMeasurement, findings: NodeFindings): void {
-  const { facts, node } = measurement;
-  const hostname = facts.hostname.toLowerCase();
+  const { profile, node } = measurement;
+  const hostname = profile.hostname.toLowerCase();
   // Only a warning: the kubelet gets the node's name from hakube, so the hostname matters only to people.
   if (hostname !== node.nodeName && !hostname.startsWith(`${node.nodeName}.`)) {
-    findings.add("hostname", `hostname ${facts.hostname}`);
+    findings.add("hostname", `hostname ${profile.hostname}`);
   }
-  const addresses = facts.addresses.map(({ address }) => address);
+  const addresses = profile.addresses.map(({ address }) => address);
   const missing = node.privateIPs.filter((address) => !addresses.includes(address));
   if (addresses.length === 0) {
     findings.addSkipped("private-ip", "no addresses found");
@@ -282,8 +282,8 @@ export function checkUniqueness(
   measurements: readonly NodeMeasurement[],
   context: CheckContext,
 ): NodeFinding[] {
-  const findEqual = (id: CheckId, name: string, value: (facts: MachineFacts) => string) =>
-    findDuplicates(measurements, ({ facts }) => value(facts)).flatMap(([text, nodes]) =>
+  const findEqual = (id: CheckId, name: string, value: (profile: MachineProfile) => string) =>
+    findDuplicates(measurements, ({ profile }) => value(profile)).flatMap(([text, nodes]) =>
       nodes.flatMap((measurement) =>
         createFinding(measurement, context, id, `the same ${name} ${text}`)
       )
@@ -295,7 +295,7 @@ export function checkUniqueness(
     ...findEqual(
       "product-uuid",
       "product UUID",
-      (facts) => facts.container ? "" : facts.productUuid,
+      (profile) => profile.container ? "" : profile.productUuid,
     ),
     ...checkMacs(measurements, context),
   ];
@@ -333,9 +333,9 @@ function inSameNetwork(one: NodeMeasurement, other: NodeMeasurement): boolean {
 }
 
 function privateInterface(
-  { facts, node }: NodeMeasurement,
-): MachineFacts["addresses"][number] | undefined {
-  return facts.addresses.find(({ address }) => address === node.privateIP);
+  { profile, node }: NodeMeasurement,
+): MachineProfile["addresses"][number] | undefined {
+  return profile.addresses.find(({ address }) => address === node.privateIP);
 }
 
 /** Groups nodes with the same value. Empty values are ignored, because they were not measured. */

@@ -45,17 +45,19 @@ export function isAvailable({ status, message }: FetchResult): boolean {
 
 /** Checks the name servers, as pods on this node will see them. */
 export function checkNameServers(
-  { facts }: NodeMeasurement,
+  { profile }: NodeMeasurement,
   { definition: { podNetworkCIDR, serviceCIDR, kubeadm } }: CheckContext,
   findings: NodeFindings,
 ): void {
   // The user has chosen another file than the one that was measured.
   if (kubeadm.kubeletConfiguration["resolvConf"] !== undefined) return;
-  if (facts.nameServers.length === 0) findings.add("name-servers", "no name server is configured");
+  if (profile.nameServers.length === 0) {
+    findings.add("name-servers", "no name server is configured");
+  }
   const isUnreachable = (server: string): boolean =>
     server === "::1" || server.startsWith("127.") ||
     contains(`${podNetworkCIDR},${serviceCIDR}`, server);
-  const unreachable = facts.nameServers.filter(isUnreachable);
+  const unreachable = profile.nameServers.filter(isUnreachable);
   if (unreachable.length > 0) {
     findings.add("name-servers", `pods cannot reach ${unreachable.join(", ")}`);
   }
@@ -132,13 +134,15 @@ function reachesItself({ nodeName }: NodeDefinition, { loadBalancer }: Measureme
 
 /** Whether a master is listening, either an API server or preflight itself. */
 function isAnyMasterListening({ nodes, network }: Measurements): boolean {
-  return nodes.some(({ facts }) => facts.listeners.some((listener) => listener.port === apiPort)) ||
+  return nodes.some(({ profile }) =>
+    profile.listeners.some((listener) => listener.port === apiPort)
+  ) ||
     [...network?.listeners.values() ?? []].some((ports) => ports.includes(apiPort));
 }
 
 /** Checks whether the load balancer forwards to this master. */
 export function checkForwarding(
-  { node, facts }: NodeMeasurement,
+  { node, profile }: NodeMeasurement,
   { network, loadBalancer }: Measurements,
   { definition }: CheckContext,
   findings: NodeFindings,
@@ -148,7 +152,7 @@ export function checkForwarding(
   if (network === undefined || node.role !== "master") return;
   const id = "load-balancer-targets";
   if (!network.listeners.get(node.nodeName)?.includes(apiPort)) {
-    if (facts.listeners.some(({ port }) => port === apiPort)) {
+    if (profile.listeners.some(({ port }) => port === apiPort)) {
       findings.addSkipped(id, "its port 6443 is in use");
     }
     return;
@@ -229,11 +233,11 @@ export function checkVirtualAddress(
   findings: NodeFindings,
 ): void {
   const { loadBalancer, masterLoadBalancerAddress: { host }, masters } = definition;
-  const { node, facts } = measurement;
+  const { node, profile } = measurement;
   if (loadBalancer.type !== "keepalived" || node.role !== "master" || !isIpv4(host)) return;
   const own = loadBalancer.interface === undefined
-    ? facts.addresses.find(({ address }) => address === node.privateIP)
-    : facts.addresses.find((one) => one.interface === loadBalancer.interface);
+    ? profile.addresses.find(({ address }) => address === node.privateIP)
+    : profile.addresses.find((one) => one.interface === loadBalancer.interface);
   if (own === undefined) {
     const name = loadBalancer.interface;
     if (name !== undefined) findings.add("virtual-address", `no interface ${name}`);
@@ -269,7 +273,7 @@ export function checkVirtualRouterId(
 
 /** Whether one of the nodes has this address, as after an installation. */
 function hasHolder(address: string, { nodes }: Measurements): boolean {
-  return nodes.some(({ facts }) => facts.addresses.some((one) => one.address === address));
+  return nodes.some(({ profile }) => profile.addresses.some((one) => one.address === address));
 }
 
 /** The first address of a network is the network itself, and the last one is for broadcasts (RFC 922). */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import {
   checkContext,
-  machineFacts,
+  machineProfile,
   nodeMeasurement,
-} from "../../tests/support/samples/machine_facts.ts";
+} from "../../tests/support/samples/machine_profile.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { allNodes, type LoadBalancer } from "../definition/cluster_definition.ts";
 import type {
@@ -31,7 +31,7 @@ function found(
 
 Deno.test("checkMeasurements() finds duplicate names, IDs and MAC addresses", () => {
   const same = { machineId: "x", productUuid: "y", hostname: "m0" };
-  const [address] = machineFacts(m0).addresses;
+  const [address] = machineProfile(m0).addresses;
   assert.ok(address);
   const mac = (node: typeof m0, prefix: number) => ({
     addresses: [{ ...address, address: node.privateIP, prefix }],
@@ -128,8 +128,8 @@ const refused: ProbeResult = { state: "refused", node: "" };
 const listening = { port: "tcp/6443", address: "*", process: "kube-apiserver" };
 
 Deno.test("checkMeasurements() checks connections to the load balancer", () => {
-  const to = (result: ProbeResult, facts = {}): string[] =>
-    found([nodeMeasurement(m0, facts)], { loadBalancer: new Map([["m0", [result]]]) });
+  const to = (result: ProbeResult, profile = {}): string[] =>
+    found([nodeMeasurement(m0, profile)], { loadBalancer: new Map([["m0", [result]]]) });
   assert.deepEqual(to(open), []);
   assert.match(
     to(refused).join(),
@@ -259,7 +259,7 @@ const all = masters.map((node) => nodeMeasurement(node));
 Deno.test("checkMeasurements() accepts a virtual IP that is free or already on a master", () => {
   assert.deepEqual(foundWith(all, "unreachable"), []);
   assert.deepEqual(foundWith(all, "timeout"), []);
-  const addresses = machineFacts(holder).addresses
+  const addresses = machineProfile(holder).addresses
     .flatMap((own) => [own, { ...own, address: "10.88.0.9", prefix: 32 }]);
   const held = [nodeMeasurement(holder, { addresses }), ...all.slice(1)];
   assert.deepEqual(foundWith(held, "open"), []);
@@ -276,7 +276,7 @@ Deno.test("checkMeasurements() reports a virtual IP that another machine uses", 
 });
 
 Deno.test("checkMeasurements() requires the virtual IP to be in the network of the master's interface", () => {
-  const [own] = machineFacts(holder).addresses;
+  const [own] = machineProfile(holder).addresses;
   assert.ok(own);
   const narrow = nodeMeasurement(holder, { addresses: [{ ...own, prefix: 31 }] });
   assert.deepEqual(foundWith([narrow], "timeout", { interface: "eth0" }), [
@@ -288,7 +288,7 @@ Deno.test("checkMeasurements() requires the virtual IP to be in the network of t
 });
 
 Deno.test("checkMeasurements() rejects the network and broadcast addresses as a virtual IP", () => {
-  const [own] = machineFacts(holder).addresses;
+  const [own] = machineProfile(holder).addresses;
   assert.ok(own);
   const foundAt = (host: string, prefix: number): string[] =>
     foundWith([nodeMeasurement(holder, { addresses: [{ ...own, prefix }] })], "timeout", {}, host);

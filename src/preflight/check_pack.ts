@@ -1,9 +1,9 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { NodeFinding, NodeFindings } from "./preflight_checks.ts";
-import type { MachineFacts } from "./preflight_protocol.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** The nodes that the definition's pack can install. */
-export interface PackFacts {
+export interface PackSupport {
   readonly architectures: readonly string[];
   readonly systems: readonly PackedSystem[];
 }
@@ -21,32 +21,34 @@ export interface PackedSystem {
 
 /** What the pack has for a machine. */
 export function packedSystem(
-  { systems }: PackFacts,
-  facts: MachineFacts,
+  { systems }: PackSupport,
+  profile: MachineProfile,
 ): PackedSystem | undefined {
-  return systems.find(({ name }) => name === systemName(facts));
+  return systems.find(({ name }) => name === systemName(profile));
 }
 
 /** As in `hakube pack --system`. */
-function systemName({ packageManager, osId, osVersion }: MachineFacts): string {
+function systemName({ packageManager, osId, osVersion }: MachineProfile): string {
   return packageManager === "dnf" ? `rhel-${osVersion.split(".")[0]}` : `${osId}-${osVersion}`;
 }
 
 /** Checks that the pack is for this machine. It has to be, even if the node is part of the cluster. */
 export function checkPack(
-  facts: MachineFacts,
+  profile: MachineProfile,
   { kubernetesVersion, containerdVersion }: ClusterDefinition,
-  pack: PackFacts,
+  pack: PackSupport,
   findings: NodeFindings,
 ): void {
   const lacks = (what: string, option: string): void =>
     findings.add("sources", `the pack is not for ${what}`, {
       remedy: `write a new one, and add: ${option} ${what}`,
     });
-  if (!pack.architectures.includes(facts.architecture)) lacks(facts.architecture, "--architecture");
+  if (!pack.architectures.includes(profile.architecture)) {
+    lacks(profile.architecture, "--architecture");
+  }
   const wanted = [`kubelet ${kubernetesVersion}-`, `containerd.io ${containerdVersion}-`];
-  if (wanted.every((start) => facts.packages.some((one) => one.startsWith(start)))) return;
-  const system = packedSystem(pack, facts);
-  if (system === undefined) return lacks(systemName(facts), "--system");
+  if (wanted.every((start) => profile.packages.some((one) => one.startsWith(start)))) return;
+  const system = packedSystem(pack, profile);
+  if (system === undefined) return lacks(systemName(profile), "--system");
   for (const finding of system.keyFindings) findings.add("signing-keys", finding.measured, finding);
 }

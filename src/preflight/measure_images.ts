@@ -18,7 +18,7 @@ import { knownNetworkImages, networkImages } from "../plan/sources/network_sourc
 import { imageLocation, imageNames, resolveImage } from "../plan/sources/planned_sources.ts";
 import type { Clock, Http } from "../ports.ts";
 import type { DownloadSettings } from "./node_downloads.ts";
-import type { MachineFacts } from "./preflight_protocol.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** Asks registries and their mirrors what containerd will ask them, but spends none of the pulls that they allow. */
 
@@ -45,7 +45,7 @@ export interface ImageOptions extends DownloadSettings {
 /** @param http sends requests from the node. @throws ConnectionError `lost` */
 export async function measureImages(
   { role }: NodeDefinition,
-  facts: Pick<MachineFacts, "architecture" | "joined">,
+  profile: Pick<MachineProfile, "architecture" | "joined">,
   http: Http,
   { definition, credentials, clock }: ImageOptions,
 ): Promise<ImageProblem[]> {
@@ -57,7 +57,7 @@ export async function measureImages(
         stop: new AbortController().signal,
         ...options,
       }),
-      facts,
+      profile,
     );
   const images = neededImages(definition, role).map((image) => resolveImage(image, definition));
   const byRegistry = Map.groupBy(images, ({ registry }) => registry);
@@ -96,7 +96,7 @@ class ImageProbe {
   constructor(
     private readonly definition: ClusterDefinition,
     private readonly servers: Servers,
-    private readonly facts: Pick<MachineFacts, "architecture" | "joined">,
+    private readonly profile: Pick<MachineProfile, "architecture" | "joined">,
   ) {}
 
   /** One image shows whether a registry answers. A mirror may lack any of them. */
@@ -182,7 +182,7 @@ class ImageProbe {
     // The way to a layer leads through a manifest, which would cost each node one pull.
     const isCounted = source.registry === dockerHub || (await found).has("ratelimit-limit");
     // A node of a cluster has its images.
-    if (!withLayers || isCounted || this.facts.joined) return undefined;
+    if (!withLayers || isCounted || this.profile.joined) return undefined;
     const blocked = await failureOf(this.#followToLayer(repository, reference));
     return blocked && this.#problem("layers", image, blocked);
   }
@@ -192,7 +192,7 @@ class ImageProbe {
     const top = await repository.manifest(reference);
     const isImage = "config" in top.fields;
     await repository.probeLayer(
-      isImage ? [top] : await repository.forPlatform(top, this.facts.architecture),
+      isImage ? [top] : await repository.forPlatform(top, this.profile.architecture),
     );
   }
 

@@ -117,10 +117,10 @@ export async function probeLoadBalancerOnce(
 }
 
 /** Whether a program of the cluster is listening on the port, on an address that other nodes can reach. */
-function isClusterListening({ node, facts }: NodeMeasurement, port: string): boolean {
+function isClusterListening({ node, profile }: NodeMeasurement, port: string): boolean {
   const open = ["*", "0.0.0.0", "[::]", urlHost(node.privateIP)];
   return port.startsWith("tcp/") &&
-    facts.listeners.some((listener) => listener.port === port && open.includes(listener.address));
+    profile.listeners.some((listener) => listener.port === port && open.includes(listener.address));
 }
 
 async function runProbes(

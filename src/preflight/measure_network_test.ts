@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodeMeasurement } from "../../tests/support/samples/machine_facts.ts";
+import { nodeMeasurement } from "../../tests/support/samples/machine_profile.ts";
 import {
   resolvedDefinition,
   resolvedNode,

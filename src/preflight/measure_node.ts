@@ -2,7 +2,7 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { listOf } from "../plan/steps/node_steps.ts";
 import type { Clock } from "../ports.ts";
 import { isAvailable } from "./check_network.ts";
-import { packedSystem, type PackFacts } from "./check_pack.ts";
+import { packedSystem, type PackSupport } from "./check_pack.ts";
 import { completeFirewall } from "./firewall.ts";
 import { measureHost } from "./host_needs.ts";
 import { measureImages } from "./measure_images.ts";
@@ -16,7 +16,7 @@ import {
 import { fetchRequest, hasLoginFor } from "./node_downloads.ts";
 import { NodeHttp } from "./node_http.ts";
 import type { CheckId } from "./preflight_checks.ts";
-import type { MachineFacts, PreflightSession } from "./preflight_protocol.ts";
+import type { MachineProfile, PreflightSession } from "./preflight_protocol.ts";
 import { listRepositories } from "./repositories.ts";
 import { measureCharts } from "./chart_sources.ts";
 
@@ -24,7 +24,7 @@ export interface MeasureOptions extends RepositoryOptions {
   /** Ignored checks are not measured if that takes time. */
   readonly ignored: ReadonlySet<CheckId>;
   /** undefined: the definition has no pack, or its file is not on this machine. */
-  readonly pack?: PackFacts | undefined;
+  readonly pack?: PackSupport | undefined;
 }
 
 /** How often to read a clock. The fastest answer is the most precise. */
@@ -39,7 +39,7 @@ export async function measureNode(
   const { definition, ignored } = options;
   const clock = await readClock(session, options.clock);
   const ports = listOf("ports", definition, node).map(({ port }) => port);
-  const [facts, firewall, resolved] = await Promise.all([
+  const [profile, firewall, resolved] = await Promise.all([
     session.ask("facts", ...ports),
     ignored.has("firewall")
       ? { name: "", commands: [] }
@@ -48,18 +48,18 @@ export async function measureNode(
   ]);
   const etcdDisk = node.role === "worker" || ignored.has("etcd-disk")
     ? undefined
-    : await timeEtcdDisk(session, facts);
+    : await timeEtcdDisk(session, profile);
   const downloads = ignored.has("sources")
     ? { sources: [], repositories: [], imageProblems: [], chartProblems: [] }
-    : await measureDownloads(node, session, facts, options);
-  const packed = options.pack && packedSystem(options.pack, facts)?.packages;
+    : await measureDownloads(node, session, profile, options);
+  const packed = options.pack && packedSystem(options.pack, profile)?.packages;
   return {
     node,
-    facts,
+    profile,
     clock,
     etcdDisk,
     ...downloads,
-    absentPackages: facts.joined ? [] : await findAbsentPackages(node, session, facts, options),
+    absentPackages: profile.joined ? [] : await findAbsentPackages(node, session, profile, options),
     hostNeeds: node.host && await measureHost(node.host, session, definition, packed),
     firewall,
     loadBalancerAddress: resolved.address,
@@ -70,11 +70,11 @@ export async function measureNode(
 async function findAbsentPackages(
   node: NodeDefinition,
   session: PreflightSession,
-  facts: MachineFacts,
+  profile: MachineProfile,
   { definition, pack }: MeasureOptions,
 ): Promise<string[]> {
   if (definition.mirrors.kubernetesPackages === undefined) return [];
-  const packed = pack && packedSystem(pack, facts)?.packages;
+  const packed = pack && packedSystem(pack, profile)?.packages;
   const needed = listOf("packages", definition, node).filter((name) => !packed?.has(name))
     .toSorted();
   const { packages } = await session.ask("absent", ...needed);
@@ -97,8 +97,11 @@ async function readClock(session: PreflightSession, clock: Clock): Promise<Clock
 }
 
 /** Skipped while etcd is running, because each would distort the other. */
-async function timeEtcdDisk(session: PreflightSession, facts: MachineFacts): Promise<DiskTiming> {
-  if (facts.listeners.some(({ process }) => process === "etcd")) {
+async function timeEtcdDisk(
+  session: PreflightSession,
+  profile: MachineProfile,
+): Promise<DiskTiming> {
+  if (profile.listeners.some(({ process }) => process === "etcd")) {
     return { reason: "etcd is running" };
   }
   const { fsync, error } = await session.ask("fsync", "/var/lib/etcd");
@@ -110,32 +113,32 @@ async function timeEtcdDisk(session: PreflightSession, facts: MachineFacts): Pro
 async function measureDownloads(
   node: NodeDefinition,
   session: PreflightSession,
-  facts: MachineFacts,
+  profile: MachineProfile,
   options: MeasureOptions,
 ): Promise<Pick<NodeMeasurement, "sources" | "repositories" | "imageProblems" | "chartProblems">> {
   const { definition } = options;
   const http = new NodeHttp(session, definition);
   // The masters may not serve their pack yet. The logins for other images can still be wrong.
   if (definition.pack !== undefined) {
-    const imageProblems = await measureImages(node, facts, http, options);
+    const imageProblems = await measureImages(node, profile, http, options);
     return { sources: [], repositories: [], imageProblems, chartProblems: [] };
   }
-  const wanted = listSources(definition, node, facts).filter((one) => hasLoginFor(one, options));
+  const wanted = listSources(definition, node, profile).filter((one) => hasLoginFor(one, options));
   const { fetch } = await session.ask("fetch", ...fetchRequest(wanted, options));
   const sources = wanted.map((source, index) => ({ source, result: fetch?.[index] }));
   const available = sources.flatMap(({ source, result }) =>
     result !== undefined && isAvailable(result) ? [source.url] : []
   );
-  const reached = listRepositories(definition, node, facts)
+  const reached = listRepositories(definition, node, profile)
     .filter(({ keyUrl }) => available.includes(keyUrl));
   // The next new node needs the same keys, but hundreds of workers need not all ask for them.
   const looksAhead = node.role === "master";
-  const repositories = await measureRepositories(session, reached, facts, {
+  const repositories = await measureRepositories(session, reached, profile, {
     ...options,
     looksAhead,
   });
   const [imageProblems, chartProblems] = fetch === null ? [[], []] : await Promise.all([
-    measureImages(node, facts, http, options),
+    measureImages(node, profile, http, options),
     node.role === "master" ? measureCharts(http, options) : [],
   ]);
   return { sources, repositories, imageProblems, chartProblems };

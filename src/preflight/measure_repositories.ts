@@ -8,7 +8,7 @@ import {
   type DownloadTarget,
   isDownloaded,
 } from "./node_downloads.ts";
-import type { MachineFacts, PreflightSession } from "./preflight_protocol.ts";
+import type { MachineProfile, PreflightSession } from "./preflight_protocol.ts";
 import type { Repository } from "./repositories.ts";
 
 /** What a node found in a repository. */
@@ -61,7 +61,7 @@ const debianLists = ["Packages.gz", "Packages", "Packages.xz", "Packages.bz2"];
 export async function measureRepositories(
   session: PreflightSession,
   repositories: readonly Repository[],
-  { packages: installed }: Pick<MachineFacts, "packages">,
+  { packages: installed }: Pick<MachineProfile, "packages">,
   options: RepositoryOptions,
 ): Promise<RepositoryMeasurement[]> {
   const lacking = ({ packages, versionKey }: Repository): string[] =>

@@ -8,15 +8,15 @@ import type { NetworkPort } from "../plan/network/network_provider.ts";
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
 import { mirrorPort } from "../plan/site/pack_server.ts";
 import { downloads } from "../plan/sources/planned_sources.ts";
-import type { PackFacts } from "./check_pack.ts";
+import type { PackSupport } from "./check_pack.ts";
 import type { FirewallState } from "./firewall.ts";
 import type { HostNeeds } from "./host_needs.ts";
 import type { ImageProblem } from "./measure_images.ts";
 import type { RepositoryMeasurement } from "./measure_repositories.ts";
 import type { DownloadTarget } from "./node_downloads.ts";
 import { type CheckId, NodeFindings } from "./preflight_checks.ts";
-import type { FetchResult, MachineFacts, ProbeResult } from "./preflight_protocol.ts";
-import { listRepositories, type SystemFacts } from "./repositories.ts";
+import type { FetchResult, MachineProfile, ProbeResult } from "./preflight_protocol.ts";
+import { listRepositories, type SystemRelease } from "./repositories.ts";
 import type { DownloadError } from "../download/download_error.ts";
 
 /** A node's clock compared with the clock of this machine. */
@@ -35,7 +35,7 @@ export type DiskTiming =
 /** Everything measured on one node. */
 export interface NodeMeasurement {
   readonly node: NodeDefinition;
-  readonly facts: MachineFacts;
+  readonly profile: MachineProfile;
   readonly clock: ClockReading;
   /** undefined: not measured. */
   readonly etcdDisk: DiskTiming | undefined;
@@ -114,7 +114,7 @@ export interface CheckContext {
   readonly opensFirewall: boolean;
   /** Whether a master that is not in the definition may have the virtual IP, and gives it up first. */
   readonly hasFormerMaster?: boolean;
-  readonly pack?: PackFacts | undefined;
+  readonly pack?: PackSupport | undefined;
 }
 
 /**
@@ -122,10 +122,10 @@ export interface CheckContext {
  * Without assets hakube cannot know, so the node counts as a new one.
  */
 export function isPartOfCluster(
-  { facts }: NodeMeasurement,
+  { profile }: NodeMeasurement,
   { assets }: CheckContext,
 ): boolean {
-  return facts.joined && assets !== undefined && assets.caSha256.includes(facts.caSha256);
+  return profile.joined && assets !== undefined && assets.caSha256.includes(profile.caSha256);
 }
 
 /** Collects findings on a node. A node that already works in the cluster must not block an installation. */
@@ -156,16 +156,16 @@ export interface NamedDownload extends DownloadTarget {
 export function listSources(
   definition: ClusterDefinition,
   node: NodeDefinition,
-  facts: SystemFacts,
+  profile: SystemRelease,
 ): NamedDownload[] {
   const { role } = node;
-  const { architecture } = facts;
+  const { architecture } = profile;
   const file = (name: string, url: string, mirror: Mirror | undefined): NamedDownload => ({
     name,
     url,
     mirror,
   });
-  const sources = listRepositories(definition, node, facts)
+  const sources = listRepositories(definition, node, profile)
     .map(({ name, keyUrl, mirror }) => file(name, keyUrl, mirror));
   if (role === "master") {
     // `chart_sources.ts` asks for the charts that have to be looked up.

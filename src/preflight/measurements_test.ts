@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { machineFacts } from "../../tests/support/samples/machine_facts.ts";
+import { machineProfile } from "../../tests/support/samples/machine_profile.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { flannel } from "../plan/network/flannel.ts";
@@ -9,8 +9,8 @@ const { masters: [master], workers: [worker] } = resolvedDefinition();
 assert.ok(master && worker);
 
 function urls(node: NodeDefinition): string[] {
-  const facts = machineFacts(node);
-  return listSources(resolvedDefinition(), node, facts).map(({ url }) => url);
+  const profile = machineProfile(node);
+  return listSources(resolvedDefinition(), node, profile).map(({ url }) => url);
 }
 
 Deno.test("listSources() returns the downloads of the boot script", () => {
@@ -24,7 +24,7 @@ Deno.test("listSources() returns the downloads of the boot script", () => {
 });
 
 Deno.test("listSources() puts no unexpected text from a machine into a URL", () => {
-  const facts = machineFacts(master, { osId: "../../x", architecture: "amd64 http://x" });
-  const all = listSources(resolvedDefinition(), master, facts).map(({ url }) => url);
+  const profile = machineProfile(master, { osId: "../../x", architecture: "amd64 http://x" });
+  const all = listSources(resolvedDefinition(), master, profile).map(({ url }) => url);
   assert.ok(!all.join().includes("x/gpg") && !all.join().includes(" "), all.join());
 });

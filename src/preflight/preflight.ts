@@ -206,7 +206,7 @@ export function checkMeasurements(
       checkHostKernel(host, measurement.hostNeeds, always);
       checkMounts(measurement.hostNeeds.mounts, context.definition, host, always);
     }
-    if (context.pack) checkPack(measurement.facts, context.definition, context.pack, always);
+    if (context.pack) checkPack(measurement.profile, context.definition, context.pack, always);
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");
     findings.push(...own.found, ...always.found);
   }

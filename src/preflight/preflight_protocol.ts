@@ -18,7 +18,7 @@ export const firewallAnswer = z.object({
 });
 const count = z.number().int().min(0).max(1e15).nullable();
 
-const machineFacts = z.object({
+const machineProfile = z.object({
   hostname: shortText,
   /** Empty if there is none. The same applies to `productUuid`. */
   machineId: shortText,
@@ -80,7 +80,7 @@ const machineFacts = z.object({
 });
 
 /** What preflight found out about a machine. */
-export type MachineFacts = z.infer<typeof machineFacts>;
+export type MachineProfile = z.infer<typeof machineProfile>;
 
 const probeResult = z.object({
   state: z.enum(["open", "refused", "timeout", "unreachable"]),
@@ -137,7 +137,7 @@ const firewallCommand = z.string().max(200).regex(
 /** The schema of the answer to each request. */
 export const answers = {
   clock: z.object({ clock: z.number().min(0).max(1e11) }),
-  facts: machineFacts,
+  facts: machineProfile,
   fsync: z.object({
     fsync: z.object({
       writes: z.number().int().min(1).max(10_000),
@@ -151,7 +151,7 @@ export const answers = {
   get: z.object({ download: fileDownload.nullable() }),
   versions: z.object({ download: listDownload.nullable() }),
   /** The installed keys are in base64, and empty if the node has none. */
-  keys: machineFacts.pick({ osId: true, osVersion: true, osCodename: true, architecture: true })
+  keys: machineProfile.pick({ osId: true, osVersion: true, osCodename: true, architecture: true })
     .extend({ kubernetesPackages: z.string(), containerdPackages: z.string() }),
   absent: z.object({ packages: z.array(shortText).max(100) }),
   /** `answered`: whether the node could ask all its sources. */

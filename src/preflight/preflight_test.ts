@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import {
   checkContext,
-  machineFacts,
-  memberFacts,
+  machineProfile,
+  memberProfile,
   nodeMeasurement,
-} from "../../tests/support/samples/machine_facts.ts";
+} from "../../tests/support/samples/machine_profile.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
 import type { CheckContext, Measurements, NodeMeasurement } from "./measurements.ts";
 import { checkMeasurements } from "./preflight.ts";
-import type { MachineFacts } from "./preflight_protocol.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 import { makeReport } from "./preflight_report.ts";
 
 const [m0, m1, m2, w0, w1] = allNodes(resolvedDefinition());
@@ -35,7 +35,7 @@ function found(
 }
 
 /** What a machine reports, on which node, and the expected findings; null: none. */
-type Row = readonly [facts: Partial<MachineFacts>, node: typeof m0, expected: RegExp | null];
+type Row = readonly [profile: Partial<MachineProfile>, node: typeof m0, expected: RegExp | null];
 
 const listener = (port: string, process: string) => ({ port, address: "*", process });
 const disk = (path: string, availableGiB: number, sizeGiB = 100) => ({
@@ -45,7 +45,7 @@ const disk = (path: string, availableGiB: number, sizeGiB = 100) => ({
 });
 const disksWith = (...disks: ReturnType<typeof disk>[]) => [
   ...disks,
-  ...machineFacts(m0).disks.filter(({ path }) => !disks.some((other) => other.path === path)),
+  ...machineProfile(m0).disks.filter(({ path }) => !disks.some((other) => other.path === path)),
 ];
 
 const machines: readonly Row[] = [
@@ -120,16 +120,16 @@ const machines: readonly Row[] = [
   [{ aptBusy: true }, w0, /^info apt w0: apt or dpkg is running$/],
   [{ dpkgInterrupted: true }, w0, /^info apt w0: dpkg was interrupted$/],
   // Other clusters
-  [memberFacts, m0, null],
+  [memberProfile, m0, null],
   [
-    { ...memberFacts, caSha256: "b".repeat(64) },
+    { ...memberProfile, caSha256: "b".repeat(64) },
     m0,
     /^error other-cluster m0: .* belongs to another/,
   ],
   [{ caSha256: "b".repeat(64) }, w0, /^error other-cluster w0: .* not from hakube$/],
   [{ joined: true }, w0, /^error other-cluster w0: /],
   [{ etcdData: true }, m0, /^error etcd-data m0: .* not from hakube$/],
-  [{ ...memberFacts, etcdData: true, journal: false }, m0, null],
+  [{ ...memberProfile, etcdData: true, journal: false }, m0, null],
   [{ etcdData: true, journal: true }, m0, null],
   [{ etcdData: true, journal: true, etcdClusterId: "1234" }, m0, null],
   [{ etcdData: true, journal: true, etcdClusterId: "99" }, m0, /^error etcd-data m0: .* 99$/],
@@ -181,9 +181,9 @@ const machines: readonly Row[] = [
 ];
 
 Deno.test("checkMeasurements() finds each problem of a machine", async (t) => {
-  for (const [facts, node, expected] of machines) {
-    await t.step(`${node.nodeName} ${JSON.stringify(facts).slice(0, 80)}`, () => {
-      const findings = found([nodeMeasurement(node, facts)]);
+  for (const [profile, node, expected] of machines) {
+    await t.step(`${node.nodeName} ${JSON.stringify(profile).slice(0, 80)}`, () => {
+      const findings = found([nodeMeasurement(node, profile)]);
       if (expected === null) assert.deepEqual(findings, []);
       else assert.match(findings.join("\n"), expected);
     });
@@ -194,13 +194,13 @@ Deno.test("checkMeasurements() refuses snapshots on masters with Ubuntu 22.04", 
   const s3 = { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" };
   const snapshots = { everySeconds: 3600, keep: 3, recipient: "age1", s3 };
   const context = checkContext({ definition: resolvedDefinition({ snapshots }) });
-  const ubuntu = (node: typeof m0, osVersion: string, facts = {}) => [
-    nodeMeasurement(node, { ...facts, osId: "ubuntu", osVersion }),
+  const ubuntu = (node: typeof m0, osVersion: string, profile = {}) => [
+    nodeMeasurement(node, { ...profile, osId: "ubuntu", osVersion }),
   ];
   assert.deepEqual(found(ubuntu(m0, "22.04"), context), [
     "error snapshots m0: the curl of ubuntu 22.04 is too old",
   ]);
-  assert.match(found(ubuntu(m0, "22.04", memberFacts), context).join(), /^warning snapshots m0/);
+  assert.match(found(ubuntu(m0, "22.04", memberProfile), context).join(), /^warning snapshots m0/);
   assert.deepEqual(found(ubuntu(m0, "24.04"), context), []);
   assert.deepEqual(found(ubuntu(w0, "22.04"), context), []);
   assert.deepEqual(found(ubuntu(m0, "22.04")), []);
@@ -223,8 +223,8 @@ Deno.test("checkMeasurements() keeps the port of the load balancer on each node 
 Deno.test("checkMeasurements() finds nothing on new machines and in a running cluster", () => {
   const all = [m0, m1, m2, w0, w1];
   assert.deepEqual(found(all.map((node) => nodeMeasurement(node))), []);
-  const installed = (node: typeof m0): Partial<MachineFacts> => ({
-    ...memberFacts,
+  const installed = (node: typeof m0): Partial<MachineProfile> => ({
+    ...memberProfile,
     packages: [
       "kubeadm 1.37.2-1.1",
       "kubelet 1.37.2-1.1",
@@ -247,8 +247,8 @@ Deno.test("checkMeasurements() finds nothing on new machines and in a running cl
 });
 
 Deno.test("checkMeasurements() only warns about nodes of this cluster, except about wrong versions", () => {
-  const facts = { ...memberFacts, cpus: 1, osVersion: "11", packages: ["kubelet 1.36.1-1.1"] };
-  const findings = found([nodeMeasurement(m0, facts)]);
+  const profile = { ...memberProfile, cpus: 1, osVersion: "11", packages: ["kubelet 1.36.1-1.1"] };
+  const findings = found([nodeMeasurement(m0, profile)]);
   assert.deepEqual(findings.map((finding) => finding.split(" ").slice(0, 2).join(" ")), [
     "warning os",
     "warning cpus",
@@ -259,7 +259,7 @@ Deno.test("checkMeasurements() only warns about nodes of this cluster, except ab
 Deno.test("checkMeasurements() cannot identify a cluster without assets", () => {
   const context = checkContext({ assets: undefined });
   assert.match(
-    found([nodeMeasurement(m0, memberFacts)], context).join("\n"),
+    found([nodeMeasurement(m0, memberProfile)], context).join("\n"),
     /^info other-cluster m0: not measured: hakube needs the assets/,
   );
 });
@@ -283,8 +283,8 @@ Deno.test("checkMeasurements() accepts what the kubelet's settings in the defini
   const { kubeadm } = resolvedDefinition();
   const kubeletConfiguration = { failSwapOn: false, resolvConf: "/etc/resolv.pods" };
   const definition = resolvedDefinition({ kubeadm: { ...kubeadm, kubeletConfiguration } });
-  const facts = { swapKB: 2e6, nameServers: ["127.0.0.1"] };
-  assert.deepEqual(found([nodeMeasurement(w0, facts)], checkContext({ definition })), []);
+  const profile = { swapKB: 2e6, nameServers: ["127.0.0.1"] };
+  assert.deepEqual(found([nodeMeasurement(w0, profile)], checkContext({ definition })), []);
 });
 
 Deno.test("checkMeasurements() names the rules that a firewall lacks", () => {

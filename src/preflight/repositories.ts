@@ -5,7 +5,7 @@ import type {
 } from "../definition/cluster_definition.ts";
 import { newerKeyUrls, packageSources } from "../plan/package_sources.ts";
 import { containerdPackages, kubernetesPackages } from "../plan/sources/packages.ts";
-import type { MachineFacts } from "./preflight_protocol.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** A package repository, with the URLs that one node uses. */
 export interface Repository {
@@ -27,7 +27,10 @@ export interface Repository {
   readonly packages: readonly string[];
 }
 
-export type SystemFacts = Pick<MachineFacts, "osId" | "osVersion" | "osCodename" | "architecture">;
+export type SystemRelease = Pick<
+  MachineProfile,
+  "osId" | "osVersion" | "osCodename" | "architecture"
+>;
 
 const rpmArchitectures: Readonly<Record<string, string>> = { amd64: "x86_64", arm64: "aarch64" };
 
@@ -35,15 +38,15 @@ const rpmArchitectures: Readonly<Record<string, string>> = { amd64: "x86_64", ar
 export function listRepositories(
   definition: ClusterDefinition,
   { packageManager }: NodeDefinition,
-  facts: SystemFacts,
+  profile: SystemRelease,
 ): Repository[] {
   const { kubernetes, containerd } = packageSources(definition, packageManager);
   // A machine may report anything, so only plain words become part of a request.
   const [id, codename, major, debian] = [
-    facts.osId,
-    facts.osCodename,
-    facts.osVersion.split(".")[0] ?? "",
-    facts.architecture,
+    profile.osId,
+    profile.osCodename,
+    profile.osVersion.split(".")[0] ?? "",
+    profile.architecture,
   ].map((text) => /^[a-z0-9]{1,20}$/.test(text) ? text : "");
   const isApt = packageManager === "apt";
   const architecture = (isApt ? debian : rpmArchitectures[debian ?? ""]) ?? "";

@@ -2,7 +2,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { formatCount } from "../../text.ts";
-import type { PackFacts } from "../../preflight/check_pack.ts";
+import type { PackSupport } from "../../preflight/check_pack.ts";
 import { completeFirewall } from "../../preflight/firewall.ts";
 import { preflightInputs, runPreflight } from "../../preflight/preflight.ts";
 import { type CheckId, checkIds } from "../../preflight/preflight_checks.ts";
@@ -26,7 +26,7 @@ export interface PreflightChoices {
 export async function quickPreflight(
   { plan: { definition }, assets, runs, userSecrets, ports, concurrency }: LiveCluster,
   nodes: readonly NodeDefinition[],
-  choices: PreflightChoices & { readonly pack?: PackFacts | undefined },
+  choices: PreflightChoices & { readonly pack?: PackSupport | undefined },
   upgraded: readonly string[] = [],
 ): Promise<PreflightReport | undefined> {
   const ignored = ignoredChecks(definition, choices.ignored);

@@ -2,7 +2,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { listNames } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
-import { checkPack, type PackFacts } from "../../preflight/check_pack.ts";
+import { checkPack, type PackSupport } from "../../preflight/check_pack.ts";
 import { checkRepositories } from "../../preflight/check_repositories.ts";
 import { measureRepositories } from "../../preflight/measure_repositories.ts";
 import { NodeFindings } from "../../preflight/preflight_checks.ts";
@@ -21,7 +21,7 @@ const concurrency = 32;
 export async function assertPackagesExist(
   { plan: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
   names: readonly string[],
-  pack: PackFacts | undefined,
+  pack: PackSupport | undefined,
   purpose: "upgrade" | "rollback" = "upgrade",
 ): Promise<void> {
   const ignored = ignoredChecks(definition, []);
@@ -31,14 +31,14 @@ export async function assertPackagesExist(
     const connected = runs.nodes.get(name);
     if (connected === undefined) return [];
     await using session = await openPreflight(connected.connection, program, name);
-    const facts = await session.ask("facts");
+    const profile = await session.ask("facts");
     const findings = new NodeFindings(name);
     if (pack === undefined) {
-      const repositories = listRepositories(definition, connected.node, facts);
+      const repositories = listRepositories(definition, connected.node, profile);
       const options = { definition, credentials, clock };
-      const measured = await measureRepositories(session, repositories, facts, options);
+      const measured = await measureRepositories(session, repositories, profile, options);
       checkRepositories(measured, definition, findings);
-    } else checkPack(facts, definition, pack, findings);
+    } else checkPack(profile, definition, pack, findings);
     return findings.found;
   });
   const errors = makeReport(found.flat(), ignored, names).findings

@@ -10,7 +10,7 @@ import {
   type SystemRepository,
 } from "../../plan/sources/system_repositories.ts";
 import { systems } from "../../plan/sources/systems.ts";
-import type { KeyFinding, PackedSystem, PackFacts } from "../../preflight/check_pack.ts";
+import type { KeyFinding, PackedSystem, PackSupport } from "../../preflight/check_pack.ts";
 import { decisiveCopy, describeEnd, keyCopy } from "../../preflight/key_end.ts";
 import { hakubeVersion } from "../../version.ts";
 import type { PackIndex } from "../pack_index.ts";
@@ -27,7 +27,7 @@ export async function checkContents(
   plan: ClusterPlan,
   pack: ReadablePack,
   now: Date,
-): Promise<PackFacts> {
+): Promise<PackSupport> {
   const { architectures, systems: names, hakubeVersion: writer } = pack.index;
   const missing = findMissing(plan, pack.index);
   if (missing.length > 0) {

@@ -15,7 +15,7 @@ import { NodeFindings } from "../../../src/preflight/preflight_checks.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
 import { listRepositories } from "../../../src/preflight/repositories.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
-import { machineFacts } from "../../support/samples/machine_facts.ts";
+import { machineProfile } from "../../support/samples/machine_profile.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { makeExpiringKey } from "./expiring_key.ts";
 import { FileServer } from "./file_server.ts";
@@ -104,13 +104,13 @@ async function check(
   const system = packageManager === "dnf"
     ? { osId: "rocky", osVersion: "9.6", osCodename: "" }
     : {};
-  const facts = machineFacts(node, { ...system, packages });
+  const profile = machineProfile(node, { ...system, packages });
   await using session = await open();
   const options = { definition, credentials: new Map(), clock, looksAhead: true };
-  const repositories = listRepositories(definition, node, facts);
+  const repositories = listRepositories(definition, node, profile);
   const findings = new NodeFindings("m0");
   checkRepositories(
-    await measureRepositories(session, repositories, facts, options),
+    await measureRepositories(session, repositories, profile, options),
     definition,
     findings,
   );

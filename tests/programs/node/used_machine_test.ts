@@ -134,10 +134,10 @@ Deno.test("preflight finds what other people's software has left on a machine", 
   await node.node.shell("mount -t tmpfs -o noexec none /usr/local/bin");
   const connection = processConnection(node.node.enter);
   await using session = await openPreflight(connection, await readPreflightScript(denoFiles), "m0");
-  const facts = await session.ask("facts");
-  assert.deepEqual(facts.packages, ["moby 1.1", "runc 1.1"]);
+  const profile = await session.ask("facts");
+  assert.deepEqual(profile.packages, ["moby 1.1", "runc 1.1"]);
   assert.deepEqual((await session.ask("absent", "moby", "mob", "runc")).packages, ["mob"]);
-  assert.match(facts.aptError, /^Conflicting values set for option Signed-By regarding source/);
-  assert.deepEqual(facts.nameServers, ["127.0.0.1"]);
-  assert.deepEqual(facts.noexec, ["/usr/local/bin"]);
+  assert.match(profile.aptError, /^Conflicting values set for option Signed-By regarding source/);
+  assert.deepEqual(profile.nameServers, ["127.0.0.1"]);
+  assert.deepEqual(profile.noexec, ["/usr/local/bin"]);
 });

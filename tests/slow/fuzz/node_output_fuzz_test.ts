@@ -11,10 +11,10 @@ import { LineReader } from "../../../src/runs/remote_script.ts";
 import { FakeTerminal } from "../../support/fakes/fake_terminal.ts";
 import {
   checkContext,
-  machineFacts,
-  memberFacts,
+  machineProfile,
+  memberProfile,
   nodeMeasurement,
-} from "../../support/samples/machine_facts.ts";
+} from "../../support/samples/machine_profile.ts";
 import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { fc } from "../../support/property/fast_check.ts";
@@ -96,7 +96,7 @@ Deno.test("LineReader returns the original lines, however they are split into ch
 Deno.test("preflight checks any facts from a machine, and prints no control sequences", async () => {
   const [master] = allNodes(resolvedDefinition());
   assert.ok(master !== undefined);
-  const validFacts = Object.entries(machineFacts(master, memberFacts));
+  const validFacts = Object.entries(machineProfile(master, memberProfile));
   const word = fc.oneof(anyText.map((text) => text.slice(0, 200)), fc.constantFrom("", "debian"));
   const wrongValue = fc.oneof(
     word,

@@ -5,7 +5,7 @@ import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { getNodePlan } from "../../../src/plan/plan.ts";
 import type { LoginKey, Ssh, SshChannel, SshConnection } from "../../../src/ports.ts";
 import { parseGreeting } from "../../../src/runs/launcher.ts";
-import { machineFacts } from "../samples/machine_facts.ts";
+import { machineProfile } from "../samples/machine_profile.ts";
 import { nodeGreeting } from "../samples/node_greeting.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
@@ -195,7 +195,7 @@ class HostileNode implements SshConnection {
 
   #preflight(): Program {
     const { plan, words } = this.#attack;
-    const facts = machineFacts(getNodePlan(plan, this.#nodeName).node);
+    const facts = machineProfile(getNodePlan(plan, this.#nodeName).node);
     const isValid = (changed: unknown) => preflightAnswers.facts.safeParse(changed).success;
     const lists = { listeners: [{ port: "tcp/6443", address: words, process: words }] };
     const problems = { missingCommands: [words], packages: [words], aptError: words };

@@ -22,7 +22,7 @@ import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
 import { mirrorAssets } from "../../../src/plan/site/pack_mirror.ts";
 import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src/plan/taints.ts";
 import type { HostKey, LoginKey, Ssh, SshChannel } from "../../../src/ports.ts";
-import type { MachineFacts } from "../../../src/preflight/preflight_protocol.ts";
+import type { MachineProfile } from "../../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
 import type { NodeGreeting } from "../../../src/runs/launcher.ts";
 import { Rig } from "../rig.ts";
@@ -35,7 +35,7 @@ import {
 } from "./cli_context.ts";
 import { FixedClock } from "./fixed_clock.ts";
 import { loadCluster } from "../in_process/load_cluster.ts";
-import { machineFacts } from "../samples/machine_facts.ts";
+import { machineProfile } from "../samples/machine_profile.ts";
 import { nodeGreeting } from "../samples/node_greeting.ts";
 import { isBundledData, untar } from "../in_process/received_files.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
@@ -123,7 +123,7 @@ export class SimulatedCluster extends Rig {
   /** What a run prints. */
   output: (bundle: ReadonlyMap<string, string>) => string = () => "";
   /** What all machines report to the preflight checks. */
-  machines: Partial<MachineFacts> = {};
+  machines: Partial<MachineProfile> = {};
   /** Other answers to requests about the state of the cluster. */
   answers: Readonly<Record<string, object | null>> = {};
   /** Lets a request about the state fail: its programs print nothing, or the session ends without an answer. */
@@ -521,7 +521,7 @@ export class SimulatedCluster extends Rig {
   }
 
   #preflight(name: string): Program {
-    const facts = machineFacts(getNodePlan(this.#loaded.plan, name).node, this.machines);
+    const facts = machineProfile(getNodePlan(this.#loaded.plan, name).node, this.machines);
     const answers: Readonly<Record<string, object>> = {
       clock: { clock: this.clock.now().getTime() / 1000 },
       facts,

@@ -4,7 +4,7 @@ import { checkContents } from "../../../pack/upload/check_contents.ts";
 import { checkPackFile } from "../../../pack/upload/pack_file.ts";
 import { localPack } from "../../../pack/upload/readable_pack.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
-import type { PackFacts } from "../../../preflight/check_pack.ts";
+import type { PackSupport } from "../../../preflight/check_pack.ts";
 import { preflightInputs, runPreflight } from "../../../preflight/preflight.ts";
 import { ignoredChecks, parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -58,7 +58,7 @@ async function checkLocalPack(
   path: string,
   options: PreflightOptions,
   context: CommandContext,
-): Promise<PackFacts | undefined> {
+): Promise<PackSupport | undefined> {
   const { files, clock } = context.ports;
   const { pack } = plan.definition;
   const file = packFile(plan.definition, path, context) ?? "";

@@ -1,16 +1,16 @@
 import type { NodeDefinition } from "../../../src/definition/cluster_definition.ts";
 import type { CheckContext, NodeMeasurement } from "../../../src/preflight/measurements.ts";
-import type { MachineFacts } from "../../../src/preflight/preflight_protocol.ts";
+import type { MachineProfile } from "../../../src/preflight/preflight_protocol.ts";
 import { resolvedDefinition } from "./resolved_definition.ts";
 
 /** SHA-256 of the CA in the assets of {@link checkContext}. */
 export const ownCa = "a".repeat(64);
 
 /** A new Debian 13 machine without problems. */
-export function machineFacts(
+export function machineProfile(
   node: NodeDefinition,
-  overrides: Partial<MachineFacts> = {},
-): MachineFacts {
+  overrides: Partial<MachineProfile> = {},
+): MachineProfile {
   const { nodeName, privateIP } = node;
   const disk = { sizeKB: 100 * 1024 ** 2, availableKB: 80 * 1024 ** 2 };
   return {
@@ -63,17 +63,21 @@ export function machineFacts(
 }
 
 /** What a node reports when it belongs to the cluster of {@link checkContext}. */
-export const memberFacts: Partial<MachineFacts> = { joined: true, journal: true, caSha256: ownCa };
+export const memberProfile: Partial<MachineProfile> = {
+  joined: true,
+  journal: true,
+  caSha256: ownCa,
+};
 
 /** The measurement of a node without problems. */
 export function nodeMeasurement(
   node: NodeDefinition,
-  facts: Partial<MachineFacts> = {},
+  profile: Partial<MachineProfile> = {},
   overrides: Partial<NodeMeasurement> = {},
 ): NodeMeasurement {
   return {
     node,
-    facts: machineFacts(node, facts),
+    profile: machineProfile(node, profile),
     clock: { offset: 0, uncertainty: 0.001 },
     etcdDisk: node.role === "master" ? { p99Milliseconds: 2, writes: 200 } : undefined,
     sources: [],
