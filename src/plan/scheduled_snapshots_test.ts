@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
+import { listOf } from "./steps/node_steps.ts";
 import { bucketLists, s3Configuration, snapshotTurns } from "./scheduled_snapshots.ts";
 
 const snapshots = {
@@ -51,4 +52,14 @@ Deno.test("bucketLists() allows for a bucket in the path and in the host name", 
     { url: "https://example.com:9000/a", folder: "b/" },
     { url: "https://example.com:9000", folder: "a/b/" },
   ]);
+});
+
+Deno.test("a master gets the time between snapshots in whole seconds, because bash has no fractions", () => {
+  const definition = resolvedDefinition({
+    snapshots: { ...snapshots, everySeconds: 62 * (1 / 60) * 3600 },
+  });
+  const values = definition.masters.flatMap((
+    node,
+  ) => [...listOf("sharedValues", definition, node), ...listOf("values", definition, node)]);
+  assert.match(JSON.stringify(values), /"snapshot_seconds":"3720"/);
 });
