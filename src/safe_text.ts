@@ -17,19 +17,21 @@ class SafeText {
 export type { SafeText };
 
 /** A string is a single line that may come from a machine: {@link cleanLine} makes it safe. */
-export type TextPart = string | number | SafeText | readonly TextPart[];
+export type Printable = string | number | SafeText | readonly Printable[];
 
 /**
  * Creates text for the terminal, for example safe`${node}: ${message}\n`. Only the text between the parts, which is in
  * hakube's source code, can contain line feeds and control sequences.
  */
-export function safe(texts: TemplateStringsArray, ...parts: readonly TextPart[]): SafeText {
-  return new SafeText(texts.map((text, index) => text + formatPart(parts[index] ?? "")).join(""));
+export function safe(texts: TemplateStringsArray, ...parts: readonly Printable[]): SafeText {
+  return new SafeText(
+    texts.map((text, index) => text + formatPrintable(parts[index] ?? "")).join(""),
+  );
 }
 
 /** Creates text from lines, and ends each with a line feed. */
-export function safeLines(lines: readonly TextPart[]): SafeText {
-  return new SafeText(lines.map((line) => `${formatPart(line)}\n`).join(""));
+export function safeLines(lines: readonly Printable[]): SafeText {
+  return new SafeText(lines.map((line) => `${formatPrintable(line)}\n`).join(""));
 }
 
 /**
@@ -66,7 +68,7 @@ const unprintable =
 // deno-lint-ignore no-control-regex -- the pattern must match styles
 const hakubeFormat = /^(?:\n|\x1b\[(?:1|2|22|3[1236]|39)m)$/;
 
-function formatPart(part: TextPart): string {
+function formatPrintable(part: Printable): string {
   if (typeof part === "string") return cleanLine(part);
-  return Array.isArray(part) ? part.map(formatPart).join("") : String(part);
+  return Array.isArray(part) ? part.map(formatPrintable).join("") : String(part);
 }

@@ -5,7 +5,7 @@ import { differenceSchema } from "../../cluster/compare/difference.ts";
 import { listNames, showHiddenCharacters } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
-import { safe, safeLines, type SafeText, type TextPart } from "../../safe_text.ts";
+import { type Printable, safe, safeLines, type SafeText } from "../../safe_text.ts";
 import { ScriptComparer, type ScriptPatch } from "./compare_scripts.ts";
 import { styled } from "./terminal.ts";
 
@@ -147,7 +147,7 @@ function groupText({ file, same, part }: ChangeGroup, color: boolean): SafeText 
   ]);
 }
 
-function coloredLine(text: string, color: boolean): TextPart {
+function coloredLine(text: string, color: boolean): Printable {
   if (/^(?:---|\+\+\+) [ab]\//.test(text)) return styled({ color }, "bold", text);
   if (text.startsWith("@@")) return styled({ color }, "cyan", text);
   if (text.startsWith("+")) return styled({ color }, "green", text);

@@ -2,7 +2,7 @@
 
 import { AssetsError, type HakubeError } from "../../errors.ts";
 import type { DocumentFields, JsonDocument } from "../../json_document.ts";
-import { safe, safeDocument, safeJson, type SafeText, type TextPart } from "../../safe_text.ts";
+import { type Printable, safe, safeDocument, safeJson, type SafeText } from "../../safe_text.ts";
 import { withOlderNames } from "./json_names.ts";
 import type { JsonNames } from "../../earlier/json_names.ts";
 
@@ -47,14 +47,14 @@ const styles = {
 export function styled(
   { color }: Pick<Terminal, "color">,
   style: keyof typeof styles,
-  text: TextPart,
+  text: Printable,
 ): SafeText {
   const [start, end] = styles[style];
   return color ? safe`${start}${text}${end}` : safe`${text}`;
 }
 
 /** Prints a warning for people. */
-export function warn(terminal: Terminal, text: TextPart): void {
+export function warn(terminal: Terminal, text: Printable): void {
   terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${text}\n`);
 }
 

@@ -1,4 +1,4 @@
-import { cleanLine, safe, type SafeText, type TextPart } from "../../safe_text.ts";
+import { cleanLine, type Printable, safe, type SafeText } from "../../safe_text.ts";
 import { textWidth } from "../output/table.ts";
 import { styled, type Terminal, type WindowSize } from "../output/terminal.ts";
 
@@ -66,7 +66,7 @@ export class LiveScreen {
     return up <= 0 ? safe`\r` : safe`\r\x1b[${up}A`;
   }
 
-  #styledLine(line: ScreenLine): TextPart {
+  #styledLine(line: ScreenLine): Printable {
     return line.map(({ text, style }) =>
       style === "plain" ? text : styled(this.#terminal, style, text)
     );

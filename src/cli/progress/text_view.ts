@@ -1,6 +1,6 @@
 import { listNames } from "../../text.ts";
 import type { NodeOutcome, ProgressEvent } from "../../runs/run_events.ts";
-import { safe, safeLines, type SafeText, type TextPart } from "../../safe_text.ts";
+import { type Printable, safe, safeLines, type SafeText } from "../../safe_text.ts";
 import { styled, type Terminal } from "../output/terminal.ts";
 import { formatChanges, formatStepCount } from "./live_lines.ts";
 import type { RunView } from "./run_view.ts";
@@ -98,13 +98,13 @@ export class TextRunView implements RunView {
   /** Prints `[ 7/11] master0 etcd …` */
   #printStep(
     event: { node: string; step: string; number: number; of: number },
-    text: TextPart,
+    text: Printable,
   ): void {
     const node = event.node.padEnd(this.#nameWidth);
     this.#write(safe`${formatStepCount(event).padEnd(7)} ${node} ${event.step} ${text}\n`);
   }
 
-  #print(node: string, text: TextPart): void {
+  #print(node: string, text: Printable): void {
     this.#write(safe`${" ".repeat(7)} ${node.padEnd(this.#nameWidth)} ${text}\n`);
   }
 

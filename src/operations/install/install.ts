@@ -78,9 +78,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
   const leftOut = describeChanges(assets.clusterRecord ?? {}, plan);
   const hasMasters = nodes.some(({ role }) => role === "master");
   const release = hasMasters ? await planAddressRelease(cluster) : noRelease;
-  const working = cluster.masters.filter(({ greeting }) => greeting.controlPlane).map(({ node }) =>
-    node
-  );
+  const working = cluster.masters.filter((one) => one.greeting.controlPlane).map((one) => one.node);
   const addons = request.names.length > 0 ? noAddons : await planAddons(cluster, namesOf(working));
   const service = await planPackService(cluster, { verifies: true, startsMirrors: true });
   const repairs = repairStages(cluster, { onlyIfReady: true });

@@ -12,7 +12,7 @@ import { type Answers, answersTo } from "../../../cluster/facts/facts.ts";
 import { namesOf, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes } from "../../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../../json_document.ts";
-import { safe, type TextPart } from "../../../safe_text.ts";
+import { type Printable, safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled, type Terminal, warn } from "../../output/terminal.ts";
@@ -147,7 +147,7 @@ export function printRenewalHints(
   }
 }
 
-function daysText(days: number | undefined, warnDays: number, terminal: Terminal): TextPart {
+function daysText(days: number | undefined, warnDays: number, terminal: Terminal): Printable {
   if (days === undefined) return styled(terminal, "red", "damaged");
   const text = (days < 0 ? "expired" : `${days} ${days === 1 ? "day" : "days"}`).padStart(9);
   if (days < 0) return styled(terminal, "red", text);
