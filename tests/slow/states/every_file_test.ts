@@ -86,9 +86,11 @@ for (const { path, use: { kind }, definition, name } of sampleFileKeys()) {
     // Of these files, hakube takes only the certificates, which are public.
     if (kind === "certificates") return;
     assert.match(pasted.stderr, /contains the secret from/);
-    assert.match((await render({ ".gitignore": name })).stderr, /warning: Git ignores/);
+    // A file with nothing but certificates is no secret, whichever key names it.
+    const noted = { [name]: `${text}# private\n` };
+    assert.match((await render({ ...noted, ".gitignore": name })).stderr, /warning: Git ignores/);
     assert.match(
-      (await render({ ".gitattributes": `${name} filter=git-crypt` })).stderr,
+      (await render({ ...noted, ".gitattributes": `${name} filter=git-crypt` })).stderr,
       /warning: Git encrypts/,
     );
     assert.match((await render({ [name]: `${text}# \u202e\n` })).stderr, /invisible|U\+202E/i);
