@@ -1,6 +1,6 @@
 /** Upgrades in parts, and the way back, with the real commands on a simulated cluster. */
 import assert from "node:assert/strict";
-import { exitCodes } from "../../../src/errors.ts";
+import { AssetsError, exitCodes } from "../../../src/errors.ts";
 import { definitionPath } from "../../support/fakes/installed_site.ts";
 import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
@@ -159,6 +159,18 @@ Deno.test("a patch release goes back node by node, also after a failure", async 
   assert.match(await run(cluster, "rollback"), /already have/);
   cluster.unreachable.add("w1");
   assert.match(await run(cluster, "rollback", exitCodes.connection), /w1 is left out/);
+});
+
+Deno.test("a rollback whose render fails says how to go on", async () => {
+  const cluster = await before("1.36.3");
+  await run(cluster, "upgrade");
+  cluster.files.beforeChange = (_, path) => {
+    if (path.includes("/assets/")) throw new AssetsError("the disk is full", ["free some space"]);
+  };
+  assert.match(await run(cluster, "rollback --yes", exitCodes.assets), /add --render/);
+  cluster.files.beforeChange = () => {};
+  await run(cluster, "rollback --yes --render");
+  assert.equal(ran(cluster, "roll_back_node"), "w0,w1,m0,m1,m2");
 });
 
 Deno.test("workers go back alone, to the old repository, and the definition stays", async () => {

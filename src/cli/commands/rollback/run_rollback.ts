@@ -1,6 +1,6 @@
 import { type LastUpgrade, readClusterRecord } from "../../../assets/cluster_record.ts";
 import { versionKeys } from "../../../assets/versions.ts";
-import { UsageError } from "../../../errors.ts";
+import { AssetsError, UsageError } from "../../../errors.ts";
 import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { rollbackVersions } from "../../../operations/rollback/plan_rollback.ts";
 import { rollback } from "../../../operations/rollback/rollback.ts";
@@ -47,9 +47,24 @@ export async function runRollback(
     onInterrupt: context.onInterrupt,
   });
   const text = values.length > 0 ? definition.withValues(values) : undefined;
-  const edit = text === undefined ? undefined : { text, save: () => definition.save(text, []) };
-  return await runChange(path, operation, { ...options, text: definition.source, edit }, context);
+  let isSaved = false;
+  const edit = text === undefined ? undefined : {
+    text,
+    save: async (): Promise<void> => {
+      await definition.save(text, []);
+      isSaved = true;
+    },
+  };
+  try {
+    return await runChange(path, operation, { ...options, text: definition.source, edit }, context);
+  } catch (error) {
+    // If the render has failed, as on a full disk, the next run finds a definition that is newer than the assets.
+    if (isSaved && error instanceof AssetsError) error.hints = [...error.hints, renderHint];
+    throw error;
+  }
 }
+
+const renderHint = "the definition has the old versions already, so add --render to the next run";
 
 /** Sets as few keys as it can. The defaults for etcd and containerd follow from the version of Kubernetes. */
 async function valuesFor(definition: EditedDefinition, last: LastUpgrade): Promise<NewValue[]> {
