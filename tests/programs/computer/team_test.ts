@@ -270,6 +270,17 @@ teamTest("a clone with core.autocrlf gets the assets as they are", async (first,
   assert.equal(await second.read(sshKey("w1")), await first.read(sshKey("w1")));
 });
 
+teamTest("the attributes of the guide keep core.autocrlf from add-ons", async (first, second) => {
+  await first.write("shop.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: shop }\n");
+  await first.write(".gitattributes", "* -text\n");
+  await first.define({ addons: [{ name: "shop", manifest: "./shop.yaml" }] });
+  await first.hakube("render");
+  await first.shell(
+    `${push}; rm -rf ../second; git clone -q -c core.autocrlf=true ../origin ../second`,
+  );
+  await second.hakube("diff --exit-code");
+});
+
 teamTest("deleted assets come back from Git, and get no new keys", async (first, second) => {
   for (const path of ["assets/secrets.age", "assets"]) {
     await second.shell(`rm -r ${path}`);
