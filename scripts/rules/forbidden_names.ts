@@ -27,7 +27,7 @@ const harmlessImports: readonly (readonly [library: RegExp, allowed: RegExp])[] 
   [specifierPattern("yaml"), /^(is[A-Z]\w+|visit|stringify|Document)$/],
   [
     specifierPattern("jsonc-parser"),
-    /^(createScanner|findNodeAtLocation|printParseErrorCode|stripComments)$/,
+    /^(createScanner|printParseErrorCode|stripComments)$/,
   ],
   [specifierPattern("tar-stream"), /^pack$/],
   [specifierPattern("(?:node:)?zlib"), /^gzipSync$/],

@@ -47,15 +47,19 @@ export interface Excerpt {
 /** These run the steps, and no step calls them. They are common words in messages. */
 const runners = ["main", "run", "step", "hook", "report", "use"];
 
-/** A boot script with the parts of the library that it loads. */
+/** A boot script with the files of the library that it loads. */
 export class ScriptCode {
   readonly #functions = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
   /** @param sharedFiles texts by their path next to the script */
   constructor(name: string, script: string, readonly sharedFiles: ReadonlyMap<string, string>) {
-    const loaded = libraryFilesOf(script).filter((part) => !part.startsWith("services/"))
-      .map((part) => [`lib/${part}`, sharedFiles.get(`lib/${part}`) ?? ""] as const);
+    const loaded = libraryFilesOf(script).filter((libraryFile) =>
+      !libraryFile.startsWith("services/")
+    )
+      .map((libraryFile) =>
+        [`lib/${libraryFile}`, sharedFiles.get(`lib/${libraryFile}`) ?? ""] as const
+      );
     for (const [file, text] of [...loaded, [name, script] as const]) {
       for (const [called, code] of shellFunctions(text)) {
         if (runners.includes(called)) continue;

@@ -4,9 +4,9 @@ import {
   defaultNetworkProvider,
   isHookPath,
 } from "../../definition/hook_references.ts";
-import type { TextEdit } from "../../formats/editor/text_editor.ts";
+import { valueAt } from "../../definition/json_path.ts";
 import { quote } from "../../text.ts";
-import { type MigrationFinding, nodeAt, type OldDefinition, textAt } from "./old_definition.ts";
+import { changed, type MigrationFinding, type OldDefinition, textAt } from "./old_definition.ts";
 
 const providerPath = ["hooks", "cloudProvider"];
 const managerPath = ["hooks", "cloudControllerManager"];
@@ -18,83 +18,58 @@ export function cloudProviderRule(old: OldDefinition): MigrationFinding[] {
   const provider = textAt(old, providerPath);
   if (provider === undefined || !builtInProviders.includes(provider)) return [];
   const isBundled = old.deps.bundledHooks.cloudControllerManager.includes(provider);
-  const what = `changed from ${quote(provider)} to "external"`;
-  const edits = old.editor.set(providerPath, "external");
+  const external = (why: string): MigrationFinding => changed(old, providerPath, "external", why);
   const reason = "Kubernetes has no built-in cloud providers since 1.31";
-  if (textAt(old, managerPath) !== undefined) {
-    return [{ path: providerPath, what, why: reason, edits }];
-  }
+  if (textAt(old, managerPath) !== undefined) return [external(reason)];
   if (!isBundled) {
     const why = `${reason}. Set "cloudControllerManager" to the path of a script that installs ` +
       `the cloud-controller-manager of ${provider}: pods cannot start before it runs`;
-    return [{ path: providerPath, what, why, edits }];
+    return [external(why)];
   }
-  return [{
-    path: providerPath,
-    what: `${what}, and added "cloudControllerManager": ${quote(provider)}`,
-    why: `${reason}: a cloud-controller-manager in the cluster replaces them`,
-    edits: [...edits, ...addManager(old, provider)],
-  }];
-}
-
-function addManager(old: OldDefinition, provider: string): TextEdit[] {
-  // The key exists, but is null.
-  if (old.editor.has(managerPath)) return old.editor.set(managerPath, provider);
-  const property = nodeAt(old, providerPath)?.parent;
-  const position = (property?.parent?.children?.indexOf(property) ?? 0) + 1;
-  return old.editor.insert(["hooks"], { cloudControllerManager: provider }, position);
+  const finding = external(`${reason}: a cloud-controller-manager in the cluster replaces them`);
+  const position = Object.keys(valueAt(old.value, ["hooks"]) ?? {}).indexOf("cloudProvider") + 1;
+  // The key can exist with the value null.
+  const added = old.editor.has(managerPath)
+    ? old.editor.set(managerPath, provider)
+    : old.editor.insert(["hooks"], { cloudControllerManager: provider }, position);
+  const what = `${finding.what}, and added "cloudControllerManager": ${quote(provider)}`;
+  return [{ ...finding, what, edits: [...finding.edits, ...added] }];
 }
 
 /** hakube-installer read the cloud configuration from its own template directory. */
 export function cloudConfigRule(old: OldDefinition): MigrationFinding[] {
   const config = textAt(old, configPath);
   if (config === undefined || config === "" || isHookPath(config)) return [];
-  const file = `./${config}`;
-  return [{
-    path: configPath,
-    what: `changed from ${quote(config)} to ${quote(file)}`,
-    why: `it is a path next to the definition now: move templates/hooks/cloudconfig/${config} ` +
-      "there, with mode 0600",
-    edits: old.editor.set(configPath, file),
-  }];
+  const why =
+    `it is a path next to the definition now: move templates/hooks/cloudconfig/${config} ` +
+    "there, with mode 0600";
+  return [changed(old, configPath, `./${config}`, why)];
 }
 
 /** Hooks that do not come with hakube were the user's own files in the template directory. */
 export function userHookRule(old: OldDefinition): MigrationFinding[] {
-  return oldHooks(old).filter(({ isBundled }) => !isBundled).map(({ path, written, name }) => {
-    const file = `./${name}.sh`;
-    return {
-      path,
-      what: `changed from ${quote(written)} to ${quote(file)}`,
-      why:
-        "this hook does not come with hakube. If it is your own, put it next to the definition " +
-        "and replace its {{ }} templates, which are no longer supported",
-      edits: old.editor.set(path, file),
-    };
-  });
+  const why =
+    "this hook does not come with hakube. If it is your own, put it next to the definition " +
+    "and replace its {{ }} templates, which are no longer supported";
+  return oldHooks(old).filter(({ isBundled }) => !isBundled)
+    .map(({ path, name }) => changed(old, path, `./${name}.sh`, why));
 }
 
 /** Bundled hooks have names instead of file names. */
 export function hookNameRule(old: OldDefinition): MigrationFinding[] {
-  return oldHooks(old).filter(({ isBundled }) => isBundled).map(({ path, written, name }) => ({
-    path,
-    what: `changed from ${quote(written)} to ${quote(name)}`,
-    why: "bundled hooks no longer have a file extension",
-    edits: old.editor.set(path, name),
-  }));
+  return oldHooks(old).filter(({ isBundled }) => isBundled)
+    .map(({ path, name }) =>
+      changed(old, path, name, "bundled hooks no longer have a file extension")
+    );
 }
 
 /** Replaces weave, the default of hakube-installer. The new cluster needs a pod network that works. */
 export function weaveRule(old: OldDefinition): MigrationFinding[] {
   const written = textAt(old, networkPath);
   if (written === undefined || bundledHookName(written) !== "weave") return [];
-  return [{
-    path: networkPath,
-    what: `changed from ${quote(written)} to ${quote(defaultNetworkProvider)}`,
-    why: "Weave was discontinued in 2024. If you use network policies, write " +
-      '"calico" or "cilium" instead, because flannel ignores them',
-    edits: old.editor.set(networkPath, defaultNetworkProvider),
-  }];
+  const why = "Weave was discontinued in 2024. If you use network policies, write " +
+    '"calico" or "cilium" instead, because flannel ignores them';
+  return [changed(old, networkPath, defaultNetworkProvider, why)];
 }
 
 /** Keys that are null in the samples of hakube-installer. */
@@ -102,7 +77,7 @@ const oldSampleKeys = ["preinstall", "cloudProvider", "cloudProviderConfig"];
 
 /** Reports that the default network has changed, if the definition looks like one of hakube-installer. */
 export function networkDefaultRule(old: OldDefinition): MigrationFinding[] {
-  const isNull = (key: string) => nodeAt(old, ["hooks", key])?.type === "null";
+  const isNull = (key: string) => valueAt(old.value, ["hooks", key]) === null;
   if (old.editor.has(networkPath) || !oldSampleKeys.some(isNull)) return [];
   return [{
     path: ["hooks"],
@@ -114,7 +89,6 @@ export function networkDefaultRule(old: OldDefinition): MigrationFinding[] {
 
 interface OldHook {
   readonly path: readonly string[];
-  readonly written: string;
   readonly name: string;
   readonly isBundled: boolean;
 }
@@ -129,6 +103,6 @@ function oldHooks(old: OldDefinition): OldHook[] {
     const isBundled = old.deps.bundledHooks[kind].includes(name);
     // weaveRule replaces it.
     if (kind === "networkProvider" && name === "weave") return [];
-    return name === written ? [] : [{ path, written, name, isBundled }];
+    return name === written ? [] : [{ path, name, isBundled }];
   });
 }

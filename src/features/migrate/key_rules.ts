@@ -1,20 +1,14 @@
 import { quote } from "../../text.ts";
 import { definitionDefaults } from "../../definition/definition_defaults.ts";
-import type { JsonPath } from "../../definition/json_path.ts";
-import {
-  type MigrationFinding,
-  nodeAt,
-  nodePaths,
-  type OldDefinition,
-  textAt,
-} from "./old_definition.ts";
+import { type JsonPath, valueAt } from "../../definition/json_path.ts";
+import { type MigrationFinding, type OldDefinition, removed, textAt } from "./old_definition.ts";
 
 /** The first versions of hakube-installer supported only one name for the API server. */
 export function masterFQDNRule(old: OldDefinition): MigrationFinding[] {
   const path = ["masterFQDN"];
   const name = textAt(old, path);
-  const others = nodeAt(old, ["masterFQDNs"])?.type ?? "null";
-  if (name === undefined || others !== "null") return [];
+  const others = valueAt(old.value, ["masterFQDNs"]) ?? null;
+  if (name === undefined || others !== null) return [];
   return [{
     path,
     what: `replaced by "masterFQDNs": [${quote(name)}]`,
@@ -63,18 +57,14 @@ const nodeKeys = ["publicIP", "sshLoginUser", "sshLoginKey"];
 
 /** In hakube-installer, null had the same meaning as a missing key. */
 export function nullRule(old: OldDefinition): MigrationFinding[] {
+  const nodes = ["masters", "workers"].flatMap((role) => {
+    const list = valueAt(old.value, [role]);
+    return Array.isArray(list) ? list.map((_, index) => [role, index]) : [];
+  });
   const paths: JsonPath[] = [
     ...clusterKeys.map((key) => [key]),
-    ...nodePaths(old).flatMap((node) => nodeKeys.map((key) => [...node, key])),
+    ...nodes.flatMap((node) => nodeKeys.map((key) => [...node, key])),
   ];
-  return paths.flatMap((path) => {
-    if (nodeAt(old, path)?.type !== "null") return [];
-    const edits = old.editor.remove(path);
-    return [{
-      path,
-      what: "removed",
-      why: "it was null: keys without a value must be left out",
-      edits,
-    }];
-  });
+  return paths.filter((path) => valueAt(old.value, path) === null)
+    .map((path) => removed(old, path, "it was null: keys without a value must be left out"));
 }

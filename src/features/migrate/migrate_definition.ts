@@ -8,7 +8,10 @@ import { definitionEditor } from "../../definition/edit/edit_definition.ts";
 import { hasYamlName } from "../../definition/file_format.ts";
 import { hashCommentsToJsonc } from "../../definition/hash_comments.ts";
 import { pathLabel, toPointer } from "../../definition/json_path.ts";
-import { parseDefinition } from "../../definition/parse_definition.ts";
+import { parseDefinition, positionLookup } from "../../definition/parse_definition.ts";
+import { parseJsonc } from "../../definition/parse_jsonc.ts";
+import { readTree } from "../../definition/syntax_tree.ts";
+import { isObject } from "../../json.ts";
 import {
   cloudConfigRule,
   cloudProviderRule,
@@ -25,7 +28,6 @@ import {
   kubernetesVersionRule,
   missingVersionRule,
 } from "./version_rules.ts";
-import { parseJsonSyntax } from "../../formats/read_json.ts";
 
 /** A change of the text, or a note about a value that means something else now. */
 export interface MigrationEdit {
@@ -78,10 +80,10 @@ export function migrateDefinition(
   if (hasYamlName(file)) return { text, changes: [] };
   const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
   const comments = hashCommentsToJsonc(text.slice(mark.length));
-  const { problems } = parseDefinition(comments.text, file, "json");
+  const { problems, value } = parseDefinition(comments.text, file, "json");
   if (problems.length > 0) throw new DefinitionError(file, problems);
+  if (!isObject(value)) return { text, changes: [] };
   const converted = applyRules(comments.text, rules, deps);
-  if (converted === undefined) return { text, changes: [] };
   // An up-to-date definition may belong to a running cluster with another version.
   const isOld = converted.findings.some(({ edits }) => edits.length > 0);
   // This rule comes after the others, which may remove the first key.
@@ -91,16 +93,14 @@ export function migrateDefinition(
   return { text: mark + (added ?? converted).text, changes: [...clusterNote(changes), ...changes] };
 }
 
-/** @returns undefined if the text is not an object */
 function applyRules(
   text: string,
   chosen: readonly MigrationRule[],
   deps: OldDefinition["deps"],
-): { readonly text: string; readonly findings: readonly MigrationFinding[] } | undefined {
-  const { root } = parseJsonSyntax(text);
-  if (root?.type !== "object") return undefined;
+): { readonly text: string; readonly findings: readonly MigrationFinding[] } {
+  const { value } = readTree(parseJsonc(text).root, positionLookup(text));
   const editor = definitionEditor(text, "json");
-  const findings = chosen.flatMap((rule) => rule({ editor, root, deps }));
+  const findings = chosen.flatMap((rule) => rule({ editor, value, deps }));
   return { text: editor.apply(findings.flatMap(({ edits }) => edits)), findings };
 }
 

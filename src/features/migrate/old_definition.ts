@@ -1,12 +1,13 @@
-import { findNodeAtLocation, type Node } from "jsonc-parser";
 import type { DefinitionDeps } from "../../definition/definition_deps.ts";
-import type { JsonPath } from "../../definition/json_path.ts";
+import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import type { TextEdit, TextEditor } from "../../formats/editor/text_editor.ts";
+import { quote } from "../../text.ts";
 
 /** The input of the migration rules. */
 export interface OldDefinition {
   readonly editor: TextEditor;
-  readonly root: Node;
+  /** As it is written, with every null. */
+  readonly value: unknown;
   readonly deps: Pick<DefinitionDeps, "releases" | "bundledHooks">;
 }
 
@@ -22,21 +23,24 @@ export interface MigrationFinding {
 /** Finds one kind of outdated setting. */
 export type MigrationRule = (old: OldDefinition) => readonly MigrationFinding[];
 
-/** Returns the value at a path, or undefined if there is none. */
-export function nodeAt({ root }: OldDefinition, path: JsonPath): Node | undefined {
-  return findNodeAtLocation(root, [...path]);
-}
-
 /** Returns the string at a path, or undefined if there is none. */
 export function textAt(old: OldDefinition, path: JsonPath): string | undefined {
-  const value: unknown = nodeAt(old, path)?.value;
+  const value = valueAt(old.value, path);
   return typeof value === "string" ? value : undefined;
 }
 
-/** Returns the paths of all nodes, masters first. */
-export function nodePaths(old: OldDefinition): JsonPath[] {
-  return ["masters", "workers"].flatMap((role) => {
-    const list = nodeAt(old, [role]);
-    return list?.type === "array" ? (list.children ?? []).map((_, index) => [role, index]) : [];
-  });
+/** Replaces the string at a path. */
+export function changed(
+  old: OldDefinition,
+  path: JsonPath,
+  text: string,
+  why: string,
+): MigrationFinding {
+  const what = `changed from ${quote(textAt(old, path))} to ${quote(text)}`;
+  return { path, what, why, edits: old.editor.set(path, text) };
+}
+
+/** Removes the key at a path. */
+export function removed(old: OldDefinition, path: JsonPath, why: string): MigrationFinding {
+  return { path, what: "removed", why, edits: old.editor.remove(path) };
 }

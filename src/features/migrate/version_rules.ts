@@ -1,7 +1,13 @@
 import { oldestEtcd, tooOldReason } from "../../definition/checks/check_versions.ts";
 import { quote } from "../../text.ts";
 import { compareVersions } from "../../definition/version.ts";
-import { type MigrationFinding, type OldDefinition, textAt } from "./old_definition.ts";
+import {
+  changed,
+  type MigrationFinding,
+  type OldDefinition,
+  removed,
+  textAt,
+} from "./old_definition.ts";
 
 /** Replaces a Kubernetes version that can no longer be installed with the recommended one. */
 export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
@@ -9,13 +15,13 @@ export function kubernetesVersionRule(old: OldDefinition): MigrationFinding[] {
   const { recommended, minors } = old.deps.releases;
   const version = versionAt(old, path);
   if (version === undefined || !isRemoved(old, version)) return [];
-  return [changeVersion(old, path, recommended, `it ${tooOldReason(version, minors)}`)];
+  return [changed(old, path, recommended, `it ${tooOldReason(version, minors)}`)];
 }
 
 /** Writes the default version into a converted definition, because the next hakube has another default. */
 export function missingVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["kubernetesVersion"];
-  if (!old.root.children?.length || old.editor.has(path)) return [];
+  if (Object.keys(old.value ?? {}).length === 0 || old.editor.has(path)) return [];
   const kubernetesVersion = old.deps.releases.recommended;
   return [{
     path,
@@ -31,24 +37,18 @@ export function etcdVersionRule(old: OldDefinition): MigrationFinding[] {
   const version = versionAt(old, path);
   if (version === undefined) return [];
   if (compareVersions(version, oldestEtcd) >= 0) return [];
-  return [{
-    path,
-    what: "removed",
-    why: `kubeadm needs ${oldestEtcd} or newer, and hakube chooses the version`,
-    edits: old.editor.remove(path),
-  }];
+  return [
+    removed(old, path, `kubeadm needs ${oldestEtcd} or newer, and hakube chooses the version`),
+  ];
 }
 
 /** Removes the version of Docker, which Kubernetes no longer uses. */
 export function dockerVersionRule(old: OldDefinition): MigrationFinding[] {
   const path = ["dockerVersion"];
   if (!old.editor.has(path)) return [];
-  return [{
-    path,
-    what: "removed",
-    why: "Kubernetes uses containerd since 1.24, and hakube chooses its version",
-    edits: old.editor.remove(path),
-  }];
+  return [
+    removed(old, path, "Kubernetes uses containerd since 1.24, and hakube chooses its version"),
+  ];
 }
 
 /** Returns the version at a path, without a leading `v`; undefined if there is none. */
@@ -58,18 +58,4 @@ function versionAt(old: OldDefinition, path: readonly string[]): string | undefi
 
 function isRemoved({ deps: { releases } }: OldDefinition, version: string): boolean {
   return compareVersions(version, `${releases.minors[0]}.0`) < 0;
-}
-
-function changeVersion(
-  old: OldDefinition,
-  path: readonly string[],
-  version: string,
-  why: string,
-): MigrationFinding {
-  return {
-    path,
-    what: `changed from ${quote(textAt(old, path))} to ${quote(version)}`,
-    why,
-    edits: old.editor.set(path, version),
-  };
 }
