@@ -11,7 +11,7 @@ import {
 } from "../../../src/plan/network/network_files.ts";
 import { findNetworkProvider } from "../../../src/plan/network/network_providers.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
-import { writeSiteFile } from "../../support/fakes/installed_site.ts";
+import { definitionPath, writeSiteFile } from "../../support/fakes/installed_site.ts";
 import {
   entryFor,
   sampleFileKeys,
@@ -21,10 +21,11 @@ import {
 } from "../../support/samples/key_samples.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { agePair } from "../../support/samples/team.ts";
+import { PackedCluster, packPath } from "../../support/fakes/packed_cluster.ts";
 
 /**
  * Changes each key of the schema on a running cluster, and then the content of the file that it names. `apply` has to make
- * the change or to refuse it. A key whose example is no valid change fails here until it gets a value below.
+ * the change, unless {@link refusals} lists the key. A key whose example is no valid change fails here until it gets a value below.
  */
 
 /** The new values of keys whose sample is in the definition already, or does not fit it. By the end of the path. */
@@ -58,8 +59,6 @@ const otherValues: Record<string, unknown> = {
   "type": "external",
   "recipient": (await agePair()).recipient,
   "s3.credentialsFile": "./other.login",
-  "file": "./other.tar",
-  "pack.sha256": "2".repeat(64),
 };
 
 /** Why no node notices these keys. */
@@ -103,6 +102,36 @@ const withoutEffect: Record<string, string> = {
       .map((key) => [key, "the checksum says that the download is the same"]),
   ),
 };
+
+const fixed = (key: string): RegExp =>
+  new RegExp(`settings that are fixed in the running cluster.*\\n +hint: ${RegExp.escape(key)}: `);
+
+/** The only keys whose change `apply` refuses, by their whole path, each with the reason that it must give. */
+const refusals: Record<string, RegExp> = {
+  "clusterName": /contains the assets of cluster "lab", not "production"/,
+  "etcdPKIDir": /pki\/other\/ca\.pem is missing, but cluster "lab" uses it/,
+  "masters.0.nodeName": /hint: a node cannot be renamed/,
+  "workers.0.nodeName": /hint: a node cannot be renamed/,
+  "masters.0.privateIP": /hint: m0: is not an etcd member/,
+  "workers.0.privateIP": /hint: w0: has the address 10\.88\.0\.20 in the cluster/,
+  "podNetwork.provider": fixed("hooks.networkProvider"),
+  ...Object.fromEntries(
+    [
+      "podNetworkCIDR",
+      "podNetworkMTU",
+      "serviceCIDR",
+      "dnsDomain",
+      "encryptionAtRest",
+      "podNetwork.encryption",
+      "podNetwork.replaceKubeProxy",
+      "hooks.networkProvider",
+      "hooks.cloudProvider",
+    ].map((key) => [key, fixed(key)]),
+  ),
+};
+
+/** The sample of these keys is no real pack, so they have their own tests at the end. */
+const packKeys = ["pack.file", "pack.sha256"];
 
 /** No node keeps these logins. Each run that downloads gets them again. */
 const sentWithEachRun = /^mirrors\.(?:etcdReleases|helmReleases|manifests\.\w+)\.credentialsFile$/;
@@ -159,27 +188,24 @@ function installNetwork(cluster: SimulatedCluster): void {
   cluster.damages.add({ field: "objects", from: /]}$/, to: `,${JSON.stringify(stored)}]}` });
 }
 
+const apply = ["apply", "--render", "--yes", "--ignore-preflight", checkIds.join()];
+
 async function assertApplied(cluster: SimulatedCluster): Promise<void> {
-  const first = await cluster.hakube(
-    "apply",
-    "--render",
-    "--yes",
-    "--ignore-preflight",
-    checkIds.join(),
-  );
-  if (
-    [exitCodes.assets, exitCodes["check-failed"]].includes(first.code) && cluster.runs.length === 0
-  ) {
-    assert.match(first.stderr, /^error: .+\n +hint: /m);
-    return;
-  }
-  assert.equal(first.code, 0, first.stderr.slice(-600));
-  assert.notEqual(cluster.runs.length, 0, `apply has ignored the change: ${first.stderr}`);
-  const second = await cluster.hakube("apply", "--yes");
-  assert.deepEqual([second.code, cluster.runs], [0, []], second.stderr);
+  const { stderr } = await cluster.succeed(...apply);
+  assert.notEqual(cluster.runs.length, 0, `apply has ignored the change: ${stderr}`);
+  const second = await cluster.succeed("apply", "--yes");
+  assert.deepEqual(cluster.runs, [], second.stderr);
 }
 
-const files = { ...sampleFiles, "other.login": "user:other-token", "other.tar": "another pack" };
+async function assertRefused(cluster: SimulatedCluster, reason: RegExp): Promise<void> {
+  const { code, stderr } = await cluster.hakube(...apply);
+  assert.ok([exitCodes.assets, exitCodes["check-failed"]].includes(code), stderr);
+  assert.deepEqual(cluster.runs, []);
+  assert.match(stderr, /^error: .+\n +hint: /m);
+  assert.match(stderr, reason);
+}
+
+const files = { ...sampleFiles, "other.login": "user:other-token" };
 
 function otherContent(name: string, text: string): string {
   return name.endsWith(".pem")
@@ -197,19 +223,64 @@ async function installed(definition: object): Promise<SimulatedCluster> {
 
 for (const { path, value, definition, isParent } of sampleKeys()) {
   if (isParent || entryFor(withoutEffect, path) !== undefined) continue;
-  Deno.test(`apply makes or refuses a change of ${path.join(".")}`, async () => {
+  const key = path.join(".");
+  if (packKeys.includes(key)) continue;
+  const reason = refusals[key];
+  Deno.test(`apply ${reason ? "refuses" : "makes"} a change of ${key}`, async () => {
     const cluster = await installed(definition);
     await cluster.define(withValue(definition, path, entryFor(otherValues, path) ?? value));
-    await assertApplied(cluster);
+    await (reason ? assertRefused(cluster, reason) : assertApplied(cluster));
   });
 }
 
 for (const { path, definition, name } of sampleFileKeys()) {
   if (entryFor(withoutEffect, path) !== undefined || sentWithEachRun.test(path.join("."))) continue;
-  Deno.test(`apply makes or refuses a change in the file of ${path.join(".")}`, async () => {
+  if (packKeys.includes(path.join("."))) continue;
+  Deno.test(`apply makes a change in the file of ${path.join(".")}`, async () => {
     const cluster = await installed(definition);
     await writeSiteFile(cluster.files, name, otherContent(name, sampleFiles[name] ?? ""));
     await cluster.define({});
     await assertApplied(cluster);
   });
 }
+
+/** A cluster whose masters lack its pack, and whose file is replaced by another real pack. */
+async function withOtherPack(): Promise<PackedCluster> {
+  const packed = await PackedCluster.install();
+  await packed.pack();
+  packed.answerWith();
+  const options = ["--system=debian-12", "--architecture=amd64,arm64", "--force"];
+  const { code, stderr } = await packed.cluster.run(
+    ["pack", definitionPath, "-o", packPath, ...options],
+    { http: packed.packing },
+  );
+  assert.equal(code, 0, stderr);
+  return packed;
+}
+
+Deno.test("apply makes a change of pack.sha256", async () => {
+  const packed = await withOtherPack();
+  const checksum = await packed.name();
+  const served: boolean[] = [];
+  packed.cluster.afterRun = (phase, bundle) => {
+    if (phase !== "start_mirror") return;
+    served.push([...bundle.values()].some((text) => text.includes(checksum)));
+  };
+  // These masters keep nothing, so a second `apply` would upload again. `pack_mirror_test.ts` has real ones.
+  await packed.cluster.succeed(...apply);
+  assert.deepEqual(served, [true, true, true], "each master serves the new pack");
+});
+
+Deno.test("apply refuses a change of pack.file to a pack with another checksum", async () => {
+  const packed = await withOtherPack();
+  const { cluster } = packed;
+  await cluster.files.writeAtomically("/site/other.tar", await packed.bytes(), 0o644);
+  const { pack } = JSON.parse(await cluster.definition());
+  await cluster.define({ pack: { ...pack, file: "./other.tar" } });
+  await assertRefused(cluster, /the pack \/site\/other\.tar is not the one in the definition/);
+});
+
+Deno.test("apply refuses a change in the file of pack.file without its checksum", async () => {
+  const { cluster } = await withOtherPack();
+  await assertRefused(cluster, /the pack \/site\/site\.tar is not the one in the definition/);
+});
