@@ -19,7 +19,7 @@ async function runTests({ set, paths, complete, denoOptions }: TestOptions): Pro
   );
   if (unknown.length > 0) {
     printLine(`error: the path of no test file of this task starts with ${unknown.join(" or ")}`);
-    printLine("  hint: tests with machines have tasks of their own: see docs/development/lab.md");
+    printLine("  hint: for tests with machines, run: deno task lab --help");
     if (denoOptions.length > 0) {
       printLine(`  hint: if it is the value of an option, check: ${denoOptions.join(" ")}`);
     }

@@ -35,11 +35,14 @@ jobs:
         if: github.ref_type == 'tag'
         run: deno task release check "$GITHUB_REF_NAME"
       - run: deno task ok
-      - run: deno task compile:all
+      - run: deno task compile --all
       - name: Free disk space for the build of Kubernetes
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       - run: .ci/github-tools
-      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task release:test
+      - name: Run all tests without a cluster with the binary; a skipped test fails
+        run: |
+          binary=$(echo dist/hakube-*-linux-x64)
+          sudo --preserve-env=NO_COLOR env "PATH=$PATH" "HAKUBE_BIN=$binary" deno task test --all --complete
       - name: Create the bill of materials, checksums and release notes
         run: |
           SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)

@@ -91,4 +91,4 @@ jobs:
           deno-version: 2.9.6
       - run: deno ci
       - run: tests/lab/lab packages machines | xargs --no-run-if-empty sudo scripts/install_packages.sh
-      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task test:three-masters --public
+      - run: sudo --preserve-env=NO_COLOR env "PATH=$PATH" deno task lab three-masters --public

@@ -10,7 +10,7 @@ import { stageProgram } from "./stage_program.ts";
 import { releasedName, type Target, targets } from "./targets.ts";
 
 /**
- * `deno task compile` builds dist/hakube for this machine. `deno task compile:all` builds one binary for each platform
+ * `deno task compile` builds dist/hakube for this machine. `deno task compile --all` builds one binary for each platform
  * of a release. To compile with another Deno than the one that runs this script, set DENO_COMPILE.
  */
 

@@ -20,10 +20,10 @@ export async function gather({ partial }: { partial: boolean }): Promise<void> {
   const missing = all.filter((name) => !existing.has(name));
   for (const name of missing) printLine(`dist/${name} is missing`);
   if (missing.length === all.length) {
-    throw new Error("dist/ has no binary of this version; run: deno task compile:all");
+    throw new Error("dist/ has no binary of this version; run: deno task compile --all");
   }
   if (missing.length > 0 && !partial) {
-    throw new Error("compile all binaries first; run: deno task compile:all");
+    throw new Error("compile all binaries first; run: deno task compile --all");
   }
   const sbom = `hakube-${hakubeVersion}.cdx.json`;
   const time = Deno.env.get("SOURCE_DATE_EPOCH");

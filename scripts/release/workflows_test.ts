@@ -90,11 +90,8 @@ Deno.test("the daily workflow packs a definition with all presets", async () => 
   assert.ok(asked.some((url) => url.startsWith("https://")), stderr);
 });
 
-Deno.test("no workflow skips a test silently", async () => {
-  const { tasks } = JSON.parse(await Deno.readTextFile(`${repositoryRoot}deno.json`));
-  const commands = steps.map(({ run = "" }) =>
-    run.replace("deno task release:test", tasks["release:test"].command)
-  )
+Deno.test("no workflow skips a test silently", () => {
+  const commands = steps.flatMap(({ run = "" }) => run.split("\n"))
     .filter((run) => /deno task (--quiet )?test( |$)/.test(run));
   assert.equal(commands.length, 2);
   for (const command of commands) assert.match(command, /test --all --complete$/);

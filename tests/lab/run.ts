@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { handOver } from "../../scripts/hand_over.ts";
 import { printLine } from "../../scripts/print_line.ts";
 import { hakubeVersion } from "../../src/version.ts";
 import { codeChecksum } from "./runner/code_checksum.ts";
@@ -10,6 +11,11 @@ import { publishedResults, publishResults, resultsOfRelease } from "./runner/rel
 import { runChosen } from "./runner/run_chosen.ts";
 import { byNames, LabUsageError, type Suite, type SuiteOptions } from "./runner/suite.ts";
 import { commandsOf, notPassed, suites } from "./runner/suites.ts";
+import {
+  planSuiteRun,
+  type UnrecordedSuite,
+  unrecordedSuites,
+} from "./runner/unrecorded_suites.ts";
 
 const usage = `usage: deno task lab COMMAND [--list] [--seed=NUMBER]
 
@@ -26,7 +32,16 @@ const usage = `usage: deno task lab COMMAND [--list] [--seed=NUMBER]
   page                    write docs/test-results.md for this version
   check [FILE]            fail unless every test has passed in the results of that page, or in a file
 
+These suites record no results, and take no seed. Those with names also take the options of deno test.
+
+${unrecordedSuites.map(describeSuite).join("\n")}
+
 --list names the tests, and runs none. With HAKUBE_BIN, a result is only recorded if you add --write.`;
+
+function describeSuite(suite: UnrecordedSuite): string {
+  const words = "folder" in suite ? `${suite.name} [NAME...]` : suite.name;
+  return `  ${words.padEnd(24)}${suite.what}`;
+}
 
 const ownResults = Deno.env.get("HAKUBE_LAB_RESULTS") ??
   `${import.meta.dirname}/results/results.jsonl`;
@@ -101,6 +116,15 @@ async function runCommand(
   }
 }
 
+/** @returns the exit code */
+async function runUnrecorded(suite: UnrecordedSuite, words: readonly string[]): Promise<number> {
+  const { ids, command } = planSuiteRun(suite, words);
+  if (words.includes("--help")) await print(usage);
+  else if (words.includes("--list")) await list(ids);
+  else return await handOver(command);
+  return 0;
+}
+
 async function list(lines: readonly string[]): Promise<boolean> {
   for (const line of lines) await print(line);
   return true;
@@ -137,6 +161,8 @@ function check(path: string): boolean {
 }
 
 try {
+  const unrecorded = unrecordedSuites.find(({ name }) => name === Deno.args[0]);
+  if (unrecorded !== undefined) Deno.exit(await runUnrecorded(unrecorded, Deno.args.slice(1)));
   const { values, positionals } = parseCommandLine();
   if (values.help) await print(usage);
   else Deno.exit(await runCommand(positionals, values) ? 0 : 1);

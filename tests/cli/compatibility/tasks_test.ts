@@ -1,15 +1,37 @@
 import assert from "node:assert/strict";
+import { generators } from "../../../scripts/generate.ts";
 import { repositoryRoot } from "../../../scripts/repository_files.ts";
+import { staticChecks } from "../../../scripts/static.ts";
+import { chooseParts, type TaskPart } from "../../../scripts/task_parts.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { currentTasks, surfacesDirectory, type Tasks } from "./surface_tasks.ts";
 
-/** `deno task` lists each task with its description, so all tasks of a release are documented. */
+/** The README, the guides for users and CONTRIBUTING.md name these tasks, so they stay. All others may change. */
+const promised = [
+  "hakube",
+  "test",
+  "ok",
+  "generate",
+  "compile",
+  "demo",
+  "demo:down",
+  "show",
+  "sources",
+];
+
+/** What the tasks with parts run if the user names none. */
+const parts: Readonly<Record<string, readonly TaskPart[]>> = {
+  "scripts/generate.ts": chooseParts(generators, []),
+  "scripts/static.ts": chooseParts(staticChecks, []),
+};
 
 const tasks = currentTasks();
 
 /** The files and directories that a task runs, also through other tasks. */
 function pathsOf(name: string, all: Tasks): string[] {
-  const command = all[name] ?? "";
+  const own = all[name] ?? "";
+  const started = own.split(" ").flatMap((word) => parts[word] ?? []);
+  const command = [own, ...started.flatMap(({ commands }) => commands.flat())].join(" ");
   return [
     ...command.match(/(?<=^| )(?:main\.ts|(?:src|scripts|tests)(?:\/[\w/.]+)?)(?= |$|\/\*)/g) ?? [],
     ...[...command.matchAll(/deno task (?:--quiet )?(\S+)/g)].flatMap(([, other = ""]) =>
@@ -25,12 +47,12 @@ async function exists(path: string): Promise<boolean> {
 const files = await denoFiles.list(surfacesDirectory);
 
 for (const release of files.flatMap((file) => /^(.*)\.txt$/.exec(file)?.[1] ?? [])) {
-  Deno.test(`each task of ${release} exists, and runs what it ran then`, async () => {
+  Deno.test(`each promised task of ${release} exists, and runs what it ran then`, async () => {
     const released: Tasks = JSON.parse(
       await Deno.readTextFile(`${surfacesDirectory}/${release}.tasks.json`),
     );
-    assert.deepEqual(Object.keys(released).filter((name) => !(name in tasks)), []);
-    for (const name of Object.keys(released)) {
+    for (const name of promised.filter((one) => one in released)) {
+      assert.ok(name in tasks, `the task ${name} is gone`);
       const current = pathsOf(name, tasks);
       for (const path of pathsOf(name, released)) {
         const isRun = current.some((one) => `${path}/`.startsWith(`${one}/`));

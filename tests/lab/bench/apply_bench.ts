@@ -10,22 +10,18 @@ import { measureSeconds, withSettings } from "../scenarios/operations/running_cl
 import { assertNothingLost, SteadyClient } from "../scenarios/operations/steady_client.ts";
 import { comparedCommit, installBenchCluster } from "./bench_cluster.ts";
 import { markdownTable } from "./bench_tables.ts";
-import { benchIdleCluster } from "./idle_cluster_bench.ts";
 import { median } from "./median.ts";
 
 /**
- * `deno task bench:apply [CHANGES] [--only current]` measures how long `hakube apply` takes to change one flag of the
+ * `deno task bench apply [CHANGES] [--only current]` measures how long `hakube apply` takes to change one flag of the
  * API servers, while a client reads and writes. An earlier release and the current code take turns. Each installs three
  * masters and two workers in the lab, and changes the flag CHANGES times; the default is 2. Needs root, and a lab that is
  * already built.
- *
- * `deno task bench:apply --idle [RUNS] [--profile DIRECTORY]` measures `status`, and `apply` without changes; the default
- * is 3 runs. `--profile` also writes CPU profiles of the current code.
  */
 
-const { values: { only, idle, profile }, positionals: [count] } = parseArgs({
+const { values: { only }, positionals: [count] } = parseArgs({
   args: Deno.args,
-  options: { only: { type: "string" }, idle: { type: "boolean" }, profile: { type: "string" } },
+  options: { only: { type: "string" } },
   allowPositionals: true,
 });
 
@@ -73,4 +69,4 @@ async function benchChanges(release: ReleasedHakube): Promise<void> {
 assert.match(count ?? "1", /^[1-9]\d*$/, `not a number of runs: ${count}`);
 endProgramsOnInterruption();
 await using release = await ReleasedHakube.fromCommit(comparedCommit);
-await (idle ? benchIdleCluster(release, Number(count ?? 3), profile) : benchChanges(release));
+await benchChanges(release);

@@ -1,5 +1,7 @@
 import { fileURLToPath } from "node:url";
+import { denoRun, handOver } from "../../../scripts/hand_over.ts";
 import { endProgramsOnInterruption } from "../runner/interruption.ts";
+import { print } from "../runner/print.ts";
 import { writeSection } from "../runner/page_sections.ts";
 import { benchAddons } from "./addons_bench.ts";
 import { presetsVariable } from "./preset_mirror.ts";
@@ -19,7 +21,7 @@ import { benchLimits } from "./limits_bench.ts";
 /**
  * `deno task bench [PART...] [--write]` measures hakube and compares it with its targets and with other tools. `--write`
  * updates the tables in `docs/performance.md`. A missed target is not a failure, because other programs on the machine
- * affect every result.
+ * affect every result. `deno task bench SUITE` runs one of the benchmarks with whole clusters.
  */
 
 const page = fileURLToPath(new URL("../../../docs/performance.md", import.meta.url));
@@ -37,6 +39,49 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
 
 const partsForUsers: readonly BenchPart[] = ["idle", "addons"];
 
+/** Each of these is a program of its own, which gets the rest of the command line. */
+const suites = [
+  {
+    name: "goals",
+    words: "[render] [pack] [cluster] [--runs=3]",
+    what: "the binary beside plain tools and earlier releases, with the goal of each ratio",
+    program: "goals/goals_bench.ts",
+  },
+  {
+    name: "apply",
+    words: "[CHANGES] [--only current]",
+    what: "a change of one flag of the API servers, beside an earlier release",
+    program: "apply_bench.ts",
+  },
+  {
+    name: "restarts",
+    words: "[RUNS] [--only current] [--no-upgrade]",
+    what: "a new encryption key and an upgrade, beside an earlier release",
+    program: "restarts_bench.ts",
+  },
+  {
+    name: "scale",
+    words: "[NODES...]",
+    what: "a master, while more and more nodes without containers join",
+    program: "scale_bench.ts",
+  },
+  {
+    name: "profile",
+    words: "[commands | transfers]",
+    what: "the programs, processor time and round trips of commands, or large transfers",
+    program: "profile/profile.ts",
+  },
+] as const;
+
+const usage = [
+  `usage: deno task bench [${Object.keys(parts).join("] [")}] [--write]`,
+  "         the named parts, or all; --write updates their tables in docs/performance.md",
+  ...suites.flatMap(({ name, words, what }) => [
+    `       deno task bench ${name} ${words}`,
+    `         ${what}`,
+  ]),
+].join("\n");
+
 function isPart(word: string): word is BenchPart {
   return Object.hasOwn(parts, word);
 }
@@ -47,14 +92,19 @@ function chosenParts(words: readonly string[]): readonly BenchPart[] {
   return all.filter(isPart).filter((part) => part !== "addons" || Deno.env.has(presetsVariable));
 }
 
-async function print(text: string): Promise<void> {
-  await Deno.stdout.write(new TextEncoder().encode(`${text}\n`));
+if (Deno.args.includes("--help")) {
+  await print(usage);
+  Deno.exit(0);
 }
-
+const suite = suites.find(({ name }) => name === Deno.args[0]);
+if (suite !== undefined) {
+  const program = `${import.meta.dirname}/${suite.program}`;
+  Deno.exit(await handOver(denoRun("tests", program, ...Deno.args.slice(1))));
+}
 const write = Deno.args.includes("--write");
 const words = Deno.args.filter((word) => word !== "--write");
 if (!words.every(isPart)) {
-  await print(`usage: deno task bench [${Object.keys(parts).join("] [")}] [--write]`);
+  await print(usage);
   Deno.exit(2);
 }
 const chosen = chosenParts(words);

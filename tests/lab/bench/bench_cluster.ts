@@ -2,7 +2,7 @@ import { type Administrator, expectSuccess } from "../cluster/administrator.ts";
 import { inNetwork } from "../cluster/lab.ts";
 import { until } from "../../support/until.ts";
 
-/** The release that `deno task bench:apply` compares the current code with. */
+/** The release that `deno task bench apply` and `bench restarts` compare the current code with. */
 export const comparedCommit = "32fa728d";
 
 /**

@@ -111,7 +111,7 @@ export function ratioGoal(
  * The goals of the benchmarks with a whole cluster, as shares of a rival's time. For an installation, the rival is the
  * plain script. For the others, it is an earlier hakube.
  */
-export const clusterShares = { installation: 0.85, key: 0.6, upgrade: 0.65, idle: 0.6 } as const;
+export const clusterShares = { installation: 0.85, key: 0.6, upgrade: 0.65 } as const;
 
 /** The highest memory use of all runs. */
 export function maxMemory(samples: Samples, name: string): number | undefined {

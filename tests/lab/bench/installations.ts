@@ -1,9 +1,8 @@
-import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { tlsCiphers } from "../../../src/plan/cluster_configuration.ts";
 import { auditPolicy } from "../../../src/plan/node_settings.ts";
 import { Administrator, expectSuccess } from "../cluster/administrator.ts";
-import { cache, gateway, inNetwork, lab, machines, masters, onMachine } from "../cluster/lab.ts";
+import { cache, inNetwork, lab, machines, masters, onMachine } from "../cluster/lab.ts";
 import { until } from "../../support/until.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { busySeconds } from "./busy_seconds.ts";
@@ -12,14 +11,10 @@ import { print } from "../runner/print.ts";
 
 /** Seconds since the machines accepted SSH. */
 export interface Times {
-  /** Until the last node was Ready. The API reports this in whole seconds. */
-  readonly ready: number;
   /** Until all pods were running and all commands had exited. */
   readonly all: number;
   /** Processor seconds of the whole host until then. */
   readonly processor: number;
-  /** The output of `hakube logs --timeline`; undefined for the plain script. */
-  readonly steps: string | undefined;
 }
 
 type Installer = readonly [name: string, install: (admin: Administrator) => Promise<void>];
@@ -86,20 +81,7 @@ export async function measureInstallation(
   const all = (Date.now() - start) / 1000;
   const processor = await busySeconds() - busy;
   if (last !== undefined) await print(`${name}: the last pod to wait for: ${last}`);
-  const steps = name === "hakube" ? (await admin.succeed("logs", "--timeline")).stdout : undefined;
-  return { all, processor, ready: (await lastReady() - start) / 1000, steps };
-}
-
-/** Slows down what each machine gets from the mirror. Traffic between the machines stays fast, as in a data center. */
-export async function limitDownloads(rate: string): Promise<void> {
-  for (const name of Object.keys(machines)) {
-    const commands = [
-      `qdisc add dev vb-${name} root handle 1: htb`,
-      `class add dev vb-${name} parent 1: classid 1:1 htb rate ${rate}mbit`,
-      `filter add dev vb-${name} parent 1: protocol ip u32 match ip src ${gateway}/32 flowid 1:1`,
-    ];
-    await expectSuccess(inNetwork(["tc", "-batch", "-"], { stdin: `${commands.join("\n")}\n` }));
-  }
+  return { all, processor };
 }
 
 /** The expected pods, without the random suffixes of their names. */
@@ -122,20 +104,4 @@ async function findPodProblem(): Promise<string | undefined> {
   const names = lines.map((line) => line.split(/ +/)[1] ?? "")
     .map((name) => name.replace(/^(coredns|kube-flannel-ds|kube-proxy)-.*/, "$1")).toSorted();
   return names.join() === pods.join() ? undefined : names.join();
-}
-
-/** When the last node became Ready, in milliseconds since 1970. All machines use the host's clock. */
-async function lastReady(): Promise<number> {
-  const condition = '{.status.conditions[?(@.type=="Ready")]';
-  const output =
-    `jsonpath={range .items[*]}${condition}.status} ${condition}.lastTransitionTime}{"\\n"}{end}`;
-  const lines = (await expectSuccess(kubectl("get", "nodes", `--output=${output}`))).trim().split(
-    "\n",
-  );
-  assert.equal(lines.length, Object.keys(machines).length);
-  const times = lines.map((line) => {
-    assert.match(line, /^True /);
-    return Date.parse(line.slice("True ".length));
-  });
-  return Math.max(...times);
 }

@@ -17,7 +17,7 @@ import { busySeconds } from "./busy_seconds.ts";
 import { median } from "./median.ts";
 
 /**
- * `deno task bench:restarts [RUNS] [--only current] [--no-upgrade]` measures a new encryption key, and then an upgrade
+ * `deno task bench restarts [RUNS] [--only current] [--no-upgrade]` measures a new encryption key, and then an upgrade
  * by one minor release, while a client reads and writes. An earlier release and the current code take turns, both from
  * source. In each run, they install three masters and two workers in the lab. The default is 3 runs. Needs root,
  * a clone with the whole history.

@@ -18,7 +18,7 @@ import { describeMachine } from "./bench_machine.ts";
 import { markdownTable } from "./bench_tables.ts";
 
 /**
- * `deno run -P=tests tests/lab/bench/scale_bench.ts [NODES...]` shows what each node costs a master.
+ * `deno task bench scale [NODES...]` shows what each node costs a master.
  *
  * Hollow nodes join a cluster in the lab in steps, until a step fails or this machine has no more memory. They are
  * kubelets that only pretend to run pods (kubemark of Kubernetes), and the health checks of their load balancers. They

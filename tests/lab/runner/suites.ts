@@ -23,7 +23,7 @@ export function notPassed(results: readonly LabResult[]): Suite[] {
   }));
 }
 
-/** Names each test by the task that runs it, for example `test:faults packet-loss`. */
+/** Names each test by the words after `deno task lab` that run it, for example `faults packet-loss`. */
 export function commandsOf(chosen: readonly Suite[]): string[] {
-  return chosen.flatMap(({ name, tests }) => tests.map(({ id }) => `test:${name} ${id}`));
+  return chosen.flatMap(({ name, tests }) => tests.map(({ id }) => `${name} ${id}`));
 }

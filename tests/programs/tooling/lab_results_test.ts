@@ -47,7 +47,7 @@ Deno.test("a run in the lab continues on another computer", async () => {
   ]);
   await lab(at("first"), "export", at("file"));
   await lab(at("second"), "import", at("file"));
-  assert.equal((await lab(at("second"), "prove", "--list")).stdout, "test:soak all\n");
+  assert.equal((await lab(at("second"), "prove", "--list")).stdout, "soak all\n");
   assert.deepEqual(await lab(at("second"), "resume", "--list"), {
     code: 0,
     stdout: "",
@@ -67,7 +67,7 @@ Deno.test("a fresh clone resumes after the committed results", async () => {
   assert.deepEqual(await listed(), commandsOf(notPassed(resultsOfRelease(publishedResults))));
 
   writeResults(own, [{ ...soak, ok: false }]);
-  assert.ok((await listed()).includes("test:soak all"));
+  assert.ok((await listed()).includes("soak all"));
 });
 
 Deno.test("a result that two files have counts once", async () => {

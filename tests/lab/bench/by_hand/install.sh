@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs a cluster manually with ssh, openssl and kubeadm. Each stage runs on all machines in parallel.
-# tests/lab/bench/cluster_bench.ts compares it with `hakube install`.
+# `deno task bench goals cluster` compares it with `hakube install`.
 #
 # Runs in the lab's network, in a directory that only contains the SSH key `key`. Environment variables:
 #   MASTERS, WORKERS       names and addresses: "m0=10.88.0.10 m1=..."

@@ -10,7 +10,7 @@ import { compareRender } from "./compare_render.ts";
 import { Comparison } from "./comparison.ts";
 
 /**
- * `deno task bench:goals [render] [pack] [cluster] [--runs=3]` measures the binary side by side with plain tools and
+ * `deno task bench goals [render] [pack] [cluster] [--runs=3]` measures the binary side by side with plain tools and
  * with earlier releases, and prints each ratio with its goal. It needs root, a lab that is built, and the whole history.
  */
 
@@ -19,7 +19,7 @@ const parts = { render: compareRender, pack: comparePack, cluster: compareCluste
 const runs = /--runs=([1-9]\d*)/.exec(Deno.args.join(" "))?.[1] ?? "3";
 const positionals = Deno.args.filter((word) => word !== `--runs=${runs}`);
 if (positionals.some((name) => !Object.hasOwn(parts, name))) {
-  await print("usage: deno task bench:goals [render] [pack] [cluster] [--runs=NUMBER]");
+  await print("usage: deno task bench goals [render] [pack] [cluster] [--runs=NUMBER]");
   Deno.exit(2);
 }
 const { binary, description } = await findPrograms();

@@ -13,7 +13,7 @@ import { measurementOf, timed } from "../measure.ts";
 import { countPrograms } from "./count_programs.ts";
 
 /**
- * `deno task bench:profile [commands | transfers]` shows where the work of hakube goes. It needs root and a lab that is
+ * `deno task bench profile [commands | transfers]` shows where the work of hakube goes. It needs root and a lab that is
  * built. `commands` also needs bpftrace.
  */
 
@@ -75,7 +75,7 @@ const profile = new Map([["commands", profileCommands], ["transfers", profileTra
   Deno.args.join(" ") || "commands",
 );
 if (profile === undefined) {
-  await print("usage: deno task bench:profile [commands | transfers]");
+  await print("usage: deno task bench profile [commands | transfers]");
   Deno.exit(2);
 }
 endProgramsOnInterruption();

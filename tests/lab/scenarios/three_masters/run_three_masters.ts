@@ -13,7 +13,7 @@ import { stages } from "./stages.ts";
 import { startVirtualMachines } from "./vm_site.ts";
 
 /**
- * `deno task test:three-masters [--vm | --public]` installs three masters, cuts the power of one, replaces it, and
+ * `deno task lab three-masters [--vm | --public]` installs three masters, cuts the power of one, replaces it, and
  * upgrades the cluster. The machines are the lab's containers, virtual machines with Debian 13 in the lab, or
  * containers that use the public sources. `--system` gives the machines another system.
  */
@@ -26,7 +26,7 @@ if (
   !["", "--vm", "--public"].includes(where) || others.length > 0
 ) {
   await print(
-    "usage: deno task test:three-masters [--vm | --public] [--system=ubuntu-24.04] [--install-only]",
+    "usage: deno task lab three-masters [--vm | --public] [--system=ubuntu-24.04] [--install-only]",
   );
   Deno.exit(2);
 }

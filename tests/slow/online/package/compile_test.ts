@@ -77,6 +77,6 @@ Deno.test("deno task release gather --partial fails without a binary", async () 
   const command = [...task, "release", "gather", "--partial"];
   const { code, stderr } = await runProgram(command, { cwd: clone.path });
   assert.equal(code, 1);
-  assert.match(stderr, /no binary of this version; run: deno task compile:all/);
+  assert.match(stderr, /no binary of this version; run: deno task compile --all/);
   assert.deepEqual(await Array.fromAsync(Deno.readDir(join(clone.path, "dist"))), []);
 });
