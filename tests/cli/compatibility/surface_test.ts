@@ -50,7 +50,11 @@ for (const name of releases) {
 }
 
 Deno.test("each release has a snapshot with all parts", async () => {
-  ok(["950bc4c", "efc52e53", "32fa728d", "1ec70985"].every((name) => releases.includes(name)));
+  ok(
+    ["950bc4c", "efc52e53", "32fa728d", "1ec70985", "5c4b18c6"].every((name) =>
+      releases.includes(name)
+    ),
+  );
   const parts = [
     "command",
     "argument",

@@ -46,7 +46,7 @@ async function exists(path: string): Promise<boolean> {
 
 const files = await denoFiles.list(surfacesDirectory);
 
-for (const release of files.flatMap((file) => /^(.*)\.txt$/.exec(file)?.[1] ?? [])) {
+for (const release of files.flatMap((file) => /^(.*)\.tasks\.json$/.exec(file)?.[1] ?? [])) {
   Deno.test(`each promised task of ${release} exists, and runs what it ran then`, async () => {
     const released: Tasks = JSON.parse(
       await Deno.readTextFile(`${surfacesDirectory}/${release}.tasks.json`),
