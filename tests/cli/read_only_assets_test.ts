@@ -59,8 +59,7 @@ for (const isReadOnly of [false, true]) {
     const cluster = await SimulatedCluster.install(undefined, { workers });
     cluster.hostKeys.set("w0", parseHostKey(validHostKey) ?? assert.fail());
     if (isReadOnly) mountReadOnly(cluster.files);
-    const { code, stderr } = await cluster.hakube("status", "--accept-new-host-keys");
-    assert.equal(code, 0, stderr);
+    const { stderr } = await cluster.succeed("status", "--accept-new-host-keys");
     assert.equal(stderr.includes("only this command trusts the new host keys"), isReadOnly);
     assert.equal(cluster.files.files.has("/site/assets/known_hosts"), !isReadOnly);
   });

@@ -20,8 +20,7 @@ Deno.test("status notices that hakube 0.1.0 has run its script on an updated nod
       `${scriptTime}  /var/lib/hakube/script.sh\n0644 root 1000  /var/lib/hakube/version`;
     cluster.damages.add({ node, from: "1000  /var/lib/hakube/script.sh", to: lines });
   }
-  const { code, stdout } = await cluster.hakube("status");
-  assert.equal(code, 0, stdout);
+  const { stdout } = await cluster.succeed("status");
   assert.deepEqual(stdout.match(/\w+(?=: hakube 0\.1\.0 has run an old boot script)/g), ["w0"]);
 });
 

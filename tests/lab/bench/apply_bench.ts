@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { Administrator, expectSuccess } from "../cluster/administrator.ts";
-import { inNetwork, masters, onMachine } from "../cluster/lab.ts";
+import { masters, onMachine } from "../cluster/lab.ts";
 import { endProgramsOnInterruption } from "../runner/interruption.ts";
 import { print } from "../runner/print.ts";
 import { ReleasedHakube } from "../scenarios/operations/released_hakube.ts";
@@ -33,16 +33,15 @@ interface Results {
 
 async function measure(command: readonly string[]): Promise<Results> {
   await using admin = await Administrator.withFreshMachines();
-  const hakube = (...words: string[]) =>
-    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
+  const hakube = admin.withProgram(command);
   const definition = await installBenchCluster(admin, command);
 
   const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
   const seconds: number[] = [];
   for (let hours = 2; hours < 2 + Number(count ?? 2); hours++) {
     await admin.define(withSettings(definition, { arguments: { "event-ttl": `${hours}h` } }));
-    await hakube("render", "cluster.json");
-    seconds.push(await measureSeconds(() => hakube("apply", "cluster.json", "--yes")));
+    await hakube.succeed("render", "cluster.json");
+    seconds.push(await measureSeconds(() => hakube.succeed("apply", "cluster.json", "--yes")));
     for (const name of masters) {
       const running = await expectSuccess(
         onMachine(name, "pgrep", "--list-full", "kube-apiserver"),

@@ -1,5 +1,4 @@
-import { type Administrator, expectSuccess } from "../cluster/administrator.ts";
-import { inNetwork } from "../cluster/lab.ts";
+import type { Administrator } from "../cluster/administrator.ts";
 import { until } from "../../support/until.ts";
 
 /** The release that `deno task bench apply` and `bench restarts` compare the current code with. */
@@ -14,13 +13,12 @@ export async function installBenchCluster(
   admin: Administrator,
   command: readonly string[],
 ): Promise<object> {
-  const hakube = (...words: string[]) =>
-    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 }));
+  const hakube = admin.withProgram(command);
   const { definition } = admin;
   await admin.define(definition, "json");
-  await hakube("render", "cluster.json");
-  await hakube("install", "cluster.json", "--accept-new-host-keys");
-  await hakube("kubeconfig", "cluster.json", "--output", "kubeconfig");
+  await hakube.succeed("render", "cluster.json");
+  await hakube.succeed("install", "cluster.json", "--accept-new-host-keys");
+  await hakube.succeed("kubeconfig", "cluster.json", "--output", "kubeconfig");
   await until(120, "all pods Running", () => admin.findPodProblem());
   return definition;
 }

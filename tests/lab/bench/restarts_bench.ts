@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { hakubeFromSource } from "../../../scripts/hakube_command.ts";
-import { Administrator, expectSuccess } from "../cluster/administrator.ts";
-import { inNetwork, lab, masters } from "../cluster/lab.ts";
+import { Administrator } from "../cluster/administrator.ts";
+import { lab, masters } from "../cluster/lab.ts";
 import { condaReleases, labVersion } from "../../support/lab_versions.ts";
 import { until } from "../../support/until.ts";
 import { endProgramsOnInterruption } from "../runner/interruption.ts";
@@ -45,19 +45,19 @@ const [installed = "", upgraded = ""] = condaReleases.slice(-2);
 
 async function measureRun(program: string, command: readonly string[]): Promise<Result[]> {
   await using admin = await Administrator.withFreshMachines();
-  const hakube = (...words: string[]) =>
-    expectSuccess(inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1800 }));
+  const hakube = admin.withProgram(command, 1800);
   const measure = async (change: string, ...words: string[]): Promise<Result> => {
     const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
     const busy = await busySeconds();
-    const seconds = await measureSeconds(() => hakube(...words, "cluster.json", "--yes"));
+    const seconds = await measureSeconds(() => hakube.succeed(...words, "cluster.json", "--yes"));
     const processor = await busySeconds() - busy;
     const report = await client.stop();
     assertNothingLost(report);
     const { failed: { length: failed }, requests } = report;
     const result = { change, program, seconds, processor, failed, requests };
     // A later failure must not lose the result.
-    await print(`${row([result]).join(" | ")}\n${await hakube("logs", "--timeline")}`);
+    const timeline = await hakube.succeed("logs", "--timeline");
+    await print(`${row([result]).join(" | ")}\n${timeline.stdout}`);
     return result;
   };
   await admin.redefine({ kubernetesVersion: installed, etcdVersion: labVersion("etcd") });
@@ -68,10 +68,10 @@ async function measureRun(program: string, command: readonly string[]): Promise<
   await onEach(masters, "systemctl restart kubelet");
   await until(120, "all pods Running", () => admin.findPodProblem());
   await admin.redefine({ kubernetesVersion: upgraded });
-  await hakube("render", "cluster.json");
+  await hakube.succeed("render", "cluster.json");
   const upgrade = await measure(changes.upgrade, "upgrade");
   // The earlier release ends its upgrade while programs of the control plane still wait to restart.
-  const status = () => hakube("status", "cluster.json");
+  const status = () => hakube.succeed("status", "cluster.json");
   if (program === comparedCommit) {
     await until(300, "a healthy cluster", () => status().then(() => undefined, String));
   } else await status();

@@ -15,6 +15,20 @@ import {
 } from "./lab.ts";
 import { Rig } from "../../support/rig.ts";
 
+/** One program that is hakube, in a directory and in the lab's network. */
+class LabProgram extends Rig {
+  constructor(
+    private readonly command: readonly string[],
+    private readonly settings: { readonly cwd: string; readonly seconds: number },
+  ) {
+    super();
+  }
+
+  hakube(...words: string[]): Promise<ProgramResult> {
+    return inNetwork([...this.command, ...words], this.settings);
+  }
+}
+
 /** An administrator in the lab: a directory with an SSH key, a definition, hakube and kubectl. */
 export class Administrator extends Rig implements AsyncDisposable {
   #definition: object = {};
@@ -72,7 +86,16 @@ export class Administrator extends Rig implements AsyncDisposable {
 
   /** Runs hakube in the directory, for twenty minutes at most. */
   hakube(...args: string[]): Promise<ProgramResult> {
-    return inNetwork([...hakubeCommand(), ...args], { cwd: this.directory, seconds: 1200 });
+    return this.withProgram(hakubeCommand()).hakube(...args);
+  }
+
+  /**
+   * Runs another hakube in the directory, for example an earlier release.
+   * @param command the start of its command line
+   * @param seconds the time limit of each command
+   */
+  withProgram(command: readonly string[], seconds = 1200): Rig {
+    return new LabProgram(command, { cwd: this.directory, seconds });
   }
 
   /** Runs kubectl through the lab's load balancer, with the kubeconfig from hakube. */

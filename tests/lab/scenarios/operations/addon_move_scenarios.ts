@@ -4,7 +4,7 @@ import { hakubeFromSource } from "../../../../scripts/hakube_command.ts";
 import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
 import { median } from "../../bench/median.ts";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import { inNetwork, onMachine } from "../../cluster/lab.ts";
+import { onMachine } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { outputOf } from "../../../support/run_program.ts";
@@ -100,8 +100,7 @@ async function testMoves(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(["m0"]);
   await using files = await AddonFiles.serve(`${admin.directory}/served`);
   await using release = await ReleasedHakube.fromCommit(commit);
-  const run = (command: readonly string[], ...words: string[]) =>
-    inNetwork([...command, ...words], { cwd: admin.directory, seconds: 1200 });
+  const old = admin.withProgram(release.command);
   await outputOf([
     "cp",
     "--recursive",
@@ -127,16 +126,16 @@ async function testMoves(addMetric: AddMetric): Promise<void> {
     mirrors: await mirrors(3),
     addons: [...others, diary, manifest("app", volume, web, db)],
   }, "json");
-  await expectSuccess(run(release.command, "render"));
-  await expectSuccess(run(release.command, "install", "--accept-new-host-keys"));
-  await expectSuccess(run(release.command, "kubeconfig", "--output", "kubeconfig"));
+  await old.succeed("render");
+  await old.succeed("install", "--accept-new-host-keys");
+  await old.succeed("kubeconfig", "--output", "kubeconfig");
   const before = await lastingState(admin);
 
   const seconds: number[][] = [[], []];
   for (let turn = 0; turn < 6; turn++) {
     const idle = async () =>
       assert.match(
-        (await run(turn % 2 ? hakubeFromSource() : release.command, "apply")).stderr,
+        (await (turn % 2 ? admin.withProgram(hakubeFromSource()) : old).hakube("apply")).stderr,
         /already matches/,
       );
     seconds[turn % 2]?.push(await measureSeconds(idle));

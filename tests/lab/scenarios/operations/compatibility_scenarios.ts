@@ -95,7 +95,6 @@ export const compatibilityScenarios: readonly Scenario[] = [
 
 async function lifeCycle(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(inheritedNodes);
-  const hakube = (...words: string[]) => expectSuccess(admin.hakube(...words));
   const step = async (name: string, work: () => Promise<unknown>) =>
     addMetric(name, await measureSeconds(work));
   await step(
@@ -112,20 +111,20 @@ async function lifeCycle(addMetric: AddMetric): Promise<void> {
   await step("upgrade", () => upgrade(admin));
   assert.ok((await corefileOf(admin)).includes(otherUpstream), "the Corefile must keep its edit");
   await received.assertInAssets();
-  await step("key replaced", () => hakube("rotate", "encryption-key", "--yes"));
+  await step("key replaced", () => admin.succeed("rotate", "encryption-key", "--yes"));
   await received.assertInAssets();
   await step("master replaced", async () => {
     await lab("wipe", "m0");
     await received.record();
-    await hakube("known-hosts", "forget", "m0");
-    await hakube("install", "m0", "--accept-new-host-keys");
+    await admin.succeed("known-hosts", "forget", "m0");
+    await admin.succeed("install", "m0", "--accept-new-host-keys");
   });
   await assertHealthy(admin, masters, inheritedNodes.length);
 
   await expectSuccess(admin.kubectl("delete", "secret", "old"));
   await step(
     "restore",
-    () => hakube("etcd", "restore", "old.db", "--confirm", "lab"),
+    () => admin.succeed("etcd", "restore", "old.db", "--confirm", "lab"),
   );
   await untilHealthyStatus(admin, 300);
   await assertVersions(admin);

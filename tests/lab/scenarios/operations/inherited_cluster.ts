@@ -1,13 +1,7 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
 import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import {
-  externalLoadBalancer,
-  inNetwork,
-  labDefinition,
-  masters,
-  onMachine,
-} from "../../cluster/lab.ts";
+import { externalLoadBalancer, labDefinition, masters, onMachine } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { ReleasedHakube } from "./released_hakube.ts";
@@ -47,19 +41,17 @@ export async function inheritedDefinition(
 /** With the release: installs the cluster, creates a Secret and a Deployment, and takes the snapshot `old.db`. */
 export async function installWithRelease(admin: Administrator, origin: Origin): Promise<void> {
   await using release = await ReleasedHakube.fromCommit(origin.commit);
-  const settings = { cwd: admin.directory, seconds: 1200 };
-  const hakube = (...words: string[]) =>
-    expectSuccess(inNetwork([...release.command, ...words], settings));
+  const old = admin.withProgram(release.command);
   await admin.define(await inheritedDefinition(admin.key, origin), "json");
-  await hakube("render", "cluster.json");
-  await hakube("install", "cluster.json", "--accept-new-host-keys");
-  await hakube("kubeconfig", "cluster.json", "--output", "kubeconfig");
+  await old.succeed("render", "cluster.json");
+  await old.succeed("install", "cluster.json", "--accept-new-host-keys");
+  await old.succeed("kubeconfig", "cluster.json", "--output", "kubeconfig");
   const create = (...words: string[]) => expectSuccess(admin.kubectl("create", ...words));
   await create("secret", "generic", "old", "--from-literal=key=old");
   await create("deployment", "old", `--image=registry.k8s.io/pause:${labVersion("pause")}`);
   await untilDeploymentRuns(admin);
   await until(120, "all pods Running", () => admin.findPodProblem());
-  await hakube("etcd", "snapshot", "cluster.json", "old.db");
+  await old.succeed("etcd", "snapshot", "cluster.json", "old.db");
 }
 
 /** Monitoring, backups and logins work as soon as the program is replaced. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import { addressOf, inNetwork, masters, onMachine } from "../../cluster/lab.ts";
+import { addressOf, masters, onMachine } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { carryPack, offlineMachines } from "../../cluster/offline_site.ts";
 import { OutsideNetwork } from "../../cluster/outside_network.ts";
@@ -17,16 +17,15 @@ const commit = "32fa728d";
 export async function updatePackedCluster(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.make();
   await using release = await ReleasedHakube.fromCommit(commit);
-  const old = (...words: string[]) =>
-    inNetwork([...release.command, ...words], { cwd: admin.directory, seconds: 1200 });
+  const old = admin.withProgram(release.command);
   {
     await using outside = await OutsideNetwork.start();
     const definition = await withAddon(await taintedDefinition(admin), outside);
     await carryPack(outside, admin, definition, "debian-12", release.command);
     await offlineMachines(admin, masters, outside);
   }
-  await expectSuccess(old("render"));
-  const install = () => expectSuccess(old("install", "--accept-new-host-keys"));
+  await old.succeed("render");
+  const install = () => old.succeed("install", "--accept-new-host-keys");
   addMetric("old release installs", await measureSeconds(install));
   await outputOf(["cp", "--archive", "assets", "old-assets"], { cwd: admin.directory });
 
@@ -53,7 +52,7 @@ export async function updatePackedCluster(addMetric: AddMetric): Promise<void> {
   );
   await untilDeploymentRuns(admin);
 
-  const refused = await old("install", "--dry-run", "--assets-dir", "old-assets");
+  const refused = await old.hakube("install", "--dry-run", "--assets-dir", "old-assets");
   assert.equal(refused.code, 7, refused.stderr);
   assert.match(refused.stderr, /installed "m0", but this is hakube 0\.2\.0/);
 }

@@ -1,5 +1,4 @@
-import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import { inNetwork } from "../../cluster/lab.ts";
+import { Administrator } from "../../cluster/administrator.ts";
 import { installPackage } from "../../../support/install_package.ts";
 import { assertHealthy, measureSeconds } from "./running_cluster.ts";
 import type { Scenario } from "./scenario.ts";
@@ -16,12 +15,11 @@ export const packageScenarios: readonly Scenario[] = (["git", "pack"] as const).
   run: async (addMetric) => {
     await using admin = await Administrator.withFreshMachines(names);
     const command = await installPackage(source, `${admin.directory}/npm`);
-    const hakube = (...args: string[]) =>
-      expectSuccess(inNetwork([command, ...args], { cwd: admin.directory, seconds: 1200 }));
-    await hakube("render");
-    const install = () => hakube("install", "--accept-new-host-keys");
+    const hakube = admin.withProgram([command]);
+    await hakube.succeed("render");
+    const install = () => hakube.succeed("install", "--accept-new-host-keys");
     addMetric("installed", await measureSeconds(install));
-    await hakube("kubeconfig", "--output", "kubeconfig");
+    await hakube.succeed("kubeconfig", "--output", "kubeconfig");
     await assertHealthy(admin, ["m0"], names.length);
   },
 }));

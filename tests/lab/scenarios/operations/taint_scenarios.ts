@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
-import { inNetwork, onMachine } from "../../cluster/lab.ts";
+import { onMachine } from "../../cluster/lab.ts";
 import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { inheritedDefinition, untilDeploymentRuns } from "./inherited_cluster.ts";
@@ -46,19 +46,18 @@ async function definitionWith(
 
 async function keepTaints(addMetric: AddMetric): Promise<void> {
   await using admin = await Administrator.withFreshMachines(names);
-  const hakube = (...words: string[]) => expectSuccess(admin.hakube(...words));
   await installWithRelease(admin);
   await untilHealthyStatus(admin, 120);
-  await hakube("render");
+  await admin.succeed("render");
   await untilHealthyStatus(admin, 60);
-  assert.match(await hakube("status"), /^note: w0: it lacks the taint example/m);
+  assert.match((await admin.succeed("status")).stdout, /^note: w0: it lacks the taint example/m);
 
-  addMetric("apply", await measureSeconds(() => hakube("apply", "--yes")));
+  addMetric("apply", await measureSeconds(() => admin.succeed("apply", "--yes")));
   await assertPodStarts(admin);
   const again = await admin.hakube("apply", "--yes");
   assert.match(`${again.stdout}${again.stderr}`, /already matches/);
 
-  await hakube("etcd", "restore", "old.db", "--confirm", "lab");
+  await admin.succeed("etcd", "restore", "old.db", "--confirm", "lab");
   await assertPodStarts(admin);
 
   const dedicated = { key: "example.com/dedicated", effect: "NoSchedule" };
@@ -70,17 +69,15 @@ async function keepTaints(addMetric: AddMetric): Promise<void> {
 /** With the release: installs the cluster, removes the startup taint, and takes the snapshot `old.db`. */
 async function installWithRelease(admin: Administrator): Promise<void> {
   await using release = await ReleasedHakube.fromCommit(commit);
-  const settings = { cwd: admin.directory, seconds: 1200 };
-  const hakube = (...words: string[]) =>
-    expectSuccess(inNetwork([...release.command, ...words], settings));
+  const old = admin.withProgram(release.command);
   await admin.define(await definitionWith(admin, [], [starting]));
-  await hakube("render");
-  const installation = hakube("install", "--accept-new-host-keys");
+  await old.succeed("render");
+  const installation = old.succeed("install", "--accept-new-host-keys");
   // As a controller would. The release waits for CoreDNS to run on both nodes.
   await Promise.all([installation, removeStartupTaint(installation)]);
   await expectSuccess(onMachine("w0", "systemctl", "is-active", "hakube-api-proxy"));
-  await hakube("kubeconfig", "--output", "kubeconfig");
-  await hakube("etcd", "snapshot", "old.db");
+  await old.succeed("kubeconfig", "--output", "kubeconfig");
+  await old.succeed("etcd", "snapshot", "old.db");
 }
 
 async function removeStartupTaint(installation: Promise<unknown>): Promise<void> {
