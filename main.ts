@@ -6,12 +6,18 @@ import { denoHttp } from "./src/adapters/deno_http.ts";
 import { denoRandom } from "./src/adapters/deno_random.ts";
 import { lazyInstalledSsh, lazySsh } from "./src/adapters/lazy_ssh.ts";
 import { terminalPrompter } from "./src/adapters/terminal_prompter.ts";
+import { openUserTerminal, screenOf } from "./src/adapters/user_terminal.ts";
 import { type CliContext, endingSignals } from "./src/cli/cli_context.ts";
 import { runProgram } from "./src/cli/program.ts";
 import { processTerminal } from "./src/cli/output/terminal.ts";
 import { onSignals } from "./src/adapters/process_signals.ts";
 
 /** The entry point, and the only place that connects the program to the outside world. */
+
+const terminal = openUserTerminal();
+// Only a program with all permissions may write to /dev/tty. Without these two, Deno loads no foreign code, and opens
+// nothing else below /dev, /proc and /sys, such as the environment of this process for a definition that names it.
+for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
 
 const context: CliContext = {
   ports: {
@@ -20,10 +26,11 @@ const context: CliContext = {
     ssh: lazySsh(Deno.env.get("SSH_AUTH_SOCK")),
     installedSsh: lazyInstalledSsh(Deno.env.get("XDG_RUNTIME_DIR"), Deno.env.get("TMPDIR")),
     listen: listenOnLoopback,
-    prompter: terminalPrompter,
+    prompter: terminalPrompter(terminal),
     clock: denoClock,
     random: denoRandom,
   },
+  screen: screenOf(terminal),
   openTerminal: processTerminal,
   readInput: (maxBytes) => readStream(Deno.stdin.readable, maxBytes),
   startedBy: () => `${Deno.env.get("USER") ?? "unknown"}@${hostname()}`,

@@ -379,6 +379,18 @@ export interface TextOptions {
 /** A question to the user. A string is one line: {@link SafeText} says how it becomes safe to print. */
 export type QuestionText = SafeText | string;
 
+/** The terminal on which questions appear. */
+export interface Screen {
+  /** Whether standard input comes from it. */
+  readonly hasInput: boolean;
+  /** Whether standard output goes to it. */
+  readonly hasData: boolean;
+  /** Whether standard error goes to it. */
+  readonly hasMessages: boolean;
+  /** Writes to it, wherever these streams lead. */
+  show(text: SafeText): Promise<void>;
+}
+
 /** Asks the user questions. Only call its methods if `interactive` is true. */
 export interface Prompter {
   /** Whether there is a terminal. */

@@ -3,19 +3,11 @@ import { runsOn } from "./runs_on.ts";
 import type { Target } from "./targets.ts";
 
 /**
- * The binary's permissions, which `deno compile` embeds. Users keep definitions, assets and keys in any directory, and
- * nodes have any address, so access to files and to the network cannot be restricted.
+ * The binary's permissions, which `deno compile` embeds. Files and the network cannot be restricted, because definitions
+ * are in any directory, and nodes have any address. Questions go to /dev/tty, which Deno opens only with all permissions.
+ * main.ts gives up those for foreign code right afterwards.
  */
-const permissions = [
-  "--no-prompt",
-  "--allow-read",
-  "--allow-write",
-  "--allow-net",
-  "--allow-env",
-  // For --ssh-transport openssh. hakube starts no other program.
-  "--allow-run=ssh",
-  "--allow-sys=hostname,homedir,uid",
-];
+const permissions = ["--no-prompt", "--allow-all"];
 
 /** How Deno runs hakube. scripts/package/hakube has the same options, except for the first. */
 export const runtimeOptions: readonly string[] = [

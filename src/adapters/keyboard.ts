@@ -68,13 +68,3 @@ export class Keyboard {
 function nextTurn(): Promise<void> {
   return new Promise((done) => setTimeout(done, 0));
 }
-
-/** The keyboard of this process's terminal. */
-export const processKeyboard = new Keyboard(
-  async () => {
-    const keys = new Uint8Array(1024);
-    const count = await Deno.stdin.read(keys);
-    return count === null ? undefined : keys.subarray(0, count);
-  },
-  (raw) => Deno.stdin.setRaw(raw),
-);

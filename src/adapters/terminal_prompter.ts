@@ -1,66 +1,70 @@
 import { wrapAnsi } from "fast-wrap-ansi";
-import process from "node:process";
 import picocolors from "picocolors";
 import { InterruptedError } from "../errors.ts";
 import type { Prompter, QuestionText } from "../ports.ts";
 import { cleanLine, safe } from "../safe_text.ts";
-import { processKeyboard } from "./keyboard.ts";
+import type { UserTerminal } from "./user_terminal.ts";
 
-/** Asks questions at the terminal. They are printed to standard error, because standard output is for data. */
-export const terminalPrompter: Prompter = {
-  get interactive() {
-    return Deno.stdin.isTerminal() && Deno.stderr.isTerminal();
-  },
-  async confirm(question, initial = false) {
-    const { default: confirm } = await import("@inquirer/confirm");
-    return await ask((terminal) =>
-      confirm({ ...promptConfig(question), default: initial }, terminal)
-    );
-  },
-  async text(question, { initial, check } = {}) {
-    const { default: input } = await import("@inquirer/input");
-    const validate = async (answer: string) => await check?.(answer) ?? true;
-    return await ask((terminal) =>
-      input({ ...promptConfig(question), validate, ...(initial && { default: initial }) }, terminal)
-    );
-  },
-  async secret(question) {
-    const { default: password } = await import("@inquirer/password");
-    return await ask((terminal) => password(promptConfig(question), terminal));
-  },
-  async choose(question, choices, signal) {
-    const { default: select } = await import("@inquirer/select");
-    const shown = choices.map(({ value, name }) => ({ value, name: cleanLine(name) }));
-    return await ask((terminal) =>
-      select({ ...promptConfig(question), choices: shown }, {
-        ...terminal,
-        ...(signal && { signal }),
-      })
-        .catch((error) => {
-          throw signal?.aborted ? signal.reason : error;
-        })
-    );
-  },
-};
+/** Asks questions at the user's terminal, wherever the output goes. */
+export function terminalPrompter(terminal: UserTerminal | undefined): Prompter {
+  const ask = <Answer>(question: QuestionText, prompt: Prompt<Answer>): Promise<Answer> =>
+    interruptible(askAt(terminal, question, prompt));
+  return {
+    interactive: terminal !== undefined,
+    async confirm(question, initial = false) {
+      const { default: confirm } = await import("@inquirer/confirm");
+      return await ask(
+        question,
+        (config, streams) => confirm({ ...config, default: initial }, streams),
+      );
+    },
+    async text(question, { initial, check } = {}) {
+      const { default: input } = await import("@inquirer/input");
+      const validate = async (answer: string) => await check?.(answer) ?? true;
+      return await ask(
+        question,
+        (config, streams) =>
+          input({ ...config, validate, ...(initial && { default: initial }) }, streams),
+      );
+    },
+    async secret(question) {
+      const { default: password } = await import("@inquirer/password");
+      return await ask(question, password);
+    },
+    async choose(question, choices, signal) {
+      const { default: select } = await import("@inquirer/select");
+      const shown = choices.map(({ value, name }) => ({ value, name: cleanLine(name) }));
+      return await ask(
+        question,
+        (config, streams) =>
+          select({ ...config, choices: shown }, { ...streams, ...(signal && { signal }) })
+            .catch((error) => {
+              throw signal?.aborted ? signal.reason : error;
+            }),
+      );
+    },
+  };
+}
 
 /** Columns of a terminal that does not report its size. */
 const defaultColumns = 80;
 
-function promptConfig(question: QuestionText) {
-  const columns = () => process.stderr.columns || defaultColumns;
+/** One of inquirer's prompts. */
+type Prompt<Answer> = (
+  config: { readonly message: string; readonly theme: PromptTheme },
+  streams: { readonly input: NodeJS.ReadableStream; readonly output: NodeJS.WritableStream },
+) => Promise<Answer>;
+
+async function askAt<Answer>(
+  terminal: UserTerminal | undefined,
+  question: QuestionText,
+  prompt: Prompt<Answer>,
+): Promise<Answer> {
+  if (terminal === undefined) throw new Error("there is no terminal for a question");
+  const { keyboard, output } = terminal;
   const message = String(safe`${question}`);
-  return { message, theme: promptTheme(message, columns) };
-}
-
-interface PromptTerminal {
-  readonly input: NodeJS.ReadableStream;
-  readonly output: NodeJS.WritableStream;
-}
-
-async function ask<Answer>(prompt: (terminal: PromptTerminal) => Promise<Answer>): Promise<Answer> {
-  return await interruptible(
-    processKeyboard.during((input) => prompt({ input, output: process.stderr })),
-  );
+  const theme = promptTheme(message, () => output.columns || defaultColumns);
+  return await keyboard.during((input) => prompt({ message, theme }, { input, output }));
 }
 
 /** Translates Ctrl-C. Inquirer throws an error whose class exists once per package, so only the name identifies it. */

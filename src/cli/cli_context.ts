@@ -1,14 +1,17 @@
 import type { Command } from "@commander-js/extra-typings";
+import type { Screen } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import type { WorkspaceContext } from "../workspace/context.ts";
 import type { Needs } from "../workspace/needs.ts";
 import type { SealedSecrets } from "../workspace/secrets/command_secrets.ts";
 import type { Terminal } from "./output/terminal.ts";
+import type { Questions } from "./session/questions.ts";
 
 /** Everything outside the process that the command line needs. `main.ts` builds it; tests pass their own. */
 export interface CliContext extends WorkspaceContext {
   /** Opens the terminal once it is known whether colors are wanted. */
   readonly openTerminal: (noColor: boolean) => Terminal;
+  readonly screen: Screen;
   /** `user@host` of the person who runs hakube. */
   readonly startedBy: () => string;
   /** Calls the handler for each signal that would end the process. @returns a function that removes the handler */
@@ -20,6 +23,7 @@ export interface CliContext extends WorkspaceContext {
 /** What a command runs with. */
 export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
+  readonly questions: Pick<Questions, "areExpected" | "explain">;
   readonly secrets: SealedSecrets;
   /** What the command has declared. Known once the command line is parsed. */
   readonly needs: () => Needs;

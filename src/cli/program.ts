@@ -12,7 +12,6 @@ import { addInitCommand } from "../features/init/cli/init_command.ts";
 import { addInspectCommand } from "../features/inspect/cli/inspect_command.ts";
 import { addMigrateCommand } from "../features/migrate/cli/migrate_command.ts";
 import { addRecoverCommand } from "../features/recover/cli/recover_command.ts";
-import type { Prompter } from "../ports.ts";
 import { safeDocument, safeLines } from "../safe_text.ts";
 import { hakubeVersion } from "../version.ts";
 import { hidePrivateKey } from "../workspace/secrets/hidden_keys.ts";
@@ -75,6 +74,7 @@ import {
 } from "./session/cluster_directories.ts";
 import { parseWords } from "./commands/about/complete.ts";
 import { CommandSecrets } from "../workspace/secrets/command_secrets.ts";
+import { Questions } from "./session/questions.ts";
 
 /**
  * Runs hakube's command line.
@@ -111,18 +111,20 @@ async function runCommand(
 ): Promise<number> {
   const format = documentFormat(args);
   const json = format !== undefined;
-  const terminal = format === "yaml" ? await yamlTerminal(plainTerminal) : plainTerminal;
+  const questions = new Questions(cliContext);
+  const terminal = questions.watch(
+    format === "yaml" ? await yamlTerminal(plainTerminal) : plainTerminal,
+  );
   let code = 0;
   let definition: string | undefined;
   let directories = workingDirectories;
-  let mayAsk = true;
   const lastWords = new Map<string, () => void>();
   const secrets = new CommandSecrets(cliContext, (one) => printWarning(one, terminal, definition));
-  const prompter = withSwitch(cliContext.ports.prompter, () => mayAsk);
   const context: CommandContext = {
     ...cliContext,
-    ports: { ...cliContext.ports, files: secrets.files, prompter },
+    ports: { ...cliContext.ports, files: secrets.files, prompter: questions.prompter },
     terminal,
+    questions,
     secrets,
     needs: () => secrets.needs,
     identityFile: () => secrets.identityFile,
@@ -133,8 +135,7 @@ async function runCommand(
   };
   const program = buildProgram(context, json ? () => {} : undefined)
     .hook("preAction", async (program, command) => {
-      const { input, interactive } = program.opts();
-      mayAsk = input || interactive === true;
+      questions.configure(program.opts(), definitionArgument(command) === "-");
       applyOutput(program, command, json);
       const path = definitionArgument(command) ?? await definitionOfAssets(command, context);
       if (path === undefined) return;
@@ -201,16 +202,6 @@ function definitionArgument(
   return typeof path === "string" ? path : undefined;
 }
 
-/** Lets `--no-input` turn off all questions, as if there were no terminal. */
-function withSwitch(prompter: Prompter, mayAsk: () => boolean): Prompter {
-  return {
-    ...prompter,
-    get interactive() {
-      return mayAsk() && prompter.interactive;
-    },
-  };
-}
-
 /**
  * Finds `--json`, `--output json` and `--output yaml` before the command line is parsed, because errors in it have the
  * same format. Arguments after `--` belong to another program.
@@ -267,7 +258,7 @@ export function buildProgram(
     .option("-v, --verbose", "print more details, such as the output of every step")
     .option("--no-color", "disable colors (or set NO_COLOR)")
     .option("--no-input", "never ask questions, as without a terminal")
-    .option("-i, --interactive", "ask questions in a terminal (the default); overrides --no-input")
+    .option("-i, --interactive", "always ask before a change, and stop if that is not possible")
     .exitOverride()
     .showSuggestionAfterError()
     .configureOutput({

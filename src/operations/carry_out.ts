@@ -2,9 +2,9 @@ import { findCoordinator } from "../cluster/coordinator.ts";
 import { type LiveCluster, refreshGreetings } from "../cluster/live_cluster.ts";
 import { UnansweredError } from "../cluster/required_facts.ts";
 import { AssetsError, InterruptedError } from "../errors.ts";
-import { skippedOutcome } from "../runs/node_outcome.ts";
+import { skippedOutcome, unreachableOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
-import type { Change, PlanDocument, Stage } from "./change.ts";
+import type { PlanDocument, Stage } from "./change.ts";
 import { type CheckedChange, waitUntilAllowed } from "./check_work.ts";
 import { onlyPlanned } from "./planned_scripts.ts";
 import { anyMaster, OperationSequence } from "./sequence.ts";
@@ -100,11 +100,13 @@ async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
 
 /** Ends a change whose stages have all succeeded. */
 async function verifyChange(
-  change: Change,
+  change: CheckedChange,
   cluster: LiveCluster,
   total: OperationSequence,
 ): Promise<ChangeResult> {
-  total.add(...change.leftOut ?? []);
+  for (const { node, error, isLeftOut } of change.failedLogins) {
+    if (isLeftOut) total.add(unreachableOutcome(node, error));
+  }
   const error: unknown = await waitForRestartedPods(change.stages, cluster).then(change.verify)
     .catch((thrown: unknown) => thrown);
   if (error !== undefined) {

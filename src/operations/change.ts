@@ -9,7 +9,6 @@ import type { Work } from "../cluster/rules/rule.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
-import type { NodeOutcome } from "../runs/run_events.ts";
 import { distinctScripts, type PlannedScript } from "./planned_scripts.ts";
 import { type Procedure, procedureOf, type Run } from "./stage_runs.ts";
 
@@ -60,8 +59,8 @@ export interface Change {
   readonly hints?: readonly string[];
   /** Slow checks of machines and servers, which are only worth their time if the rules allow the plan. */
   readonly checkMachines?: () => Promise<PreflightReport | void>;
-  /** Nodes that the stages leave out, although they may need the change. Then it is no success. */
-  readonly leftOut?: readonly NodeOutcome[];
+  /** Names of the nodes that may need the change, also without a run. If hakube cannot log in to one, it is no success. */
+  readonly concerns?: readonly string[];
   readonly confirmation: Confirmation;
   /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
   readonly correctRecord?: () => Promise<void>;

@@ -16,6 +16,7 @@ import { HakubeError } from "../errors.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
 import { type Change, listWork, type ObservedWork, type Operation, type Stage } from "./change.ts";
 import { checkRoomForPods } from "./room_for_pods.ts";
+import { type FailedLogin, findFailedLogins } from "./failed_logins.ts";
 
 /** Holds the rules against the work of each stage. No plan reaches the user, and no stage starts, in any other way. */
 
@@ -23,6 +24,7 @@ import { checkRoomForPods } from "./room_for_pods.ts";
 export interface CheckedChange extends Change {
   /** No stage runs unless it has passed. */
   readonly preflight: PreflightReport | undefined;
+  readonly failedLogins: readonly FailedLogin[];
 }
 
 /** Lets an operation make its plan. @throws with the reasons why one of its stages must not run */
@@ -37,7 +39,8 @@ export async function planCheckedChange(
     () => assertPlanIsAllowed(change, cluster),
   );
   const checked = await checkRoomForPods(change, cluster);
-  return { ...checked, preflight: await change.checkMachines?.() ?? undefined };
+  const preflight = await change.checkMachines?.() ?? undefined;
+  return { ...checked, preflight, failedLogins: findFailedLogins(change, cluster) };
 }
 
 /** An operation gives up at the first fact that it lacks. The rules know why, for example that etcd has no quorum. */

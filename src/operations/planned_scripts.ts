@@ -17,6 +17,18 @@ export const scriptsField = {
   })).optional().describe(
     "What can run as root besides boot scripts. Only the command's first plan has it, if there is any.",
   ),
+  failedLogins: z.array(z.object({
+    node: z.string().describe("Name of the node."),
+    failure: z.string().describe(
+      "For example `unreachable`, `login-refused` or `host-key-changed`.",
+    ),
+    message: z.string().describe("The reason, for people."),
+    isLeftOut: z.boolean().describe(
+      "Whether it misses the change. Then the exit code is 5, also in a dry run.",
+    ),
+  })).optional().describe(
+    "Nodes to which hakube cannot log in. Only the command's first plan has it, if there are any.",
+  ),
   lastChange: z.object({
     startedBy: z.string().describe("`user@host`."),
     startedAt: z.string().describe("In ISO 8601, by the clock of the master."),

@@ -80,10 +80,7 @@ function spawn(args: readonly string[], options: Deno.CommandOptions): Deno.Chil
   }
 }
 
-/**
- * Empties variables such as LD_LIBRARY_PATH. They could load other code into `ssh`, so Deno refuses them to a program
- * that may only run `ssh`.
- */
+/** Empties variables such as LD_LIBRARY_PATH, because they could load other code into `ssh`. */
 function withoutLoaderSettings(): Record<string, string> {
   const names = Object.keys(Deno.env.toObject()).filter((name) => /^\s*(DY)?LD_/i.test(name));
   return Object.fromEntries(names.map((name) => [name, ""]));

@@ -175,15 +175,25 @@ export function withJsonNames(terminal: Terminal, jsonNames: JsonNames): Termina
   return changeTerminal(terminal, { jsonNames });
 }
 
+/** Returns a terminal that also gives each message for people to the listener. */
+export function withListener(terminal: Terminal, listener: (text: SafeText) => void): Terminal {
+  return changeTerminal(terminal, {
+    err(text) {
+      terminal.err(text);
+      listener(text);
+    },
+  });
+}
+
 function changeTerminal(
   terminal: Terminal,
-  changes: Partial<Pick<Terminal, "out" | "jsonNames">>,
+  changes: Partial<Pick<Terminal, "out" | "err" | "jsonNames">>,
 ): Terminal {
   return {
     out: (text) => terminal.out(text),
     jsonNames: terminal.jsonNames,
-    ...changes,
     err: (text) => terminal.err(text),
+    ...changes,
     color: terminal.color,
     outColor: terminal.outColor,
     window: () => terminal.window(),

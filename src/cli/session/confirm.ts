@@ -1,8 +1,9 @@
 import { assertClusterName } from "../../cluster/preconditions.ts";
-import { quoteAll } from "../../text.ts";
+import { quote, quoteAll } from "../../text.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
 import type { Confirmation } from "../../operations/change.ts";
 import type { Prompter } from "../../ports.ts";
+import type { CommandContext } from "../cli_context.ts";
 
 /**
  * Makes the user confirm a dangerous command with the name of the cluster, with `--confirm` or at the terminal.
@@ -64,21 +65,32 @@ export interface ConfirmFlags {
 }
 
 /**
- * Gets the user's consent to a change. A plain question is only asked in a terminal.
+ * Gets the user's consent to a change. Only a job, where nobody expects a question, starts without an answer.
+ * @returns whether a person has answered a plain question
  * @throws InterruptedError when the answer is no; UsageError when an option has to replace a question
  */
 export async function confirmChange(
   confirmation: Confirmation,
   clusterName: string,
   { yes, confirm, lost }: ConfirmFlags,
-  prompter: Prompter,
-): Promise<void> {
+  { ports: { prompter }, questions }: CommandContext,
+): Promise<boolean> {
   if (confirmation.kind === "name") {
     await confirmLost(confirmation.lost ?? [], lost, prompter);
-    return await confirmName(clusterName, confirm, { ...confirmation, prompter });
+    await confirmName(clusterName, confirm, { ...confirmation, prompter });
+    return false;
   }
-  if (confirmation.kind === "none" || yes || !prompter.interactive) return;
-  if (!await prompter.confirm(confirmation.question)) {
+  if (confirmation.kind === "none" || yes) return false;
+  if (prompter.interactive) {
+    if (await prompter.confirm(confirmation.question)) return true;
     throw new InterruptedError("nothing was changed");
   }
+  if (!questions.areExpected) return false;
+  throw new UsageError(
+    `not confirmed: there is no terminal to ask ${quote(confirmation.question)}`,
+    [
+      "nothing was changed; run the same command in a terminal",
+      "or, to start without a question, add --yes",
+    ],
+  );
 }

@@ -15,6 +15,10 @@ import { limitLines } from "../output/table.ts";
 import { printDocument, type Terminal } from "../output/terminal.ts";
 import type { OutsideFile } from "../../workspace/inputs/approved_files.ts";
 import type { PendingRender } from "./pending_render.ts";
+import type { FailedLogin } from "../../operations/failed_logins.ts";
+import { linesIf } from "../../text.ts";
+import type { CommandContext } from "../cli_context.ts";
+import type { PreflightReport } from "../../preflight/preflight_report.ts";
 
 /** A change, and what comes with it on this machine. */
 export interface ShownPlan {
@@ -32,20 +36,37 @@ export interface ShownPlan {
  * Prints what a change will do, and the results of its preflight checks.
  * @throws PreconditionError if these have failed
  */
-export function printPlan(shown: ShownPlan, options: OperationOptions, terminal: Terminal): void {
+export function printPlan(
+  shown: ShownPlan,
+  options: OperationOptions,
+  { terminal, questions }: CommandContext,
+): void {
   const { json, quiet, verbose, dryRun } = options;
-  const { document, stages, preflight, confirmation } = shown.change;
+  const { document, stages, preflight, confirmation, failedLogins } = shown.change;
   // Without a question, there is nothing to approve.
   if (confirmation.kind === "none" && !dryRun) return;
   const scripts = allScripts(stages);
   if (json) {
     const { lastChange } = shown;
-    const added = { ...(scripts.length > 0 && { scripts }), ...(lastChange && { lastChange }) };
+    const added = {
+      ...(scripts.length > 0 && { scripts }),
+      ...(lastChange && { lastChange }),
+      ...failedLogins.length > 0 && { failedLogins: failedLogins.map(loginFields) },
+    };
     printDocument<JsonDocument>(terminal, { ...document, ...added });
-  } else if (!quiet || dryRun) terminal.err(planText(shown, verbose ?? false, terminal));
-  if (preflight === undefined) return;
-  const detail = quiet ? "errors" : verbose ? "all" : "concerns";
-  printPreflightReport(preflight, shown.definition, terminal, json ? "json" : detail);
+  }
+  const tell = (text: SafeText): void =>
+    json || quiet && !dryRun ? questions.explain(text) : terminal.err(text);
+  tell(planText(shown, verbose ?? false, terminal));
+  if (preflight !== undefined) {
+    const detail = quiet ? "errors" : verbose ? "all" : "concerns";
+    printPreflightReport(preflight, shown.definition, terminal, json ? "json" : detail);
+    assertPassed(preflight);
+  }
+  if (shown.render) tell(safe`hakube first renders the assets from the definition.\n`);
+}
+
+function assertPassed(preflight: PreflightReport): void {
   if (preflight.passed) return;
   const failed = preflight.findings.filter(({ severity }) => severity === "error");
   const ids = [...new Set(failed.map(({ id }) => id))];
@@ -60,12 +81,36 @@ function planText(shown: ShownPlan, listsAll: boolean, terminal: Terminal): Safe
   return safe`${renderText(shown, listsAll, terminal)}${
     safeLines([
       ...describeChange(change, plan.definition.clusterName, listsAll),
+      ...withDefinition(failedLoginLines(change.failedLogins), definition),
       ...scriptLines(shown),
       ...lastChangeLines(shown),
       ...withDefinition(change.hints ?? [], definition),
       ...outsideFiles.map(({ line }) => `not in the definition's directory: ${line}`),
     ])
   }`;
+}
+
+/** Nodes with the same problem have the same hints, so only the first one shows them. */
+function failedLoginLines(logins: readonly FailedLogin[]): string[] {
+  const stop = Math.min(...logins.map(({ lastStage = Infinity }) => lastStage));
+  return [
+    ...[...Map.groupBy(logins, ({ error }) => error.failure).values()].flatMap((alike) => [
+      ...alike.map(({ node, isLeftOut, error }) =>
+        `${node} ${isLeftOut ? "is left out" : "runs no script"}: ${error.message}`
+      ),
+      ...(alike.find(({ isLeftOut }) => isLeftOut)?.error.hints ?? []).map((hint) =>
+        `  hint: ${hint}`
+      ),
+    ]),
+    ...linesIf([stop < Infinity, `So the change stops in stage ${stop}.`], [
+      logins.some(({ isLeftOut }) => isLeftOut),
+      "The command ends with exit code 5. Run it again when hakube can log in there.",
+    ]),
+  ];
+}
+
+function loginFields({ node, error: { failure, message }, isLeftOut }: FailedLogin): object {
+  return { node, failure, message, isLeftOut };
 }
 
 /** Someone who sees a colleague's name here can ask for newer files, before the plan undoes that colleague's work. */
@@ -99,7 +144,7 @@ export function describeChange(
   ];
   return [
     heading ?? `"${clusterName}" changes in this order:`,
-    ...stages.flatMap(heading !== undefined && stages.length === 1 ? details : numbered),
+    ...stages.flatMap(numbered),
     ...notes,
   ];
 }
@@ -110,11 +155,13 @@ const maxDiffLines = 200;
 function renderText({ render, plan }: ShownPlan, listsAll: boolean, { color }: Terminal): SafeText {
   if (render === undefined) return safe``;
   const files = assetDifferences(render.changes.filter(({ path }) => path !== assetPaths.manifest));
+  const warnings = safeLines(render.warnings.map((warning) => `warning: ${warning}`));
+  if (files.length === 0) return warnings;
   const options = { color, each: false, ownWords: wordsOfScripts(plan) };
   const full = diffText(files, options);
   const isShort = listsAll || `${full}`.split("\n").length <= maxDiffLines;
   const list = files.map(({ path, text }) => `${path}: ${text}`);
-  return safe`hakube first renders the assets, with these changes:\n${
+  return safe`The render makes these changes in the assets:\n${
     isShort ? full : safeLines([...limitLines(list), "To see all changed lines, add --verbose"])
-  }${safeLines(render.warnings.map((warning) => `warning: ${warning}`))}\n`;
+  }${warnings}\n`;
 }

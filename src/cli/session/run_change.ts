@@ -38,6 +38,7 @@ import { loadOrRender, type PendingFlags } from "./pending_render.ts";
 import { type PrepareLogin, shareLogins } from "./prepare_login.ts";
 import { printPlan, type ShownPlan } from "./print_plan.ts";
 import { approveRecipients, type RecipientFlags, showRecipients } from "./approve_recipients.ts";
+import { exitCodes } from "../../errors.ts";
 
 /** The options of commands that change machines. Each command has only some of them. */
 export type ChangeOptions = OperationOptions & ConfirmFlags & PendingFlags & RecipientFlags & {
@@ -89,16 +90,16 @@ export async function runChange(
   const change = await planWithCurrentFiles(cluster, login, context);
   const outsideFiles = change.stages.length > 0 ? outside : [];
   const shown = { change, plan, definition, render, outsideFiles, scripts };
-  printPlan({ ...shown, lastChange: findLastChange(cluster) }, options, terminal);
+  printPlan({ ...shown, lastChange: findLastChange(cluster) }, options, context);
   await showRecipients(plan.definition.recipients, definition, context);
-  const idleCode = change.stages.length === 0 ? exitCodeOfOutcomes(change.leftOut ?? []) : 0;
-  if (options.dryRun) return idleCode;
+  const code = change.failedLogins.some(({ isLeftOut }) => isLeftOut) ? exitCodes.connection : 0;
+  if (options.dryRun) return code;
   await approve(shown, options, context);
   await render?.write();
   await context.secrets.seal();
   await change.correctRecord?.();
   if (context.needs().changesSettings) await rememberChange(cluster, change.stages.length > 0);
-  return change.stages.length === 0 ? idleCode : await watch(change, cluster, login, context);
+  return change.stages.length === 0 ? code : await watch(change, cluster, login, context);
 }
 
 /**
@@ -130,16 +131,12 @@ async function approve(
   options: ChangeOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { prompter } = context.ports;
   const { clusterName, recipients } = plan.definition;
-  const hasWork = change.stages.length > 0 || render !== undefined;
-  const isRenderOfUser = render !== undefined && options.edit === undefined;
-  const confirmation = isRenderOfUser && change.confirmation.kind !== "name"
-    ? ask("Render the assets, and apply them?")
-    : change.confirmation;
-  if (hasWork) await confirmChange(confirmation, clusterName, options, prompter);
-  const wasAsked = hasWork && confirmation.kind === "question" && prompter.interactive &&
-    !options.yes;
+  // Without stages, no script runs, and the operation's question would name a risk that does not exist.
+  const isOnlyRender = change.stages.length === 0 && options.edit === undefined;
+  const confirmation = isOnlyRender ? ask("Render the assets?") : change.confirmation;
+  const wasAsked = (change.stages.length > 0 || render !== undefined) &&
+    await confirmChange(confirmation, clusterName, options, context);
   await approveRecipients(recipients, options, wasAsked, context);
 }
 

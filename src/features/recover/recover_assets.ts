@@ -96,10 +96,7 @@ async function planRecovery(
       keysOnly && !pending && assets.clusterRecord?.recovery !== undefined,
       keysOnlyHint,
     ]),
-    notes: [
-      ...notes,
-      ...[...failures].map(([name, { message }]) => `${name} is left out: ${message}`),
-    ],
+    notes,
     confirmation: ask("Recover the assets?"),
     nextSteps: () => keysOnly ? [keysOnlyHint] : nextSteps(cluster, rotations),
   };

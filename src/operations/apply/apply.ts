@@ -15,7 +15,6 @@ import { selectNodes } from "../../cluster/select_nodes.ts";
 import { readyMasters } from "../../cluster/facts/facts.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
-import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import { planAddons } from "../addons/addons.ts";
 import { ask, type Change, type Operation } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
@@ -111,7 +110,7 @@ async function planApply(cluster: LiveCluster, request: ApplyRequest): Promise<C
       nodes: namesOf(allNodes(plan.definition)),
     }],
     checkMachines: () => checkMachines(situation),
-    leftOut: [...cluster.runs.failures].map(([name, error]) => unreachableOutcome(name, error)),
+    concerns: namesOf(allNodes(plan.definition)),
     confirmation: ask("Change the cluster?"),
     verify: () => assertAllInEffect(cluster, request.removesSettings, differences.postponed),
     correctRecord: () => correctRecord(situation, corrected),

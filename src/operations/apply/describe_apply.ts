@@ -85,9 +85,6 @@ export function describeApply(
       ...(isEmpty(upgrade)
         ? []
         : upgradeNotes(plan.definition, upgrade, present, situation.request)),
-      ...runs.failures.entries().map(([name, { message }]) =>
-        `${name} is left out: ${message}; run hakube apply again when it is back`
-      ),
       ...loadBalancerNote(plan.definition, joiningMasters(situation)),
       ...(situation.request.removesNodes ? [] : differences.extra).map(describeExtra),
       ...(plan.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)

@@ -18,8 +18,8 @@ export interface PreflightChoices {
 }
 
 /**
- * The checks that take only seconds, before an installation. It skips unreachable nodes, because the installation reports
- * these itself, and those that are being installed, because it is too late for them.
+ * The checks that take only seconds, before an installation. It skips unreachable nodes, because the plan names
+ * these, and those that are being installed, because it is too late for them.
  * @param upgraded names of the nodes that get other versions first
  * @returns undefined if all checks are ignored
  */

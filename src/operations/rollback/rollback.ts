@@ -17,7 +17,6 @@ import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
 import { getRelease } from "../../plan/release_catalog.ts";
-import { unreachableOutcome } from "../../runs/node_outcome.ts";
 import { linesIf, listNames } from "../../text.ts";
 import { ask, type Change, type Operation } from "../change.ts";
 import { candidates, chosenNodes, isPartial } from "../rollout/choose_nodes.ts";
@@ -55,7 +54,7 @@ export function rollback(request: RollbackRequest): Operation {
 
 async function planChange(current: LiveCluster, request: RollbackRequest): Promise<Change> {
   const rollback = await readRollback(current, request);
-  const { cluster, steps, observed } = rollback;
+  const { cluster, steps } = rollback;
   const last = cluster.assets.clusterRecord?.lastUpgrade;
   const restores = !isPartial(request) && (steps.needsSnapshot || isRestoring(cluster));
   const hasNoNodes = !restores && returningNodes(steps).length === 0;
@@ -63,20 +62,14 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
   const change = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
     ? idleChange(rollback)
     : await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
-  const silent = [...observed.failures].filter(([name]) =>
-    rollback.versions.nodes.some(({ node }) => node.nodeName === name)
-  );
   return {
     ...change,
     // The API says that their kubelets are old, but not which containerd they have.
-    leftOut: silent.map(([name, error]) => unreachableOutcome(name, error)),
+    concerns: rollback.versions.nodes.map(({ node }) => node.nodeName),
     notes: [
       ...change.notes ?? [],
       ...definitionNotes(rollback),
       ...joinedWorkerNotes(rollback),
-      ...silent.map(([name, { message }]) =>
-        `${name} is left out: ${message}; run this again when it is back`
-      ),
     ],
     nextSteps: () => [
       ...change.nextSteps?.() ?? [],

@@ -20,7 +20,11 @@ function readmeCommands(pattern: RegExp): string {
 }
 
 /** The quick start of hakube-installer. Its sample names a key that this user does not have. */
-async function followQuickStart(t: Deno.TestContext, user: NewUser): Promise<void> {
+async function followQuickStart(
+  t: Deno.TestContext,
+  user: NewUser,
+  isPiped: boolean,
+): Promise<void> {
   await using admin = await Administrator.withFreshMachines(["m0"]);
   const definition = JSON.stringify({ ...admin.definition, sshLoginKey: "~/.ssh/id_rsa" }, null, 2);
   await user.prepare("mkdir ~/cluster; cat >~/cluster/vagrant-cluster.json", definition);
@@ -35,17 +39,36 @@ async function followQuickStart(t: Deno.TestContext, user: NewUser): Promise<voi
       await user.type(`${inCluster} hakube render vagrant-cluster.json`),
     );
   });
+  await t.step("without a terminal, --interactive stops; with 2>FILE, it asks", async () => {
+    const install =
+      "hakube install --interactive vagrant-cluster.json --ssh-login-key ~/.ssh/servers.pem";
+    const screen = await user.type(
+      `${inCluster} cp -p -R assets before
+      setsid --wait ${install} --accept-new-host-keys </dev/null >log 2>&1 || echo "exit code $?"
+      ${install} 2>log || echo "exit code $?"
+      rm -r assets; mv before assets`,
+      { inLab: true, answers: [["as root on", "n\r"]] },
+    );
+    await assertScreen("unconfirmed", screen);
+  });
   await t.step(
     "hakube install --interactive asks for the key, the host key and a confirmation",
     async () => {
       const screen = await user.type(
-        `${inCluster} hakube install --interactive vagrant-cluster.json`,
+        `${inCluster} hakube install --interactive vagrant-cluster.json ${
+          isPiped ? "2>&1 | tee log" : ""
+        }`,
         {
           inLab: true,
           answers: [["of the SSH key to use", "1\r"], ["Trust them", "y\r"], ["as root on", "y\r"]],
         },
       );
-      await assertScreen("install", screen);
+      // With a pipe, the screen also has the progress, whose steps differ between runs.
+      await assertScreen(
+        isPiped ? "piped" : "install",
+        isPiped ? screen.split(/(?<=machines\? Yes)/)[0] ?? "" : screen,
+      );
+      if (isPiped) await user.prepare("grep -q '^1 of 1 nodes ok' ~/cluster/log");
     },
   );
   await t.step("the node is Ready", async () => {
@@ -67,7 +90,7 @@ Deno.test("a new user follows the README, and installs a cluster", async (t) => 
     } scripts/test_run/test_options_test.ts`;
     await assertScreen("test", await user.type(command));
   });
-  await followQuickStart(t, user);
+  await followQuickStart(t, user, false);
 });
 
 Deno.test("a new user downloads the binary, and installs a cluster", async (t) => {
@@ -83,5 +106,5 @@ Deno.test("a new user downloads the binary, and installs a cluster", async (t) =
       chmod +x .local/bin/hakube; .local/bin/hakube version`;
     await assertScreen("binary", await user.type(commands));
   });
-  await followQuickStart(t, user);
+  await followQuickStart(t, user, true);
 });

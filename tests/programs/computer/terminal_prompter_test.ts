@@ -19,8 +19,10 @@ async function ask(
       import { terminalPrompter } from ${
       JSON.stringify(`${root}src/adapters/terminal_prompter.ts`)
     };
+      import { openUserTerminal } from ${JSON.stringify(`${root}src/adapters/user_terminal.ts`)};
+      const prompter = terminalPrompter(openUserTerminal());
       try {
-        console.log(terminalPrompter.interactive, await terminalPrompter.${question});
+        console.log(prompter.interactive, await prompter.${question});
       } catch (error) {
         console.log(error.name);
       }

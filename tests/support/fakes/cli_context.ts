@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import type { CliContext } from "../../../src/cli/cli_context.ts";
 import { runProgram } from "../../../src/cli/program.ts";
-import type { Files, Http, Ports, Prompter, Ssh } from "../../../src/ports.ts";
+import type { Files, Http, Ports, Prompter, Screen, Ssh } from "../../../src/ports.ts";
 import { FakeTerminal } from "./fake_terminal.ts";
 import { FixedClock } from "./fixed_clock.ts";
 import { MemoryFiles } from "./memory_files.ts";
@@ -43,6 +43,10 @@ export interface ProgramEnvironment {
   readonly environment?: Readonly<Record<string, string>>;
   /** Default: there is no terminal. */
   readonly prompter?: Prompter;
+  /** Default: all streams lead to the terminal of the prompter, if it has one. */
+  readonly screen?: Screen;
+  /** Default: the result has the output. */
+  readonly openTerminal?: CliContext["openTerminal"];
   /** The fixed time of the clock. */
   readonly now?: string;
   /** Default: no machine can be reached. */
@@ -62,6 +66,8 @@ export async function runInProcess(
     readInput = () => Promise.resolve(new TextEncoder().encode(stdin)),
     environment = { HOME: "/home/me", USER: "me" },
     prompter = noTerminal,
+    screen = screenFor(prompter),
+    openTerminal,
     now,
     ssh = noNetwork,
     http = { get: rejectConnection },
@@ -71,7 +77,8 @@ export async function runInProcess(
   const terminal = new FakeTerminal();
   const context: CliContext = {
     ports: { ...offlinePorts(files, now), ssh, http, prompter, random },
-    openTerminal: () => terminal,
+    screen,
+    openTerminal: openTerminal ?? (() => terminal),
     readInput,
     startedBy: () => "me@here",
     onInterrupt: () => () => {},
@@ -85,6 +92,11 @@ export async function runInProcess(
     args[0] === "tunnel" ? stoppedWhenReady(context, terminal) : context,
   );
   return { code, stdout: terminal.stdout, stderr: terminal.stderr };
+}
+
+function screenFor({ interactive }: Prompter): Screen {
+  const show = () => Promise.resolve();
+  return { hasInput: interactive, hasData: interactive, hasMessages: interactive, show };
 }
 
 /** Only a signal ends a tunnel. Its pauses must let other work run, so they take a moment of real time. */

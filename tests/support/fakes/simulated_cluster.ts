@@ -112,6 +112,8 @@ export class SimulatedCluster extends Rig {
   readonly unreachable = new Set<string>();
   /** The keys that machines present. hakube does not get to check the others. */
   readonly hostKeys = new Map<string, HostKey>();
+  /** Why hakube cannot log in to other nodes. */
+  readonly failedLogins = new Map<string, ConnectionError>();
   /** Names of the nodes that accept no new pods. */
   readonly cordoned = new Set<string>();
   /** The run that fails. */
@@ -478,6 +480,7 @@ export class SimulatedCluster extends Rig {
         this.logins.push(nodeName);
         const hostKey = this.hostKeys.get(nodeName);
         if (hostKey !== undefined) await verifyHostKey(hostKey);
+        if (this.failedLogins.has(nodeName)) throw this.failedLogins.get(nodeName);
         if (this.unreachable.has(nodeName)) {
           return Promise.reject(new ConnectionError("unreachable", "no route to host", []));
         }

@@ -61,10 +61,11 @@ async function stopRuns(
   runs: readonly NodeRunState[],
   { nodes }: ConnectedNodes,
   { json, quiet, dryRun, yes }: CancelOptions,
-  { terminal, ports: { prompter } }: CommandContext,
+  context: CommandContext,
 ): Promise<readonly NodeRunState[]> {
   const say = (text: string, isError = false): void => {
-    if (!json && (!quiet || dryRun || isError)) terminal.err(safe`${text}\n`);
+    if (!json && (!quiet || dryRun || isError)) context.terminal.err(safe`${text}\n`);
+    else context.questions.explain(safe`${text}\n`);
   };
   const report = (run: NodeRunState): NodeRunState => {
     say(`${run.node}: ${run.message}`, run.state === "unreachable");
@@ -73,7 +74,7 @@ async function stopRuns(
   const count = runs.map(report).filter(({ state }) => state === "running").length;
   if (runs.length === 0) say("no script is running");
   if (count === 0 || dryRun) return runs;
-  await confirmChange(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, prompter);
+  await confirmChange(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, context);
   say("waiting until each script reaches a safe point; then you can continue with its command");
   return await Promise.all(runs.map(async (run) => {
     const node = run.state === "running" ? nodes.get(run.node) : undefined;

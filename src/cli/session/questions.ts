@@ -1,0 +1,80 @@
+import type { Prompter, Screen } from "../../ports.ts";
+import { safe, type SafeText } from "../../safe_text.ts";
+import type { CliContext, GlobalOptions } from "../cli_context.ts";
+import { type Terminal, withListener } from "../output/terminal.ts";
+
+/** More messages than these are the progress of a long change, and no plan. */
+const maxUnseenMessages = 10_000;
+
+/** Decides whether a person is there to answer, and shows that person what each question is about. */
+export class Questions {
+  /** All questions of a command go through it. */
+  readonly prompter: Prompter;
+  readonly #screen: Screen;
+  readonly #isCi: boolean;
+  #options: Pick<GlobalOptions, "input" | "interactive"> = { input: true };
+  #readsInput = false;
+  /** What the person has not seen since the last question. */
+  #unseen: SafeText[] = [];
+
+  constructor({ ports: { prompter }, screen, environment }: CliContext) {
+    this.#screen = screen;
+    this.#isCi = !["", "false"].includes(environment("CI") ?? "");
+    const canAsk = (): boolean => this.#isAttended && prompter.interactive;
+    const ask = <Answer>(question: () => Promise<Answer>): Promise<Answer> =>
+      this.#unseen.length === 0 ? question() : this.#showUnseen().then(question);
+    this.prompter = {
+      get interactive() {
+        return canAsk();
+      },
+      confirm: (question, initial) => ask(() => prompter.confirm(question, initial)),
+      text: (question, options) => ask(() => prompter.text(question, options)),
+      secret: (question) => ask(() => prompter.secret(question)),
+      // Choices explain themselves, and after Ctrl-C nobody wants to see all progress again.
+      choose: (question, choices, signal) => prompter.choose(question, choices, signal),
+    };
+  }
+
+  /** @param readsInput whether the definition comes from standard input */
+  configure(options: Pick<GlobalOptions, "input" | "interactive">, readsInput: boolean): void {
+    this.#options = options;
+    this.#readsInput = readsInput;
+  }
+
+  /** Whether the user counts on a question. If hakube cannot ask it, that is no consent. */
+  get areExpected(): boolean {
+    const { input, interactive } = this.#options;
+    return interactive === true || input && this.#screen.hasInput;
+  }
+
+  /**
+   * A job can have a terminal too, which nobody watches: `nohup` and other programs redirect all three streams, and some CI
+   * systems pretend to have a terminal for the output.
+   */
+  get #isAttended(): boolean {
+    const { hasData, hasMessages } = this.#screen;
+    return this.areExpected ||
+      this.#options.input && !this.#isCi && (hasData || hasMessages || this.#readsInput);
+  }
+
+  /** Returns a terminal whose messages are repeated before the next question, if they go to a pipe or a file. */
+  watch(terminal: Terminal): Terminal {
+    return this.#screen.hasMessages
+      ? terminal
+      : withListener(terminal, (text) => this.explain(text));
+  }
+
+  /** Shows this text only to the person who gets the next question. */
+  explain(text: SafeText): void {
+    if (this.prompter.interactive && this.#unseen.push(text) > maxUnseenMessages) {
+      this.#unseen.shift();
+    }
+  }
+
+  #showUnseen(): Promise<void> {
+    const heading = this.#screen.hasMessages
+      ? safe``
+      : safe`\nThe output is redirected. This is what the question is about:\n`;
+    return this.#screen.show(safe`${heading}${this.#unseen.splice(0)}`);
+  }
+}

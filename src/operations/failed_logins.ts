@@ -1,0 +1,37 @@
+import type { LiveCluster } from "../cluster/live_cluster.ts";
+import type { ConnectionError } from "../errors.ts";
+import type { Change } from "./change.ts";
+import { procedureOf } from "./stage_runs.ts";
+
+/** A node that is unreachable, refuses the login or has another host key. The plan names each one. */
+export interface FailedLogin {
+  readonly node: string;
+  readonly error: ConnectionError;
+  /** Whether the change has work for it, or may have. Then the command is no success. */
+  readonly isLeftOut: boolean;
+  /** The number of the stage that cannot succeed without it, if later stages wait for that one. */
+  readonly lastStage: number | undefined;
+}
+
+/** Says what a change means for each node to which hakube could not log in. */
+export function findFailedLogins(
+  { stages, concerns = [] }: Pick<Change, "stages" | "concerns">,
+  { runs: { failures } }: Pick<LiveCluster, "runs">,
+): FailedLogin[] {
+  if (failures.size === 0) return [];
+  const nodesOfStages = stages.map(({ runs }) => ({
+    all: new Set(procedureOf(runs).nodes),
+    optional: new Set("run" in runs ? [] : runs.flatMap((run) => run.mayBeOff ? run.nodes : [])),
+  }));
+  return [...failures].map(([node, error]) => {
+    const number = nodesOfStages.findIndex(({ all, optional }) =>
+      all.has(node) && !optional.has(node)
+    ) + 1;
+    return {
+      node,
+      error,
+      isLeftOut: concerns.includes(node) || nodesOfStages.some(({ all }) => all.has(node)),
+      lastStage: number > 0 && number < stages.length ? number : undefined,
+    };
+  });
+}
