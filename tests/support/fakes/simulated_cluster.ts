@@ -579,6 +579,7 @@ export class SimulatedCluster extends Rig {
       if (requestIn(bytes) === "script") {
         return { pieces: [{ hakube: "script" }, this.#node(name).script], isLast: true };
       }
+      if (requestIn(bytes) === "read") return { pieces: [{ hakube: "reading" }], isLast: true };
       if (requestIn(bytes) === "remember") {
         const [, changes = ""] = new TextDecoder().decode(bytes).split(/\s/);
         this.kept.set(name, { ...this.kept.get(name), changes });
