@@ -104,8 +104,8 @@ async function verifyChange(
   cluster: LiveCluster,
   total: OperationSequence,
 ): Promise<ChangeResult> {
-  for (const { node, error, isLeftOut } of change.failedLogins) {
-    if (isLeftOut) total.add(unreachableOutcome(node, error));
+  for (const { node, error } of change.failedLogins) {
+    if (change.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
   }
   const error: unknown = await waitForRestartedPods(change.stages, cluster).then(change.verify)
     .catch((thrown: unknown) => thrown);

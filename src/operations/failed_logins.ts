@@ -1,7 +1,7 @@
 import type { LiveCluster } from "../cluster/live_cluster.ts";
 import type { ConnectionError } from "../errors.ts";
 import type { Change } from "./change.ts";
-import { procedureOf } from "./stage_runs.ts";
+import { type Procedure, procedureOf } from "./stage_runs.ts";
 
 /** A node that is unreachable, refuses the login or has another host key. The plan names each one. */
 export interface FailedLogin {
@@ -20,7 +20,7 @@ export function findFailedLogins(
 ): FailedLogin[] {
   if (failures.size === 0) return [];
   const nodesOfStages = stages.map(({ runs }) => ({
-    all: new Set(procedureOf(runs).nodes),
+    all: nodesWithScripts(procedureOf(runs)),
     optional: new Set("run" in runs ? [] : runs.flatMap((run) => run.mayBeOff ? run.nodes : [])),
   }));
   return [...failures].map(([node, error]) => {
@@ -34,4 +34,9 @@ export function findFailedLogins(
       lastStage: number > 0 && number < stages.length ? number : undefined,
     };
   });
+}
+
+/** A stage can be about a node that runs nothing itself, such as a lost one that a master removes. */
+function nodesWithScripts({ nodes: all, scripts }: Procedure): Set<string> {
+  return new Set(scripts.length === 0 ? all : scripts.flatMap(({ nodes = all }) => nodes));
 }

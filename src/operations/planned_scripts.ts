@@ -7,6 +7,8 @@ export interface PlannedScript {
   readonly operation: OperationName;
   /** Those that the plan decides. Others depend on the node, or on what hakube finds on its way. */
   readonly parameters: ScriptInputs;
+  /** Names of the nodes that run it. Default: any node of its stage. */
+  readonly nodes?: readonly string[];
 }
 
 /** The fields that the runner adds to each plan. */
@@ -59,9 +61,10 @@ export function scriptsOf(
   return operations.flatMap((operation) => operation === false ? [] : [{ operation, parameters }]);
 }
 
-/** Removes repetitions from a list of scripts. */
+/** Removes repetitions from a list of scripts, and leaves out their nodes. */
 export function distinctScripts(scripts: readonly PlannedScript[]): PlannedScript[] {
-  return [...new Map(scripts.map((script) => [JSON.stringify(script), script])).values()];
+  const plain = scripts.map(({ operation, parameters }) => ({ operation, parameters }));
+  return [...new Map(plain.map((script) => [JSON.stringify(script), script])).values()];
 }
 
 /** One line for each set of parameters, with the files that get them. */

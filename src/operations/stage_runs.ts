@@ -55,7 +55,11 @@ export function procedureOf(runs: readonly Run[] | Procedure): Procedure {
 /** The scripts that these runs start. */
 export function scriptsIn(runs: readonly Run[]): PlannedScript[] {
   return runs.filter(({ nodes }) => nodes.length > 0)
-    .map(({ operation, parameters = {} }) => ({ operation, parameters: toInputs(parameters) }));
+    .map(({ operation, nodes, parameters = {} }) => ({
+      operation,
+      nodes,
+      parameters: toInputs(parameters),
+    }));
 }
 
 /** Carries out runs in their order. After a failure, the sequence marks the remaining nodes as not started. */

@@ -249,7 +249,7 @@ Deno.test("apply offers to render a changed definition, and shows the changed li
   const prompter = typingPrompter(["yes"]);
   const { code, stderr } = await cluster.run(apply, { prompter });
   assert.equal(code, 0, stderr);
-  assert.deepEqual(prompter.questions, ["Render the assets, and apply them?"]);
+  assert.deepEqual(prompter.questions, ["Change the cluster?"]);
   assert.match(await script(), /maxPods: 200/);
   assert.equal(operations(cluster), "apply_settings node cluster");
 });
