@@ -2,10 +2,10 @@ import type { ClusterRecord } from "../assets/cluster_record.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { quote } from "../text.ts";
 import { ConnectionError, PreconditionError, UsageError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import { assertSameCluster, belongsToOtherCluster, readCADigests } from "../runs/connect_nodes.ts";
 import type { NodeGreeting } from "../runs/launcher.ts";
 import type { LiveCluster, LoadedCluster } from "./live_cluster.ts";
+import { noRecordError } from "./no_cluster.ts";
 
 /**
  * @returns the record of the cluster
@@ -15,13 +15,7 @@ export function assertClusterInstalled(
   { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
 ): ClusterRecord {
   if (assets.clusterRecord !== undefined) return assets.clusterRecord;
-  throw new PreconditionError(
-    `cluster "${definition.clusterName}" has not been installed from these assets`,
-    [
-      `if you installed it with other assets, which contain ${assetPaths.cluster}, add: --assets-dir DIRECTORY`,
-      "otherwise install it first: hakube install DEFINITION",
-    ],
-  );
+  throw noRecordError(definition);
 }
 
 /**

@@ -28,6 +28,8 @@ export interface Needs {
   readonly writesPack?: boolean;
   /** Boot scripts that were edited by hand need the user's consent. */
   readonly runsBootScripts?: boolean;
+  /** It has work on empty machines. Other commands that change machines say that there is no cluster yet. */
+  readonly worksWithoutCluster?: boolean;
   /** It can start with a render, if the definition has changed. */
   readonly offersRender?: boolean;
   /** It also works in the middle of a merge, and with a damaged manifest. */
@@ -64,10 +66,11 @@ export const needs = {
   useKeys: { ...logIn, versions: "rendered", assets: "used" },
   restore: { ...operate, assets: "masters", keys: "use" },
   operate,
+  reset: { ...operate, worksWithoutCluster: true },
   recoverAssets: { ...operate, keys: "fetch" },
   userData: { ...operate, inputs: "current", keys: "use", writesAssets: false },
   upgrade: { ...change, offersRender: true },
-  install: { ...change, runsBootScripts: true, offersRender: true },
+  install: { ...change, runsBootScripts: true, offersRender: true, worksWithoutCluster: true },
   adopt: { ...change, runsBootScripts: true, keys: "fetch" },
   exportAssets: { inputs: "unused", keys: "use", survivesConflicts: true },
   /** An import brings its own keys, and the encrypted file that belongs to them. */

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 import { Workstation } from "../support/in_process/workstation.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
 
 const kubeconfig = ["kubeconfig", "/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -24,6 +26,7 @@ async function renderedSite(
   files.edit("/site/cluster.json", JSON.stringify(definition));
   const args = ["render", "/site/cluster.json", "--assets-dir", "/site/assets"];
   await new Workstation({ files }).succeed(...args);
+  await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
   return files;
 }
 

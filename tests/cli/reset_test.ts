@@ -32,7 +32,7 @@ Deno.test("reset rejects invalid options before it connects to a machine", async
     [["--all", "--confirm", "other"], 2, /--all destroys the cluster/],
     [["gone", "--force-quorum-loss", "other"], 2, /--force-quorum-loss names "other"/],
     [["gon"], 2, /there is no node "gon" .*\n +hint: did you mean "gone"\?/],
-    [["gone"], 7, /has not been installed from these assets/],
+    [["gone"], 7, /these assets have no record of the cluster/],
     [["gon", "--other-cluster"], 2, /there is no node "gon"/],
   ];
   for (const [words, expected, message] of table) {

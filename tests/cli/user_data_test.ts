@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
+import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { SeededRandom } from "../support/fakes/seeded_random.ts";
 import { validDefinition } from "../support/fakes/valid_definition.ts";
 import { Workstation } from "../support/in_process/workstation.ts";
+import { markInstalled } from "../support/in_process/installed_assets.ts";
 
 const userData = ["user-data", "/site/cluster.json", "--assets-dir", "/site/assets"];
 
@@ -24,6 +26,7 @@ async function siteWithHook(size: number): Promise<ProgramFiles> {
     "--assets-dir",
     "/site/assets",
   );
+  await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
   return files;
 }
 
@@ -51,6 +54,7 @@ Deno.test("user-data fits EC2 and Hetzner with the defaults, and EC2 with the ho
     const autoscaling = { namePrefix: "auto-" };
     files.edit("/site/cluster.json", JSON.stringify({ masters, hooks, autoscaling }));
     await runInProcess(["render", ...userData.slice(1)], { files });
+    await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
     const { code, stdout, stderr } = await runInProcess(userData, { files });
     assert.deepEqual([code, stderr], [0, ""]);
     // The size varies by some bytes with the keys, so the limit needs a margin.
@@ -70,6 +74,7 @@ Deno.test("user-data prefers EC2 if it can fit only one cloud, unless it has to 
   for (let size = 100; size < 2000; size += 200) {
     files.edit("/site/hook.sh", `echo ${new SeededRandom().bytes(size).toHex()}\n`);
     await runInProcess(["render", ...userData.slice(1)], { files });
+    await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
     const { stdout, stderr } = await runInProcess(userData, { files });
     if (stderr === "") continue;
     assert.match(stderr, /^warning: .* but Hetzner accepts only 32 KiB; try --short\n$/);

@@ -8,7 +8,7 @@ import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reset DEFINITION [NODE...]` */
 export function addResetCommand(program: Program, context: CommandContext): void {
-  operationCommand(program, "reset", needs.operate)
+  operationCommand(program, "reset", needs.reset)
     .summary("remove nodes from the cluster, or destroy the cluster")
     .description(
       "Remove nodes from the cluster and clean their machines. With --all, destroy the cluster.\n\n" +

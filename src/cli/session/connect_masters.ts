@@ -1,4 +1,5 @@
 import type { LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
+import { assertClusterExists } from "../../cluster/no_cluster.ts";
 import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
 import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
@@ -28,6 +29,7 @@ export async function connectMasters(
   await using resources = new AsyncDisposableStack();
   const access = resources.use(await reachNodes(cluster.plan, masters, options, context));
   const { nodes, failures } = resources.use(await connectNodes(masters, access));
+  assertClusterExists(cluster.plan.definition, cluster.assets.clusterRecord, nodes);
   await findNodesOfOtherClusters(nodes, cluster);
   const keyMismatch = await checkSharedKeys(nodes, cluster, { ...options, path }, context);
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);

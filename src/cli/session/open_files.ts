@@ -1,9 +1,13 @@
+import { NoAssetsError } from "../../assets/assets_state.ts";
 import type { ChangeableAssets } from "../../assets/change_assets.ts";
+import type { LoadedCluster } from "../../cluster/live_cluster.ts";
+import { installHint, noRecordError } from "../../cluster/no_cluster.ts";
 import type { Needs } from "../../workspace/needs.ts";
 import { openWorkspace, type Workspace, type WorkspaceOptions } from "../../workspace/open.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags } from "../options.ts";
 import { clusterArguments, printWarning, reportProblems } from "../output/error_report.ts";
+import type { Terminal } from "../output/terminal.ts";
 
 export type OpenFlags = ClusterFlags & WorkspaceOptions;
 
@@ -14,7 +18,12 @@ export async function openFiles(
   context: CommandContext,
   needed: Needs = context.needs(),
 ): Promise<Workspace> {
-  const workspace = await openWorkspace(path, needed, options, context);
+  const workspace = await openWorkspace(path, needed, options, context).catch((error: unknown) => {
+    if (error instanceof NoAssetsError && !needed.runsBootScripts) {
+      error.hints = [...error.hints, installHint];
+    }
+    throw error;
+  });
   const isSilent = options.json || options.quiet;
   for (const notice of workspace.notices) {
     if (!(notice.isMinor && isSilent)) {
@@ -40,4 +49,16 @@ export async function openAssets(
   const { assets, ...others } = await openFiles(path, options, context);
   if (assets === undefined) throw new Error("the command has not declared that it needs assets");
   return { ...others, assets };
+}
+
+/** For a command that works before the installation, but whose result is of little use without a cluster. */
+export function warnWithoutRecord(
+  path: string,
+  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { json, quiet, assetsDir }: Pick<OpenFlags, "json" | "quiet" | "assetsDir">,
+  terminal: Terminal,
+): void {
+  if (assets.clusterRecord !== undefined || json || quiet) return;
+  const { message } = noRecordError(plan.definition);
+  printWarning({ message, hints: [installHint] }, terminal, clusterArguments(path, assetsDir));
 }

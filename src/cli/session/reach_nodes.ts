@@ -1,5 +1,6 @@
 import { readAssetsUnverified, type UnverifiedAssets } from "../../assets/check_assets.ts";
 import { readLauncher, readStateScript } from "../../assets/templates.ts";
+import { assertClusterExists } from "../../cluster/no_cluster.ts";
 import type { FactReaders, Observation } from "../../cluster/observation.ts";
 import { observeNodes } from "../../cluster/observe.ts";
 import { mapLimit } from "../../concurrency.ts";
@@ -7,7 +8,7 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { Ports, SshConnection } from "../../ports.ts";
-import type { ConnectOptions } from "../../runs/connect_nodes.ts";
+import { connectNodes, type ConnectOptions } from "../../runs/connect_nodes.ts";
 import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags, LoginFlags } from "../options.ts";
@@ -44,6 +45,21 @@ export async function reachNodes(
     onEvent: () => {},
     [Symbol.asyncDispose]: () => Promise.resolve(login[Symbol.asyncDispose]()),
   };
+}
+
+/**
+ * For a command that has found no working cluster: asks the launchers whether these nodes have ever had one.
+ * @throws NoClusterError
+ */
+export async function assertReachedCluster(
+  { definition }: ClusterPlan,
+  nodes: readonly NodeDefinition[],
+  access: ReachedNodes,
+): Promise<void> {
+  const record = access.assets?.clusterRecord;
+  // The record decides alone, so a cluster in trouble is not made to wait for a second login.
+  await using connected = await connectNodes(record === undefined ? nodes : [], access);
+  assertClusterExists(definition, record, connected.nodes);
 }
 
 /**

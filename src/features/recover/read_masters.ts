@@ -2,6 +2,7 @@ import { readLauncher, readStateScript } from "../../assets/templates.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
+import { installHint } from "../../cluster/no_cluster.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
@@ -50,6 +51,7 @@ export async function readMasters(
       new PreconditionError(`hakube has installed no master of "${definition.clusterName}"`, [
         "check the addresses of the masters in the definition",
         "to take over a cluster that kubeadm created: hakube adopt DEFINITION",
+        installHint,
       ]);
   }
   const problems = reports.flatMap((report) => identityProblems(report, definition));

@@ -69,6 +69,6 @@ sshTest(
     assert.match(accepted.stderr, /Only the machines are cleaned/);
     const own = await reset("m0");
     assert.equal(own.code, 7, own.stderr);
-    assert.match(own.stderr, /has not been installed from these assets/);
+    assert.match(own.stderr, /these assets have no record of the cluster/);
   },
 );

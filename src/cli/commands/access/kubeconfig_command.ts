@@ -89,11 +89,12 @@ async function runKubeconfig(
   const { user, allowReservedName = false } = options;
   if (user !== undefined) assertUserName(user, group, allowReservedName);
   if (options.output !== undefined) parseOutputPath(options.output);
-  const [{ openAssets }, { createKubeconfig }] = await Promise.all([
+  const [{ openAssets, warnWithoutRecord }, { createKubeconfig }] = await Promise.all([
     import("../../session/open_files.ts"),
     import("../../../assets/kubeconfig.ts"),
   ]);
-  const { plan: { definition }, assets } = await openAssets(path, options, context);
+  const cluster = await openAssets(path, options, context);
+  const { plan: { definition }, assets } = cluster;
   const kubeconfig = await createKubeconfig(assets, {
     clusterName: definition.clusterName,
     server: server ?? defaultServer(definition),
@@ -104,6 +105,7 @@ async function runKubeconfig(
   if (!options.quiet) warnAboutEarlyExpiry(kubeconfig, options.ttl, terminal);
   if (!options.quiet && !options.json) noteDefaults(options, terminal);
   await saveKubeconfig(kubeconfig, options, context);
+  warnWithoutRecord(path, cluster, options, terminal);
   if (!options.quiet && !options.json && server === undefined) {
     terminal.err(
       safeLines(withDefinition(tunnelNote(definition), clusterArguments(path, options.assetsDir))),

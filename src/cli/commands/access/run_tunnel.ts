@@ -1,11 +1,12 @@
 import { readStateScript } from "../../../assets/templates.ts";
 import { Tunnel, type TunnelObserver } from "../../../cluster/tunnel/tunnel.ts";
+import { PreconditionError } from "../../../errors.ts";
 import { safeLines } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, printWarning, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { openFiles } from "../../session/open_files.ts";
-import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
+import { assertReachedCluster, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 import { tunnelDocument } from "./access_documents.ts";
 
 type TunnelFlags = ReadOptions & { readonly port: number };
@@ -36,7 +37,10 @@ export async function runTunnel(
   );
   resources.use(await listen(options.port, (client) => tunnel.accept(client)));
   resources.defer(context.onInterrupt(() => ended.abort()));
-  await tunnel.run();
+  await tunnel.run().catch(async (error: unknown) => {
+    if (error instanceof PreconditionError) await assertReachedCluster(plan, masters, reached);
+    throw error;
+  });
 }
 
 function reporter(

@@ -51,12 +51,15 @@ async function runUserData(
       `use at most ${maxHours}h, and print new user data before it expires`,
     ]);
   }
-  const [{ openAssets }, { createUserData, isForEc2, userDataLimits }, { readUserSecrets }] =
-    await Promise.all([
-      import("../../session/open_files.ts"),
-      import("../../../runs/user_data.ts"),
-      import("../../../workspace/secrets/user_secrets.ts"),
-    ]);
+  const [
+    { openAssets, warnWithoutRecord },
+    { createUserData, isForEc2, userDataLimits },
+    { readUserSecrets },
+  ] = await Promise.all([
+    import("../../session/open_files.ts"),
+    import("../../../runs/user_data.ts"),
+    import("../../../workspace/secrets/user_secrets.ts"),
+  ]);
   const { plan, assets } = await openAssets(path, options, context);
   if (plan.definition.autoscaling === undefined) {
     throw new UsageError(
@@ -67,6 +70,7 @@ async function runUserData(
       ],
     );
   }
+  warnWithoutRecord(path, { plan, assets }, options, terminal);
   const secrets = await readUserSecrets(plan.definition, path, context);
   const { text, expires, compressedSize } = await createUserData(
     plan,

@@ -16,7 +16,7 @@ import { type Printable, safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, reportProblems } from "../../output/error_report.ts";
 import { printDocument, styled, type Terminal, warn } from "../../output/terminal.ts";
-import { openAssets } from "../../session/open_files.ts";
+import { openAssets, warnWithoutRecord } from "../../session/open_files.ts";
 import { observeReached, reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
 export const certificateListDocument = jsonDocument("CertificateList", {
@@ -49,6 +49,7 @@ export async function runCertsList(
   const cluster = await openAssets(path, options, context);
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
   const nodes = selectNodes(cluster.plan, names);
+  warnWithoutRecord(path, cluster, options, terminal);
   const results = await queryCertificates(cluster, nodes, options, context);
   const now = ports.clock.now();
   const list = certificateList(
@@ -77,9 +78,6 @@ async function queryCertificates(
   context: CommandContext,
 ): Promise<Answers<"certificates">> {
   if (cluster.assets.clusterRecord === undefined) {
-    if (!options.quiet && !options.json) {
-      context.terminal.err(safe`The cluster is not installed yet, so only the assets are listed\n`);
-    }
     return { answers: new Map(), failures: new Map() };
   }
   await using access = await reachNodes(cluster.plan, nodes, options, context);

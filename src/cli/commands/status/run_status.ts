@@ -1,5 +1,6 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
+import { NoClusterError } from "../../../cluster/no_cluster.ts";
 import type { Observation } from "../../../cluster/observation.ts";
 import {
   checkCluster,
@@ -15,6 +16,7 @@ import {
 import {
   type ClusterStatus,
   clusterStatusSchema,
+  problem,
   type StatusFinding,
 } from "../../../cluster/cluster_status.ts";
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
@@ -28,6 +30,7 @@ import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
 import { openFiles } from "../../session/open_files.ts";
 import {
+  assertReachedCluster,
   observeReached,
   type ReachedNodes,
   reachNodes,
@@ -51,7 +54,7 @@ const timeoutSeconds = 8;
 /**
  * Runs `hakube status`.
  * @returns the exit code
- * @throws ConnectionError when no master is reachable
+ * @throws ConnectionError when no master is reachable; NoClusterError
  */
 export async function runStatus(
   path: string,
@@ -87,13 +90,36 @@ export async function runStatus(
     mirrors: mirrors.status(),
     endingKeys: signingKeys.messages(),
   };
+  const absence = await checkExistence(plan, observed, access, options);
   const differences = await findDifferences(plan, observed, secrets, access, ports);
+  const found = checkCluster(observed, background, differences);
   const status = withDefinitionPath(
-    checkCluster(observed, background, differences),
+    { ...found, findings: [...absence, ...found.findings] },
     clusterArguments(path, options.assetsDir),
   );
   printStatus(status, options, context);
   return status.healthy ? 0 : exitCodes["check-failed"];
+}
+
+/**
+ * Empty machines look like an outage. People get only the cause, and programs get it as the first finding of the report.
+ * @throws NoClusterError
+ */
+async function checkExistence(
+  plan: ClusterPlan,
+  { etcd, failures }: StatusObservation,
+  access: ReachedNodes,
+  { json }: ReadOptions,
+): Promise<StatusFinding[]> {
+  if (etcd.kind === "known") return [];
+  const reached = allNodes(plan.definition).filter(({ nodeName }) => !failures.has(nodeName));
+  try {
+    await assertReachedCluster(plan, reached, access);
+    return [];
+  } catch (error) {
+    if (!(error instanceof NoClusterError && json)) throw error;
+    return [problem("no-cluster", [error.message, ...error.hints].join("; "))];
+  }
 }
 
 /** Compares the nodes and the add-ons with the definition, as `hakube apply` does. */
