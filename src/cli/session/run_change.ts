@@ -11,6 +11,7 @@ import {
   type LiveCluster,
   type LoadedCluster,
 } from "../../cluster/live_cluster.ts";
+import { assertClusterExists } from "../../cluster/no_cluster.ts";
 import { assertCurrentFiles, rememberChange } from "../../cluster/old_files/check_old_files.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { type CheckedChange, planCheckedChange } from "../../operations/check_work.ts";
@@ -86,6 +87,9 @@ export async function runChange(
   logins ??= await shareLogins(options, context, view.around(ports.prompter));
   const login = { path, operation, options, scripts, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
+  if (!context.needs().worksWithoutCluster) {
+    assertClusterExists(plan.definition, loaded.assets.clusterRecord, cluster.runs.nodes);
+  }
 
   const change = await planWithCurrentFiles(cluster, login, context);
   const outsideFiles = change.stages.length > 0 ? outside : [];
