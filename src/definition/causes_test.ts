@@ -56,6 +56,19 @@ const mistakes: readonly (readonly [line: string, expected: string])[] = [
   ],
   ["hooks: { postinstall: .\\hooks\\a.sh }", '| separate directories with "/"'],
   ["network: cilium", '| did you mean "podNetwork.provider" or "podNetworkCIDR"?'],
+  ["addons: [metrics-server]", "its preset: hakube addons add x.yaml metrics-server"],
+  ["addons: [metric-server]", "its preset: hakube addons add x.yaml metrics-server"],
+  ["addons: [{ name: metrics-server }]", "its preset: hakube addons add x.yaml metrics-server"],
+  ["addons: traefik, metallb", "addons add x.yaml traefik metallb --metallb-addresses FIRST-LAST"],
+  ["addons: { flux: true, traefik: false, cert-manager: {} }", "add x.yaml flux cert-manager"],
+  ["presets: [local-storage]", "| remove this key, and let hakube write its preset"],
+  ["metrics_server_enabled: true", "hakube addons add x.yaml metrics-server"],
+  ["addons: [ingress-nginx]", "and the presets metrics-server, local-storage,"],
+  ["addons: [cilium]", "write podNetwork: { provider: cilium }"],
+  ["addons: [./web.yaml]", "hakube addons add x.yaml NAME --manifest ./web.yaml"],
+  ['addons: ["oci://r.example/web"]', "hakube addons add x.yaml NAME --chart SOURCE"],
+  ["workers: 3", "| list the address of each machine"],
+  ["worker_nodes: [10.20.0.20]", '| did you mean "workers"?'],
   ["podNetwork: cilium", "| write { provider: cilium }"],
   ["podNetwork: 10.244.0.0/16", '| did you mean "podNetworkCIDR"?'],
   ["networkProvider: cilium", '| move "networkProvider" into "hooks"'],
@@ -83,6 +96,13 @@ Deno.test("checkDefinition() names the cause of a refusal, in the words of the Y
   });
   assert.deepEqual(wrong, []);
   assert.match(explain("masters:\n- fd00::\n").join(), /put the address in quotes: "fd00::"/);
+});
+
+Deno.test("checkDefinition() knows a definition by other words for its masters", () => {
+  for (const key of ["controlPlane", "control_plane", "controllers", "masterNodes"]) {
+    assert.match(explain(`${key}: [10.20.0.10]\n`).join("\n"), /\| did you mean "masters"\?/, key);
+  }
+  assert.match(explain("version: 3\nvolumes: {}\n").join(), /not a cluster definition/);
 });
 
 Deno.test("checkDefinition() shows JSON in the hints for a JSON file", () => {

@@ -9,7 +9,8 @@ import { extraSignHint, oddCharacterHint, spaceHint } from "./odd_characters.ts"
 import { listAlternatives, quote, quoteAll } from "../text.ts";
 import { closestMatch } from "./suggest.ts";
 import { type TextFormat, textFormat } from "./text_formats.ts";
-import { unknownKeyFinding } from "./unknown_keys.ts";
+import { keysWithOtherName, unknownKeyFinding } from "./unknown_keys.ts";
+import { addonListHint, namedAddonHint } from "./addons/preset_hints.ts";
 import { addonValueHint } from "./addons/source_hints.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -108,10 +109,22 @@ export function typeFinding(path: JsonPath, expected: string, input: unknown): F
       : addonValueHint(path) ?? `add ${quote(path.at(-1))} (${expected})`;
     return errorAt(path, "missing-key", `${label} is missing`, hint);
   }
-  const hint = addonValueHint(path) ?? quotesHint(path, expected, input) ??
+  const hint = addonValueHint(path) ?? shortFormHint(path, input) ??
+    quotesHint(path, expected, input) ??
     listHint(path, expected, input) ??
     commaHint(path, expected, input) ?? keysHint(path, expected, input);
   return mustBe(path, "wrong-type", expected, input, hint);
+}
+
+/** Other tools take the bare name of an add-on, or have an object with a count or with hosts in place of a list of nodes. */
+function shortFormHint([top, entry, ...inner]: JsonPath, input: unknown): string | undefined {
+  if (top === "addons" && inner.length === 0) {
+    return entry === undefined ? addonListHint(input) : namedAddonHint(input);
+  }
+  const isNodeList = (top === "masters" || top === "workers") && entry === undefined;
+  return isNodeList && typeof input !== "string"
+    ? 'list the address of each machine, for example ["10.20.0.10", "10.20.0.11"]'
+    : undefined;
 }
 
 /** Reports a value as the user typed it: `1.30`, and not `1.3`. */
@@ -273,8 +286,11 @@ function unionFindings(issue: z.core.$ZodIssueInvalidUnion, value: unknown): Fin
 export function isOtherDocument(value: unknown): boolean {
   const keys = isObject(value) ? Object.keys(value) : [];
   const known = keysAt([]);
+  // Other words of other tools, such as `version`, are in too many kinds of files.
+  const namesNodes = (key: string): boolean =>
+    keysWithOtherName(key, ["masters", "workers"]).length > 0;
   return keys.length > 0 && keys.length < 20 &&
-    keys.every((key) => closestMatch(key, known) === undefined);
+    keys.every((key) => closestMatch(key, known) === undefined && !namesNodes(key));
 }
 
 /** Returns the strings allowed at a path, or none if any string is allowed. */

@@ -8,6 +8,7 @@ import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../../text.ts";
+import { namedAddonHint } from "../addons/preset_hints.ts";
 import { missingSourceHint } from "../addons/source_hints.ts";
 import { pathHint } from "./path_hint.ts";
 import { missingField } from "../addons/read_manifest.ts";
@@ -57,7 +58,7 @@ function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
   if (hasChart === hasManifest) {
     const [message, hint] = hasChart
       ? [`${subject} has both "chart" and "manifest"`, "make two add-ons of it"]
-      : [`${subject} needs "chart" or "manifest"`, "write the path of a file, or url and sha256"];
+      : [`${subject} needs "chart" or "manifest"`, namedAddonHint(addon.name)];
     return [errorAt(path, "addon-source", message, hint)];
   }
   if (hasChart || addon.values === undefined) return [];
