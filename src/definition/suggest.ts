@@ -40,13 +40,17 @@ function splitWords(name: string): string[] {
 /** More suggestions would not help to choose. */
 const maxSuggestions = 3;
 
+/** Finds the few candidates that a name may stand for, because it is misspelled or shortened. */
+export function similarNames(name: string, candidates: readonly string[]): string[] {
+  const candidate = closestMatch(name, candidates);
+  if (candidate !== undefined) return [candidate];
+  const longer = longerNames(name, candidates);
+  return longer.length <= maxSuggestions ? longer : [];
+}
+
 /** Returns a hint for an unknown name: similar candidates, or all of them if none is similar. */
 export function didYouMean(name: string, candidates: readonly string[]): string {
-  const candidate = closestMatch(name, candidates);
-  if (candidate !== undefined) return `did you mean ${quote(candidate)}?`;
-  const longer = longerNames(name, candidates);
-  if (longer.length > 0 && longer.length <= maxSuggestions) {
-    return `did you mean ${listAlternatives(longer.map(quote))}?`;
-  }
+  const similar = similarNames(name, candidates);
+  if (similar.length > 0) return `did you mean ${listAlternatives(similar.map(quote))}?`;
   return candidates.length === 0 ? "none are available" : `available: ${quoteAll(candidates)}`;
 }

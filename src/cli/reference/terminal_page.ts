@@ -13,7 +13,10 @@ export interface PageStyle {
 const maxWidth = 100;
 
 /** Formats a page for the terminal. */
-export function terminalPage({ title, blocks }: ReferencePage, style: PageStyle): string {
+export function terminalPage(
+  { title, blocks }: Pick<ReferencePage, "title" | "blocks">,
+  style: PageStyle,
+): string {
   const shown = { ...style, width: Math.min(style.width, maxWidth) };
   const { bold } = picocolors.createColors(style.color);
   return [bold(title), ...blocks.map((block) => terminalBlock(block, shown))].join("\n\n") + "\n";

@@ -23,6 +23,8 @@ export interface CompletionDeps {
   readonly names: (definition: string, keys: readonly ListKey[]) => Promise<readonly string[]>;
   /** All values of a kind, for example of checks or hooks. */
   readonly listed: (kind: ValueKind) => Promise<readonly string[]>;
+  /** The keys that a definition can have, such as `etcd.quotaBytes`. */
+  readonly keys: () => readonly string[];
 }
 
 const nothing: Completion = { candidates: [], paths: undefined, continues: false };
@@ -102,7 +104,7 @@ async function completeValue(
       return isOption ? listCompletion(presets, typed) : matching(named(presets), typed);
     }
     case "topic":
-      return matching([...commandCandidates(program), ...topicCandidates()], typed);
+      return matching(helpCandidates(program, parsed, deps), typed);
     case "check":
     case "architecture":
     case "system":
@@ -119,8 +121,25 @@ function named(values: readonly string[]): Candidate[] {
   return values.map((value) => ({ value }));
 }
 
-function topicCandidates(): Candidate[] {
-  return Object.entries(helpTopics).map(([value, description]) => ({ value, description }));
+/** What can follow these words of `hakube help`. */
+function helpCandidates(
+  program: CommandUnknownOpts,
+  { positionals: [first, ...others], typed }: ParsedWords,
+  deps: CompletionDeps,
+): Candidate[] {
+  if (first === undefined) {
+    const topics = Object.entries(helpTopics).map(([value, description]) => ({
+      value,
+      description,
+    }));
+    return [...commandCandidates(program), ...topics];
+  }
+  if (others.length > 0) return [];
+  const command = findCommand(program, first);
+  if (command !== undefined) return commandCandidates(command);
+  if (first !== "definition") return [];
+  // There are hundreds of keys, so those inside another one are offered only after its dot.
+  return named(deps.keys().filter((key) => !key.includes(".", typed.length)));
 }
 
 /** Names from the definition that are not on the command line yet. */

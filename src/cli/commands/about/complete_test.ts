@@ -66,6 +66,12 @@ const lines: readonly (readonly [line: string, completions: readonly string[]])[
   ["completion ", ["bash", "zsh", "fish"]],
   ["help exit", ["exit-codes"]],
   ["help kube", ["kubeconfig"]],
+  ["help known-hosts ", ["forget"]],
+  ["help definition podNetworkC", ["podNetworkCIDR"]],
+  ["help definition snapshots", ["snapshots"]],
+  ["help definition etcd.quo", ["etcd.quotaBytes"]],
+  ["help definition etcd ", []],
+  ["help hooks ", []],
 ];
 
 Deno.test("complete() completes commands, options, values and names of nodes", async (t) => {

@@ -7,6 +7,7 @@ import { systems } from "../../../plan/sources/systems.ts";
 import { checkIds } from "../../../preflight/preflight_checks.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import type { CliContext } from "../../cli_context.ts";
+import { keyNames } from "../../reference/pages/key_page.ts";
 import type { CompletionDeps, ListKey, ValueKind } from "./complete.ts";
 
 const lists: Partial<Readonly<Record<ValueKind, readonly string[]>>> = {
@@ -22,6 +23,7 @@ const lists: Partial<Readonly<Record<ValueKind, readonly string[]>>> = {
 export function completionDeps({ ports, environment }: CliContext): CompletionDeps {
   return {
     listed: (kind) => Promise.resolve(lists[kind] ?? []),
+    keys: keyNames,
     async names(definition, keys) {
       const path = expandHome(removeQuotes(definition), environment("HOME") ?? "~");
       // Ignore unreadable files. `hakube validate` reports them.

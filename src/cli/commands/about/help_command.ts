@@ -18,7 +18,7 @@ import { helpTopics } from "../../reference/help_topics.ts";
 import type { helpDocument } from "./about_documents.ts";
 import { findCommand } from "./complete.ts";
 
-/** `hakube help [COMMAND | TOPIC]` */
+/** `hakube help [COMMAND | TOPIC | definition KEY]` */
 export function addHelpCommand(program: Program, { terminal }: CommandContext): void {
   const topics = Object.entries(helpTopics).map(([name, summary]) =>
     `  ${name.padEnd(13)}${summary}\n`
@@ -27,10 +27,19 @@ export function addHelpCommand(program: Program, { terminal }: CommandContext): 
     .helpCommand(false)
     .command("help")
     .summary("show help for a command or topic")
-    .description("Show help for a command or topic.")
+    .description(
+      "Show help for a command or topic. After the topic definition, you can name one key.",
+    )
     .addArgument(new Argument("[topic...]", "name of a command or of a topic below"))
     .addHelpText("after", `\n${styledTitle("Topics:")}\n${topics.join("").trimEnd()}`)
-    .addHelpText("after", example("hakube help install", "hakube help definition | less"))
+    .addHelpText(
+      "after",
+      example(
+        "hakube help install",
+        "hakube help definition | less",
+        "hakube help definition etcd.quotaBytes",
+      ),
+    )
     .action(async (names, _options, command) => {
       const { json } = command.optsWithGlobals();
       const text = await helpText(program, names, json ? plainOutput : {});
@@ -45,36 +54,59 @@ async function helpText(
   names: readonly string[],
   overrides: OutputConfiguration,
 ): Promise<string> {
-  const [name = ""] = names;
-  if (names.length === 1 && Object.hasOwn(helpTopics, name)) {
-    return await topicText(name, { ...program.configureOutput(), ...overrides });
+  const [name = "", ...keyParts] = names;
+  const isTopic = Object.hasOwn(helpTopics, name);
+  // `assets` is a topic and a command. Further words name one of its subcommands.
+  if (isTopic && (keyParts.length === 0 || findCommand(program, name) === undefined)) {
+    return await topicText(name, keyParts, { ...program.configureOutput(), ...overrides });
   }
   let command: CommandUnknownOpts = program;
   for (const name of names) {
     const below = findCommand(command, name);
-    if (below === undefined) throw unknownNameError(command, name, program);
+    if (below === undefined) throw await unknownNameError(command, names, name, program);
     command = below;
   }
   return captureHelp(command, overrides);
 }
 
-function unknownNameError(parent: CommandUnknownOpts, name: string, program: Program): UsageError {
+/** @param name the first of the names that is unknown */
+async function unknownNameError(
+  parent: CommandUnknownOpts,
+  names: readonly string[],
+  name: string,
+  program: Program,
+): Promise<UsageError> {
+  const { keyNames } = await import("../../reference/pages/key_page.ts");
   const commands = parent.createHelp().visibleCommands(parent).map((each) => each.name());
   const known = parent === program ? [...commands, ...Object.keys(helpTopics)] : commands;
+  const key = names.join(".");
+  const keyHint = keyNames().includes(key)
+    ? `for the key of a definition: hakube help definition ${key}`
+    : undefined;
   return new UsageError(`there is no command or topic "${name}"`, [
-    otherCommandHint(name) ?? didYouMean(name, [...new Set(known)]),
+    keyHint ?? otherCommandHint(name) ?? didYouMean(name, [...new Set(known)]),
   ]);
 }
 
+/** @param keyParts the words after the topic, which name a key of the definition */
 async function topicText(
   topic: string,
+  keyParts: readonly string[],
   { getOutHelpWidth, getOutHasColors }: OutputConfiguration,
 ): Promise<string> {
-  const [{ topicPages }, { terminalPage }] = await Promise.all([
+  if (keyParts.length > 0 && topic !== "definition") {
+    throw new UsageError(`the topic "${topic}" is one page, and takes no further word`, [
+      `to read it: hakube help ${topic}`,
+    ]);
+  }
+  const [{ topicPages }, { keyPage }, { terminalPage }] = await Promise.all([
     import("../../reference/pages/topic_pages.ts"),
+    import("../../reference/pages/key_page.ts"),
     import("../../reference/terminal_page.ts"),
   ]);
-  const page = topicPages().find(({ name }) => name === topic);
+  const page = keyParts.length > 0
+    ? keyPage(keyParts.join("."))
+    : topicPages().find(({ name }) => name === topic);
   if (page === undefined) throw new Error(`the topic ${topic} has no page`);
   return terminalPage(page, {
     width: getOutHelpWidth?.() ?? 80,

@@ -21,6 +21,7 @@ const smallest = [
 const commands = "- `hakube init` writes a definition for you. See [samples/](../../samples/).\n" +
   "- `hakube validate` reports all problems, with line numbers.\n" +
   "- `hakube show` prints the definition with all defaults.\n" +
+  "- `hakube help definition KEY` explains one key, such as `etcd.quotaBytes`.\n" +
   "- `hakube schema` prints a JSON Schema, so that your editor can complete keys.\n\n" +
   "If you name no definition, commands use `cluster.yaml` or `cluster.json` in the current directory.\n\n" +
   "A duration has the units `d`, `h`, `m`, `s` and `ms`, the largest first: `1h30m`. Options take the same durations. " +
@@ -57,7 +58,7 @@ export function definitionPage(): ReferencePage {
     .map((key) => ({ ...key, path: key.path.replace("masters[].", "") }));
   const tables = Object.entries(sections).flatMap(([heading, shape]): Block[] => [
     { kind: "heading", text: heading },
-    entries(keys.filter(({ path }) => path.replace(/[.[].*/, "") in shape)),
+    keyEntries(keys.filter(({ path }) => path.replace(/[.[].*/, "") in shape)),
   ]);
   return {
     name: "definition",
@@ -70,7 +71,7 @@ export function definitionPage(): ReferencePage {
       ...tables.slice(0, 2),
       { kind: "heading", text: "Nodes" },
       { kind: "text", text: nodesIntro },
-      entries(nodeKeys),
+      keyEntries(nodeKeys),
       ...anchors,
       ...tables.slice(2),
       { kind: "heading", text: "What cannot change later" },
@@ -87,7 +88,8 @@ function fixedKeys(sentence: string, keys: readonly DefinitionKey[]): Block {
   return { kind: "text", text: [sentence, "", ...items].join("\n") };
 }
 
-function entries(keys: readonly DefinitionKey[]): Block {
+/** Lists keys with their meaning, their values and their default. */
+export function keyEntries(keys: readonly DefinitionKey[]): Block {
   const rows = keys.map((key) => [
     `\`${key.path}\``,
     key.meaning,
@@ -106,6 +108,10 @@ function describeType(schema: z.core.$ZodType): string {
   }
   if (schema instanceof z.ZodBoolean) return "true or false";
   if (schema instanceof z.ZodNumber) {
+    // zod gives each whole number the limits of JavaScript, which mean nothing to users.
+    if (schema.maxValue === Number.MAX_SAFE_INTEGER && Number(schema.minValue) < 0) {
+      return "a whole number";
+    }
     return `a whole number from ${schema.minValue} to ${schema.maxValue}`;
   }
   if (schema instanceof z.ZodLiteral) return [...schema.values].join(" or ");
