@@ -37,6 +37,7 @@ import {
 } from "./check_network.ts";
 import { checkPack } from "./check_pack.ts";
 import { checkRepositories } from "./check_repositories.ts";
+import { nameDownloadCauses } from "./download_causes.ts";
 import { checkMounts } from "./host_disks.ts";
 import { checkHostKernel, checkHostPackages } from "./host_needs.ts";
 import {
@@ -210,7 +211,11 @@ export function checkMeasurements(
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");
     findings.push(...own.found, ...always.found);
   }
-  return [...findings, ...checkUniqueness(nodes, context), ...checkClocks(nodes, context)];
+  return [
+    ...nameDownloadCauses(findings, context.definition),
+    ...checkUniqueness(nodes, context),
+    ...checkClocks(nodes, context),
+  ];
 }
 
 /** Checks that take time, so they are not measured when they are ignored; and the nodes that they apply to. */
