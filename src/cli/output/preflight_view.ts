@@ -1,11 +1,13 @@
+import type { ClusterPlan } from "../../plan/plan.ts";
 import type {
   PreflightReport,
   preflightReportDocument,
   ReportedFinding,
 } from "../../preflight/preflight_report.ts";
-import { safe, safeLines } from "../../safe_text.ts";
+import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import { withDefinition } from "./error_report.ts";
 import { printDocument, styled, type Terminal } from "./terminal.ts";
+import { fillLines, wordsOf, wordsOfHint } from "./wrap_words.ts";
 
 /** Which findings to print. `concerns`: everything worth knowing before an installation. */
 export type PreflightDetail = "errors" | "concerns" | "all";
@@ -23,15 +25,19 @@ const printedSeverities: Readonly<Record<PreflightDetail, readonly ReportedFindi
 const labels = { error: "error", warning: "warning", info: "note", ignored: "ignored" } as const;
 const colors = { error: "red", warning: "yellow", info: "bold", ignored: "bold" } as const;
 
-/** Prints the findings, errors first, and with `all` a summary. */
+/**
+ * Prints the findings, errors first, and with `all` a summary.
+ * @param clusterSize the number of nodes in the definition, of which the report may have only some
+ */
 export function printPreflight(
   { findings, passed, nodes }: PreflightReport,
   terminal: Terminal,
   detail: PreflightDetail,
+  clusterSize: number = nodes,
 ): void {
   const printed = findings.filter(({ severity }) => printedSeverities[detail].includes(severity));
   const groups = Map.groupBy(printed, ({ severity, id }) => `${severity} ${id}`);
-  for (const group of groups.values()) printCheck(group, terminal);
+  for (const group of groups.values()) printCheck(group, clusterSize, terminal);
   if (detail !== "all") return;
   const counts = printedSeverities.all
     .map((severity) => ({
@@ -46,26 +52,41 @@ export function printPreflight(
   );
 }
 
-function printCheck(findings: readonly ReportedFinding[], terminal: Terminal): void {
+function printCheck(
+  findings: readonly ReportedFinding[],
+  clusterSize: number,
+  terminal: Terminal,
+): void {
   const printed = findings.slice(0, maxLinesPerCheck);
   for (const [remedy, same] of Map.groupBy(printed, (finding) => finding.remedy)) {
     for (const { severity, nodes, measured, needed, id } of same) {
-      const label = styled(terminal, colors[severity], labels[severity]);
       const requirement = severity === "info"
         ? ""
         : `; ${severity === "warning" ? "better" : "needed"}: ${needed}`;
-      terminal.err(safe`${label}: ${formatNodes(nodes)}: ${measured}${requirement} [${id}]\n`);
+      const text = `${formatNodes(nodes, clusterSize)}: ${measured}${requirement} [${id}]`;
+      const label = styled(terminal, colors[severity], labels[severity]);
+      terminal.err(
+        safe`${label}: ${wrapped(wordsOf(text), labels[severity].length + 2, terminal)}`,
+      );
     }
     if (remedy !== "" && same[0]?.severity !== "ignored") {
       const [hint = "", ...commands] = remedy.split("\n");
-      terminal.err(safe`  hint: ${hint}\n${safeLines(commands.map((line) => `    ${line}`))}`);
+      terminal.err(safe`  hint: ${wrapped(wordsOfHint(hint), "  hint: ".length, terminal)}`);
+      terminal.err(safeLines(commands.map((line) => `    ${line}`)));
     }
   }
   const more = findings.length - maxLinesPerCheck;
   if (more > 0) terminal.err(safe`  and ${more} more of this check; --json lists all\n`);
 }
 
-function formatNodes(nodes: readonly string[]): string {
+/** A file or a pipe gets one line, so that people can search it. @param indent the width of the label before the words */
+function wrapped(words: readonly string[], indent: number, terminal: Terminal): SafeText {
+  const lines = fillLines(words, (terminal.window()?.columns ?? Infinity) - indent);
+  return safeLines(lines.map((line, index) => index === 0 ? line : " ".repeat(indent) + line));
+}
+
+function formatNodes(nodes: readonly string[], clusterSize: number): string {
+  if (nodes.length > 1 && nodes.length === clusterSize) return "all nodes";
   if (nodes.length <= maxListedNodes) return nodes.join(", ");
   return `${nodes.length} nodes (${nodes.slice(0, maxListedNodes).join(", ")}, ...)`;
 }
@@ -74,10 +95,10 @@ function plural(word: string, count: number): string {
   return word === "ignored" || count === 1 ? word : `${word}s`;
 }
 
-/** Prints a report with commands that can be pasted. @param definition from `clusterArguments` */
+/** Prints a report with commands that can be pasted. `definition` is from `clusterArguments`. */
 export function printPreflightReport(
   report: PreflightReport,
-  definition: string,
+  { plan, definition }: { readonly plan: ClusterPlan; readonly definition: string },
   terminal: Terminal,
   format: PreflightDetail | "json",
 ): void {
@@ -88,5 +109,5 @@ export function printPreflightReport(
   if (format === "json") {
     const fields = { kind: "PreflightReport", ...report, findings } as const;
     printDocument<typeof preflightReportDocument>(terminal, fields);
-  } else printPreflight({ ...report, findings }, terminal, format);
+  } else printPreflight({ ...report, findings }, terminal, format, plan.nodes.length);
 }

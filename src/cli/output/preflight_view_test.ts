@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { FakeTerminal } from "../../../tests/support/fakes/fake_terminal.ts";
-import type { NodeFinding } from "../../preflight/preflight_checks.ts";
+import { checkIds, type NodeFinding } from "../../preflight/preflight_checks.ts";
 import { makeReport } from "../../preflight/preflight_report.ts";
 import { type PreflightDetail, printPreflight } from "./preflight_view.ts";
 
@@ -47,9 +47,10 @@ Deno.test("printPreflight() prints only the requested severities", () => {
 
 Deno.test("printPreflight() shortens long lists of nodes and findings", () => {
   const same = nodes.map((node) => ({ ...error, node }));
+  assert.match(print(same, "errors"), /^error: all nodes: debian 11;/);
   assert.match(
-    print(same, "errors"),
-    /^error: 12 nodes \(w0, w1, w2, w3, w4, \.\.\.\): debian 11;/,
+    print(same.slice(0, -1), "errors"),
+    /^error: 11 nodes \(w0, w1, w2, w3, w4, \.\.\.\): debian 11;/,
   );
   const different = nodes.map((node) => ({ ...error, node, measured: `debian ${node}` }));
   const text = print(different, "errors");
@@ -60,4 +61,46 @@ Deno.test("printPreflight() shortens long lists of nodes and findings", () => {
 
 Deno.test("printPreflight() removes control characters", () => {
   assert.match(print([{ ...error, measured: "\x1b[2Jx\ny" }], "errors"), /^error: w0: x y;/);
+});
+
+Deno.test("printPreflight() names the nodes if only some of the cluster were checked", () => {
+  const terminal = new FakeTerminal();
+  const report = makeReport([error, { ...error, node: "w1" }], new Set(), ["w0", "w1"]);
+  printPreflight(report, terminal, "errors", 5);
+  assert.match(terminal.stderr, /^error: w0, w1: /);
+});
+
+/** Prints one finding into a window with this many columns. */
+function printIn(columns: number, finding: NodeFinding): string {
+  const terminal = new FakeTerminal(false, { columns, rows: 24 });
+  printPreflight(makeReport([finding], new Set(), nodes), terminal, "errors");
+  return terminal.stderr;
+}
+
+Deno.test("printPreflight() wraps each check at words, and loses none", () => {
+  for (const id of checkIds) {
+    const finding = { ...error, id };
+    const text = printIn(80, finding);
+    const long = text.split("\n").filter((line) => line.length > 80);
+    // Only a command can be longer than a line.
+    assert.deepEqual(long.filter((line) => / (the|and|or|to) /.test(line)), [], id);
+    assert.deepEqual(text.split(/\s+/), printIn(Infinity, finding).split(/\s+/), id);
+  }
+});
+
+Deno.test("printPreflight() breaks no command, however narrow the window is", () => {
+  const hints = [
+    ["test the login: ", "hakube ssh DEFINITION w0", ""],
+    ["the cluster works anyway: it has a name; run there: ", "hostnamectl set-hostname w0", ""],
+    ["on a cloned machine, run: ", "rm /etc/a; touch /etc/b; reboot", ""],
+    ["keep them elsewhere, as root on the node: ", "mv -T '/srv/the data' /srv/old", ""],
+    ["add them with ", "hakube install --open-firewall DEFINITION", ", or run there:"],
+    ["run there:\n", "ufw allow from 10.0.0.1 to any port 6443", "\nufw reload"],
+  ];
+  for (const [before, command = "", after] of hints) {
+    const text = printIn(30, { ...error, remedy: `${before}${command}${after}` });
+    assert.ok(text.includes(command), text);
+    const long = text.split("\n").filter((line) => line.length > 30 && !line.includes(command));
+    assert.deepEqual(long, []);
+  }
 });

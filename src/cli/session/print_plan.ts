@@ -60,7 +60,7 @@ export function printPlan(
   tell(planText(shown, verbose ?? false, terminal));
   if (preflight !== undefined) {
     const detail = quiet ? "errors" : verbose ? "all" : "concerns";
-    printPreflightReport(preflight, shown.definition, terminal, json ? "json" : detail);
+    printPreflightReport(preflight, shown, terminal, json ? "json" : detail);
     assertPassed(preflight);
   }
   if (shown.render) tell(safe`hakube first renders the assets from the definition.\n`);

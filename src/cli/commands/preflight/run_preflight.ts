@@ -48,7 +48,8 @@ export async function runPreflightCommand(
     isQuick: false,
   });
   const format = options.json ? "json" : options.quiet ? "errors" : "all";
-  printPreflightReport(report, clusterArguments(path, options.assetsDir), terminal, format);
+  const shown = { plan, definition: clusterArguments(path, options.assetsDir) };
+  printPreflightReport(report, shown, terminal, format);
   if (!report.passed) setExitCode(exitCodes["check-failed"]);
 }
 
