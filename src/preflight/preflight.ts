@@ -171,15 +171,7 @@ export function checkMeasurements(
   context: CheckContext,
 ): NodeFinding[] {
   const { nodes, failures } = measurements;
-  const findings = groupFailures([...failures]).flatMap(({ nodes: names, text, error }) =>
-    names.flatMap((name) => {
-      const unreachable = new NodeFindings(name);
-      const [remedy] = error.hints;
-      const id = error.failure === "sudo" ? "root" : "reachable";
-      unreachable.add(id, text, remedy === undefined ? {} : { remedy });
-      return unreachable.found;
-    })
-  );
+  const findings = loginFindings(failures);
   for (const measurement of nodes) {
     const { nodeName, host } = measurement.node;
     const own = findingsOn(measurement, context);
@@ -216,6 +208,18 @@ export function checkMeasurements(
     ...checkUniqueness(nodes, context),
     ...checkClocks(nodes, context),
   ];
+}
+
+function loginFindings(failures: Measurements["failures"]): NodeFinding[] {
+  return groupFailures([...failures]).flatMap(({ nodes: names, text, error }) =>
+    names.flatMap((name) => {
+      const unreachable = new NodeFindings(name);
+      const [remedy] = error.hints;
+      const id = error.failure === "sudo" ? "root" : "reachable";
+      unreachable.add(id, text, remedy === undefined ? {} : { remedy });
+      return unreachable.found;
+    })
+  );
 }
 
 /** Checks that take time, so they are not measured when they are ignored; and the nodes that they apply to. */

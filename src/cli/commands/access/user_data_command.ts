@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { linesIf } from "../../../text.ts";
+import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { UsageError } from "../../../errors.ts";
 import { safeDocument } from "../../../safe_text.ts";
 import { needs } from "../../../workspace/needs.ts";
@@ -61,15 +62,7 @@ async function runUserData(
     import("../../../workspace/secrets/user_secrets.ts"),
   ]);
   const { plan, assets } = await openAssets(path, options, context);
-  if (plan.definition.autoscaling === undefined) {
-    throw new UsageError(
-      `the definition of "${plan.definition.clusterName}" has no key autoscaling, which machines need to join by themselves`,
-      [
-        'add "autoscaling": { "namePrefix": "auto-" } to the definition',
-        "then run: hakube apply DEFINITION",
-      ],
-    );
-  }
+  assertAutoscaling(plan.definition);
   warnWithoutRecord(path, { plan, assets }, options, terminal);
   const secrets = await readUserSecrets(plan.definition, path, context);
   const { text, expires, compressedSize } = await createUserData(
@@ -91,6 +84,17 @@ async function runUserData(
   if (!options.json) return terminal.out(safeDocument(text));
   const document = { kind: "UserData", expires, compressedSize, userData: text } as const;
   printDocument<typeof userDataDocument>(terminal, document);
+}
+
+function assertAutoscaling({ autoscaling, clusterName }: ClusterDefinition): void {
+  if (autoscaling !== undefined) return;
+  throw new UsageError(
+    `the definition of "${clusterName}" has no key autoscaling, which machines need to join by themselves`,
+    [
+      'add "autoscaling": { "namePrefix": "auto-" } to the definition',
+      "then run: hakube apply DEFINITION",
+    ],
+  );
 }
 
 function kibibytes(bytes: number): string {
