@@ -69,7 +69,9 @@ Deno.test("kubeconfig writes a file that only its owner can read, and does not o
     assert.deepEqual([made.code, made.stdout], [0, ""]);
     assert.equal(
       made.stderr.replace(/until .* UTC/, "until TIME"),
-      "wrote kubeconfig\n  server https://10.20.0.9:6443, valid until TIME\nNext: kubectl --kubeconfig kubeconfig get nodes\n",
+      "wrote kubeconfig\n  server https://10.20.0.9:6443, valid until TIME\nNext: kubectl --kubeconfig kubeconfig get nodes\n" +
+        'warning: these assets have no record of the cluster "demo"\n' +
+        "  hint: if there is no cluster yet, install it: hakube install cluster.json\n",
     );
     const text = await Deno.readTextFile(`${cwd}/kubeconfig`);
     assert.match(text, /server: https:\/\/10\.20\.0\.9:6443/);
