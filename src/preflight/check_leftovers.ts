@@ -1,14 +1,14 @@
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
 import { listOf } from "../plan/steps/node_steps.ts";
 import { type CheckContext, isPartOfCluster, type NodeMeasurement } from "./measurements.ts";
-import type { NodeFindings } from "./preflight_checks.ts";
+import { type NodeFindings, preflightChecks, withCommand } from "./preflight_checks.ts";
+import type { MachineProfile } from "./preflight_protocol.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 
 /** The packages that hakube installs. */
 const hakubePackages = ["kubeadm", "kubelet", "kubectl", "containerd.io"];
 /** Other container runtimes, which may stay installed. All others conflict with containerd.io. */
 const harmlessPackages = ["docker-ce", "cri-o"];
-const removeCommand = { apt: "apt-get remove", dnf: "dnf remove" } as const;
 /** Services of other Kubernetes distributions. */
 const otherKubernetes = /^(k3s|rke2|k0s|k0scontroller|k0sworker|snap\.microk8s)/;
 
@@ -61,15 +61,21 @@ function checkOtherCluster(
   ) findings.add("etcd-data", `data of etcd cluster ${etcdClusterId}`);
 }
 
-function checkRuntimes({ profile, node }: NodeMeasurement, findings: NodeFindings): void {
+function removeCommand({ packageManager }: MachineProfile, packages: readonly string[]): string {
+  const program = packageManager === "apt" ? "apt-get" : "dnf";
+  return `${program} remove ${packages.map(quoteForShell).join(" ")}`;
+}
+
+function checkRuntimes({ profile }: NodeMeasurement, findings: NodeFindings): void {
   const installed = profile.packages.map((text) => text.split(" ")[0] ?? "");
   const conflicting = installed.filter((name) =>
     !hakubePackages.includes(name) && !harmlessPackages.includes(name)
   );
   if (conflicting.length > 0) {
-    const remedy = `they conflict with containerd.io; run there: ${
-      removeCommand[node.packageManager]
-    } ${conflicting.map(quoteForShell).join(" ")}`;
+    const { remedy: advice } = preflightChecks["container-runtimes"];
+    const remedy = profile.joined
+      ? `the pods of this node may depend on them, so take it out of its cluster first; then ${advice}`
+      : withCommand(advice, removeCommand(profile, conflicting));
     findings.add("container-runtimes", conflicting.join(", "), { remedy });
   }
   const others = installed.filter((name) => harmlessPackages.includes(name));
@@ -118,14 +124,30 @@ export function checkVersions(
     kubectl: kubernetesVersion,
     "containerd.io": containerdVersion,
   };
-  for (const text of profile.packages) {
+  const differing = profile.packages.flatMap((text) => {
     const [name = "", version = ""] = text.split(" ");
     const defined = definedVersions[name];
-    if (defined === undefined || version.startsWith(`${defined}-`)) continue;
-    findings.add("versions", `${name} ${version} is installed, the definition has ${defined}`);
+    const differs = defined !== undefined && !version.startsWith(`${defined}-`);
+    return differs ? [{ name, version, defined }] : [];
+  });
+  for (const { name, version, defined } of differing) {
+    const command = removeCommand(profile, differing.map((one) => one.name));
+    findings.add("versions", `${name} ${version} is installed, the definition has ${defined}`, {
+      remedy: versionRemedy(profile, command),
+    });
   }
   const { etcdVersion: installed } = profile;
   if (node.role === "master" && installed !== "" && installed !== etcdVersion) {
-    findings.add("versions", `etcd ${installed} is installed, the definition has ${etcdVersion}`);
+    findings.add("versions", `etcd ${installed} is installed, the definition has ${etcdVersion}`, {
+      remedy: versionRemedy(profile, "rm /usr/local/bin/etcd"),
+    });
   }
+}
+
+/** A cluster may depend on the programs of a node that has joined it, or that has data of etcd. So these must stay. */
+function versionRemedy({ joined, etcdData }: MachineProfile, removal: string): string {
+  return joined || etcdData
+    ? "write the installed version into the definition; to change the version of a running cluster, " +
+      "see: hakube help upgrade"
+    : withCommand(preflightChecks["versions"].remedy, removal);
 }

@@ -1,11 +1,18 @@
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { contains } from "../definition/address.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { findNetworkProvider } from "../plan/network/network_providers.ts";
 import { keepsSwap } from "../plan/node_settings.ts";
 import { etcdDownload } from "../plan/package_sources.ts";
+import { quoteForShell } from "../quote_for_shell.ts";
 import { type CheckContext, findingsOn, type NodeMeasurement } from "./measurements.ts";
-import type { CheckId, NodeFinding, NodeFindings } from "./preflight_checks.ts";
+import {
+  type CheckId,
+  type NodeFinding,
+  type NodeFindings,
+  preflightChecks,
+  withCommand,
+} from "./preflight_checks.ts";
 import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** The systems that the boot scripts support. */
@@ -44,23 +51,41 @@ export function checkSystem(
     findings.add("architecture", `no checksum of etcd for ${architecture}`, { remedy });
   }
   if (!profile.systemd) findings.add("systemd", "systemd is not running");
-  if (profile.missingCommands.length > 0) {
-    const isPerl = profile.packageManager === "dnf" && profile.missingCommands.join() === "perl";
-    const remedy = "run there: dnf install perl-interpreter perl-Fcntl perl-IO-Socket-IP";
-    findings.add(
-      "commands",
-      `missing: ${profile.missingCommands.join(", ")}`,
-      isPerl ? { remedy } : {},
-    );
-  }
+  checkCommands(profile, findings);
   const kernel = /^\d+\.\d+/.exec(profile.kernel)?.[0];
   if (kernel === undefined) findings.addSkipped("kernel", "unknown version");
   else if (compareVersions(`${kernel}.0`, minKernel) < 0) findings.add("kernel", profile.kernel);
   checkModules(measurement, context, findings);
   checkCgroup(measurement, context, findings);
-  if (profile.noexec.length > 0) {
-    findings.add("noexec", `mounted with noexec: ${profile.noexec.join(", ")}`);
+  for (const mountPoint of new Set(profile.noexec)) {
+    const remedy = withCommand(
+      preflightChecks["noexec"].remedy,
+      `mount -o remount,exec ${quoteForShell(mountPoint)}`,
+    );
+    findings.add("noexec", `mounted with noexec: ${mountPoint}`, { remedy });
   }
+}
+
+/** The packages with those commands that a minimal installation can lack. */
+const packagesOfCommands = {
+  apt: new Map([["modprobe", "kmod"]]),
+  dnf: new Map([["perl", "perl-interpreter perl-Fcntl perl-IO-Socket-IP"]]),
+} as const;
+
+/** A new machine often has no lists of packages yet. */
+const installCommand = { apt: "apt-get update && apt-get install", dnf: "dnf install" } as const;
+
+function checkCommands(
+  { missingCommands, packageManager }: MachineProfile,
+  findings: NodeFindings,
+): void {
+  if (missingCommands.length === 0) return;
+  const packages = missingCommands.map((name) => packagesOfCommands[packageManager].get(name));
+  const advice = preflightChecks["commands"].remedy;
+  const remedy = packages.includes(undefined)
+    ? advice
+    : withCommand(advice, `${installCommand[packageManager]} ${packages.join(" ")}`);
+  findings.add("commands", `missing: ${missingCommands.join(", ")}`, { remedy });
 }
 
 /** A container uses the modules of its host, and may not see them. */
@@ -260,13 +285,25 @@ function formatOffset(seconds: number): string {
   return `${Math.abs(seconds).toFixed(1)} s ${seconds > 0 ? "ahead of" : "behind"}`;
 }
 
+function hostnameCommand({ nodeName }: NodeDefinition): string {
+  return `hostnamectl set-hostname ${nodeName}`;
+}
+
+/**
+ * Writes a random ID, and removes the copy that D-Bus has on Debian. `systemd-machine-id-setup` would take the old ID
+ * from that copy, or from a UUID that the clones can share too.
+ */
+const machineIdCommand =
+  "systemd-id128 new >/etc/machine-id && rm -f /var/lib/dbus/machine-id && reboot";
+
 /** Checks the hostname and the private address. */
 export function checkIdentity(measurement: NodeMeasurement, findings: NodeFindings): void {
   const { profile, node } = measurement;
   const hostname = profile.hostname.toLowerCase();
   // Only a warning: the kubelet gets the node's name from hakube, so the hostname matters only to people.
   if (hostname !== node.nodeName && !hostname.startsWith(`${node.nodeName}.`)) {
-    findings.add("hostname", `hostname ${profile.hostname}`);
+    const remedy = withCommand(preflightChecks["hostname"].remedy, hostnameCommand(node));
+    findings.add("hostname", `hostname ${profile.hostname}`, { remedy });
   }
   const addresses = profile.addresses.map(({ address }) => address);
   const missing = node.privateIPs.filter((address) => !addresses.includes(address));
@@ -282,15 +319,27 @@ export function checkUniqueness(
   measurements: readonly NodeMeasurement[],
   context: CheckContext,
 ): NodeFinding[] {
-  const findEqual = (id: CheckId, name: string, value: (profile: MachineProfile) => string) =>
+  const findEqual = (
+    id: CheckId,
+    name: string,
+    value: (profile: MachineProfile) => string,
+    command?: (node: NodeDefinition) => string,
+  ): NodeFinding[] =>
     findDuplicates(measurements, ({ profile }) => value(profile)).flatMap(([text, nodes]) =>
-      nodes.flatMap((measurement) =>
-        createFinding(measurement, context, id, `the same ${name} ${text}`)
-      )
+      nodes.flatMap((measurement) => {
+        const options = command &&
+          { remedy: withCommand(preflightChecks[id].remedy, command(measurement.node)) };
+        return createFinding(measurement, context, id, `the same ${name} ${text}`, options);
+      })
     );
   return [
-    ...findEqual("hostname-unique", "hostname", ({ hostname }) => hostname.toLowerCase()),
-    ...findEqual("machine-id", "machine ID", ({ machineId }) => machineId),
+    ...findEqual(
+      "hostname-unique",
+      "hostname",
+      ({ hostname }) => hostname.toLowerCase(),
+      hostnameCommand,
+    ),
+    ...findEqual("machine-id", "machine ID", ({ machineId }) => machineId, () => machineIdCommand),
     // A container reports the UUID of its host, if any.
     ...findEqual(
       "product-uuid",

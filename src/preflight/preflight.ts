@@ -197,7 +197,13 @@ export function checkMeasurements(
     if (host && measurement.hostNeeds) {
       checkHostPackages(host, measurement.hostNeeds, context.pack !== undefined, always);
       checkHostKernel(host, measurement.hostNeeds, always);
-      checkMounts(measurement.hostNeeds.mounts, context.definition, host, always);
+      checkMounts(
+        measurement.hostNeeds.mounts,
+        measurement.profile,
+        context.definition,
+        host,
+        always,
+      );
     }
     if (context.pack) checkPack(measurement.profile, context.definition, context.pack, always);
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");

@@ -23,6 +23,14 @@ function info(needed: string, remedy: string): PreflightCheck {
   return { severity: "info", needed, remedy };
 }
 
+/**
+ * Adds a command to a remedy. It gets a line of its own, which is never wrapped, so that people can paste it.
+ * `tests/lab/cluster/hints_e2e.ts` pastes each one on real machines.
+ */
+export function withCommand(advice: string, command: string): string {
+  return `${advice}; as root on the node, run:\n${command}`;
+}
+
 /** All checks, in the order of the report. */
 export const preflightChecks = {
   "reachable": error("an SSH login", "test the login: hakube ssh DEFINITION NODE"),
@@ -85,13 +93,12 @@ export const preflightChecks = {
 
   "hostname": warning(
     "the node's name as hostname",
-    "the cluster works anyway, but logs show another name than kubectl; to change it, run there: " +
-      "hostnamectl set-hostname NODE",
+    "change the hostname, or logs show another name than kubectl; the cluster works anyway",
   ),
-  "hostname-unique": warning("a unique hostname", "run there: hostnamectl set-hostname NODE"),
+  "hostname-unique": warning("a unique hostname", "give each machine the name of its node"),
   "machine-id": warning(
     "a unique machine ID",
-    "on a cloned machine, run: rm /etc/machine-id; systemd-machine-id-setup; reboot",
+    "give each clone a new ID, one at a time; with DHCP, its address can change at the reboot",
   ),
   "product-uuid": warning("a unique product UUID", "give the virtual machine its own UUID"),
   "mac-address": error("a unique MAC address", "give the virtual machine its own MAC address"),
@@ -112,7 +119,7 @@ export const preflightChecks = {
   "apt": info("idle apt and dpkg", "nothing to do: hakube waits for apt, and repairs dpkg"),
   "apt-sources": error(
     "a list of package sources that apt can read",
-    "correct the files in /etc/apt/sources.list.d, until apt-get update can read them",
+    "correct /etc/apt/sources.list and the files in sources.list.d, until apt-get update can read them",
   ),
   "other-cluster": error(
     "no files of another cluster",
@@ -121,7 +128,8 @@ export const preflightChecks = {
   ),
   "etcd-data": error(
     "no etcd data of another cluster",
-    "check the address in the definition; if the data is not needed, move /var/lib/etcd away",
+    "check the address in the definition; if the data is not needed, move the directory member out of " +
+      "/var/lib/etcd",
   ),
   "other-kubernetes": error(
     "no other Kubernetes distribution",
@@ -137,9 +145,9 @@ export const preflightChecks = {
   ),
   "versions": error(
     "the versions in the definition, or none",
-    "write the installed version into the definition, or remove the packages",
+    "write the installed version into the definition, or remove the program",
   ),
-  "ports": error("free ports", "stop the program that uses the port"),
+  "ports": error("free ports", "stop the program that uses the port, and disable its service"),
   "firewall": error(
     "a firewall that accepts the connections of the cluster",
     "add the missing rules: hakube install --open-firewall DEFINITION",

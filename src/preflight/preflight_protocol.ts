@@ -37,7 +37,7 @@ const machineProfile = z.object({
   cgroup: z.union([z.literal(1), z.literal(2)]),
   /** The controllers of cgroup v2, separated by spaces; empty for v1. */
   cgroupControllers: shortText,
-  /** Directories from which programs have to run, but cannot. */
+  /** The mount points of directories from which programs have to run, but cannot. */
   noexec: z.array(shortText).max(10),
   missingCommands: z.array(shortText).max(100),
   missingModules: z.array(shortText).max(100),

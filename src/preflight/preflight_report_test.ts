@@ -33,10 +33,10 @@ Deno.test("makeReport() combines equal findings on several nodes, errors first",
 
 Deno.test("makeReport() puts the node's name into the remedy if there is only one node", () => {
   const remedies = (...names: string[]) =>
-    makeReport(names.map((name) => finding("hostname-unique", name)), new Set(), order).findings
+    makeReport(names.map((name) => finding("reachable", name)), new Set(), order).findings
       .map(({ remedy }) => remedy);
-  assert.deepEqual(remedies("m1"), ["run there: hostnamectl set-hostname m1"]);
-  assert.deepEqual(remedies("m1", "w0"), ["run there: hostnamectl set-hostname NODE"]);
+  assert.deepEqual(remedies("m1"), ["test the login: hakube ssh DEFINITION m1"]);
+  assert.deepEqual(remedies("m1", "w0"), ["test the login: hakube ssh DEFINITION NODE"]);
 });
 
 Deno.test("makeReport() lists ignored findings, and passes", () => {

@@ -81,7 +81,7 @@ module_is_available() { # MODULE
   [ -d "/sys/module/$1" ] || modprobe --dry-run --quiet "$1" 2>/dev/null
 }
 
-# Prints which of these directories are on a file system that is mounted with noexec.
+# Prints the mount points of those file systems with these directories that are mounted with noexec.
 noexec() { # DIRECTORY…
   local path mount options point point_options found=()
   for path; do
@@ -89,7 +89,7 @@ noexec() { # DIRECTORY…
     while read -r _ mount _ options _; do
       if [[ $path/ == "${mount%/}"/* && ${#mount} -ge ${#point} ]]; then point=$mount point_options=$options; fi
     done </proc/self/mounts
-    if [[ ,$point_options, == *,noexec,* ]]; then found+=("$path"); fi
+    if [[ ,$point_options, == *,noexec,* ]]; then found+=("$point"); fi
   done
   list noexec "${found[@]}"
 }
