@@ -173,7 +173,7 @@ export function checkMeasurements(
   const { nodes, failures } = measurements;
   const findings = loginFindings(failures);
   for (const measurement of nodes) {
-    const { nodeName, host } = measurement.node;
+    const { node: { nodeName, host }, profile, hostNeeds } = measurement;
     const own = findingsOn(measurement, context);
     checkSystem(measurement, context, own);
     checkResources(measurement, context, own);
@@ -194,18 +194,12 @@ export function checkMeasurements(
     checkVersions(measurement, context, always);
     checkImages(measurement.imageProblems.filter(isWrongLogin), context, always);
     checkRepositories(measurement.repositories, context.definition, always);
-    if (host && measurement.hostNeeds) {
-      checkHostPackages(host, measurement.hostNeeds, context.pack !== undefined, always);
-      checkHostKernel(host, measurement.hostNeeds, always);
-      checkMounts(
-        measurement.hostNeeds.mounts,
-        measurement.profile,
-        context.definition,
-        host,
-        always,
-      );
+    if (host && hostNeeds) {
+      checkHostPackages(host, hostNeeds, context.pack !== undefined, always);
+      checkHostKernel(host, hostNeeds, always);
+      checkMounts(hostNeeds.mounts, profile, context.definition, host, always);
     }
-    if (context.pack) checkPack(measurement.profile, context.definition, context.pack, always);
+    if (context.pack) checkPack(profile, context.definition, context.pack, always);
     else if (context.definition.pack) always.addSkipped("sources", "the pack is not here");
     findings.push(...own.found, ...always.found);
   }

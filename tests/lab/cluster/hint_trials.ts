@@ -62,7 +62,7 @@ function closedPorts(machines: readonly string[], cluster: object = {}): HintTri
 
 /** A container has no disks of its own, so a directory stands for the new one. */
 const dataDisk = {
-  host: { mounts: [{ device: "/mnt/disk", path: "/srv/data", options: "bind" }] },
+  host: { mounts: [{ device: "/srv/disk", path: "/srv/data", options: "bind" }] },
 };
 
 const sharedKernel = "the machines share the kernel of the host, which a test must not change";
@@ -94,21 +94,21 @@ export const hintTrials: Readonly<Record<CheckId, readonly [HintTrial, ...HintTr
     "host-mounts": [{
       title: "a new machine with data where its disk belongs",
       cluster: dataDisk,
-      provoke: "mkdir /mnt/disk /srv/data && echo kept >/srv/data/file",
-      proof: "grep kept /mnt/disk/file && grep kept /srv/data.old/file",
+      provoke: "mkdir /srv/disk /srv/data && echo kept >/srv/data/file",
+      proof: "grep kept /srv/disk/file && grep kept /srv/data.old/file",
     }, {
       title: "a new machine with another disk there",
       cluster: dataDisk,
       provoke:
-        "mkdir /mnt/disk /srv/data && mount -t tmpfs tmpfs /srv/data && echo kept >/srv/data/file",
-      proof: "grep kept /mnt/disk/file",
+        "mkdir /srv/disk /srv/data && mount -t tmpfs tmpfs /srv/data && echo kept >/srv/data/file",
+      proof: "grep kept /srv/disk/file",
       endsAtBoot: true,
     }, {
       title: "files that were written without the disk, after an earlier move",
       cluster: dataDisk,
-      provoke: `mkdir /mnt/disk /srv/data /srv/data.old
+      provoke: `mkdir /srv/disk /srv/data /srv/data.old
       echo new >/srv/data/file && echo earlier >/srv/data.old/file
-      printf '%s\\n' '[Mount]' What=/mnt/disk Where=/srv/data Options=bind '[Install]' WantedBy=multi-user.target \\
+      printf '%s\\n' '[Mount]' What=/srv/disk Where=/srv/data Options=bind '[Install]' WantedBy=multi-user.target \\
         >/etc/systemd/system/srv-data.mount
       systemctl enable srv-data.mount`,
       proof: "grep new /srv/data.old/file && grep earlier /srv/data.old.*/file",
@@ -169,8 +169,8 @@ export const hintTrials: Readonly<Record<CheckId, readonly [HintTrial, ...HintTr
     }],
     "etcd-data": [{
       title: "old data on a disk of its own",
-      provoke: `mkdir -p /mnt/disk/member /var/lib/etcd
-      echo '/mnt/disk /var/lib/etcd none bind' >>/etc/fstab && mount /var/lib/etcd`,
+      provoke: `mkdir -p /srv/disk/member /var/lib/etcd
+      echo '/srv/disk /var/lib/etcd none bind' >>/etc/fstab && mount /var/lib/etcd`,
       byHand: "mv /var/lib/etcd/member /var/backups/",
     }],
     "other-kubernetes":
