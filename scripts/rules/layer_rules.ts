@@ -20,6 +20,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     base: [
       "errors",
+      "finding",
       "ports",
       "deadline",
       "concurrency",

@@ -33,7 +33,7 @@ import { type DefinitionDraft, makeDraft } from "./definition_draft.ts";
 import type { DefinitionDeps } from "./definition_deps.ts";
 import { type DefinitionInput, definitionSchema } from "./definition_schema.ts";
 import { expandDefinition } from "./expand_definition.ts";
-import { errorAt, type Finding, limitProblems, maxProblems, toProblem } from "./finding.ts";
+import { errorAt, type FindingAt, limitProblems, maxProblems, toProblem } from "./finding.ts";
 import { toPointer } from "./json_path.ts";
 import type { ParsedDefinition } from "./parse_definition.ts";
 import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./schema_findings.ts";
@@ -100,7 +100,7 @@ export function checkDefinition(
   return { definition, warnings: problems };
 }
 
-function isError({ severity }: Pick<Finding, "severity">): boolean {
+function isError({ severity }: Pick<FindingAt, "severity">): boolean {
   return severity === "error";
 }
 
@@ -112,7 +112,7 @@ function checkSettings(
   draft: DefinitionDraft,
   definition: ClusterDefinition | undefined,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const findings = [
     ...checkNames(draft, deps),
     ...checkOverrides(draft),
@@ -127,7 +127,7 @@ const otherHint =
   "to create one: hakube init; it can read the inventory of Kubespray (--inventory)";
 
 /** Reports only the placeholder where a value has other problems too. */
-function withPlaceholders(value: unknown, findings: readonly Finding[]): Finding[] {
+function withPlaceholders(value: unknown, findings: readonly FindingAt[]): FindingAt[] {
   const placeholders = checkPlaceholders(value);
   if (placeholders.length === 0) return [...findings];
   const paths = new Set(placeholders.map(({ path }) => toPointer(path)));
@@ -141,7 +141,7 @@ interface Shape {
   /** The definition; undefined if the schema rejects it. */
   readonly input: DefinitionInput | undefined;
   readonly draft: DefinitionDraft;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly FindingAt[];
   /** The number of findings that are not in the list. */
   readonly omitted: number;
 }
@@ -163,7 +163,7 @@ function checkShape(value: unknown): Shape {
   return { input: undefined, draft, findings, omitted };
 }
 
-function checkValues(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+function checkValues(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   return [
     ...checkMasters(draft, deps.allowTwoMasters),
     ...checkAddresses(draft, deps),

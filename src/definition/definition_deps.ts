@@ -1,5 +1,5 @@
 import type { ChartFiles, ClusterDefinition, ManifestFiles } from "./cluster_definition.ts";
-import type { Finding } from "./finding.ts";
+import type { FindingAt } from "./finding.ts";
 import type { HookKind } from "./hook_references.ts";
 import type { KnownReleases } from "./known_releases.ts";
 import type { ChartContents } from "./addons/chart_contents.ts";
@@ -21,7 +21,7 @@ export interface DefinitionDeps {
   /** Whether to read the manifests and charts of add-ons as kubectl and Helm would. A large one takes seconds. */
   readonly examinesAddons: boolean;
   /** Checks the result of merging the settings below `kubeadm` into hakube's own. */
-  checkMergedSettings(definition: ClusterDefinition): Finding[];
+  checkMergedSettings(definition: ClusterDefinition): FindingAt[];
   /** Names of the hooks that come with hakube. */
   readonly bundledHooks: Readonly<Record<HookKind, readonly string[]>>;
   /** The pod networks that come with hakube, by name. `none` is not included. */

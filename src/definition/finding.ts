@@ -1,20 +1,18 @@
 import type { Problem } from "../errors.ts";
+import type { Finding } from "../finding.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { type JsonPath, toPointer } from "./json_path.ts";
 import { formatCount } from "../text.ts";
 
-/** A problem whose path in the document is known, but not yet its line and column. */
-export interface Finding {
+/** A finding at a path of the definition. Its line and column are not known yet. */
+export interface FindingAt extends Finding {
   readonly severity: "error" | "warning";
   readonly rule: string;
   readonly path: JsonPath;
   /** Point at the value, or at its key. */
   readonly at: "value" | "key";
-  readonly message: string;
-  /** `DEFINITION` stands for the path of the definition. */
-  readonly hint: string | undefined;
   /** Improves the texts, if it matters how the user typed the value. */
-  readonly asTyped?: (typed: Typed) => Partial<Pick<Finding, "message" | "hint">>;
+  readonly asTyped?: (typed: Typed) => Partial<Pick<FindingAt, "message" | "hint">>;
 }
 
 /** What the text says about a value, and parsing loses. */
@@ -46,17 +44,32 @@ export interface DefinitionText {
 export const maxProblems = 100;
 
 /** An error at a value. */
-export function errorAt(path: JsonPath, rule: string, message: string, hint?: string): Finding {
+export function errorAt(
+  path: JsonPath,
+  rule: string,
+  message: string,
+  hint?: string,
+): FindingAt {
   return { severity: "error", rule, path, at: "value", message, hint };
 }
 
 /** An error at a key. */
-export function errorAtKey(path: JsonPath, rule: string, message: string, hint?: string): Finding {
+export function errorAtKey(
+  path: JsonPath,
+  rule: string,
+  message: string,
+  hint?: string,
+): FindingAt {
   return { severity: "error", rule, path, at: "key", message, hint };
 }
 
 /** A warning at a value. */
-export function warningAt(path: JsonPath, rule: string, message: string, hint?: string): Finding {
+export function warningAt(
+  path: JsonPath,
+  rule: string,
+  message: string,
+  hint?: string,
+): FindingAt {
   return { severity: "warning", rule, path, at: "value", message, hint };
 }
 
@@ -67,7 +80,7 @@ export function withSource(hint: string, file: string): string {
 
 /** Adds line and column to a finding, and adapts its texts to the file. */
 export function toProblem(
-  finding: Finding,
+  finding: FindingAt,
   { file, format, locate, typedAt }: DefinitionText,
 ): Problem {
   const pointer = toPointer(finding.path);

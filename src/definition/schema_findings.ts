@@ -2,7 +2,7 @@ import { z } from "zod";
 import { parseJson } from "../formats/read_json.ts";
 import { isObject } from "../json.ts";
 import { isIpv6 } from "./address.ts";
-import { errorAt, errorAtKey, type Finding, maxProblems } from "./finding.ts";
+import { errorAt, errorAtKey, type FindingAt, maxProblems } from "./finding.ts";
 import { type JsonPath, pathLabel, valueAt } from "./json_path.ts";
 import { exampleAt, formsAt, keysAt } from "./keys/schema_at.ts";
 import { extraSignHint, oddCharacterHint, spaceHint } from "./odd_characters.ts";
@@ -41,7 +41,7 @@ export function invalidPaths(issue: Issue): JsonPath[] {
  * describing a problem takes longer than finding it.
  * @param value the whole document, to quote from
  */
-export function schemaFindings(issue: Issue, value: unknown): Finding[] {
+export function schemaFindings(issue: Issue, value: unknown): FindingAt[] {
   const path = issue.path as JsonPath;
   const input = valueAt(value, path);
   switch (issue.code) {
@@ -76,7 +76,7 @@ function formatFinding(
   formatName: string,
   input: unknown,
   makeFinding: typeof errorAt,
-): Finding {
+): FindingAt {
   const format = textFormat(formatName);
   const expected = format?.expected ?? "valid";
   const subject = makeFinding === errorAtKey ? "key" : pathLabel(path);
@@ -101,7 +101,7 @@ function formatHint(text: string, { advice = [], pattern }: TextFormat): string 
 }
 
 /** Reports a value of another type than expected, or a missing one. */
-export function typeFinding(path: JsonPath, expected: string, input: unknown): Finding {
+export function typeFinding(path: JsonPath, expected: string, input: unknown): FindingAt {
   const label = pathLabel(path);
   if (input === undefined) {
     const hint = path.length === 1 && path[0] === "masterLoadBalancerAddress"
@@ -134,11 +134,11 @@ function mustBe(
   expected: string,
   input: unknown,
   hint?: string,
-): Finding {
+): FindingAt {
   const start = `${pathLabel(path)} must be ${expected}`;
   const finding = errorAt(path, rule, `${start}, not ${quote(input)}`, hint);
   if (typeof input === "string") return finding;
-  const asTyped: Finding["asTyped"] = ({ text }) => {
+  const asTyped: FindingAt["asTyped"] = ({ text }) => {
     if (text === undefined || text.length > 60) return {};
     if (text === "") return { message: `${start}, but it is empty`, hint: hint ?? emptyHint(path) };
     return {
@@ -233,7 +233,7 @@ function exampleHint(path: JsonPath): string | undefined {
   return !/^\d+[A-Za-z]+$/.test(example ?? "") ? undefined : `for example, write ${quote(example)}`;
 }
 
-function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown): Finding {
+function valueFinding(path: JsonPath, values: readonly unknown[], input: unknown): FindingAt {
   const expected = listAlternatives(values.map(quote));
   if (input === undefined) return typeFinding(path, expected, input);
   if (
@@ -267,7 +267,7 @@ function rangeMessage(
 }
 
 /** Reports on the branch of the union that has the type of the value. */
-function unionFindings(issue: z.core.$ZodIssueInvalidUnion, value: unknown): Finding[] {
+function unionFindings(issue: z.core.$ZodIssueInvalidUnion, value: unknown): FindingAt[] {
   const path = issue.path as JsonPath;
   const isAboutType = (nested: Issue) => nested.code === "invalid_type" && nested.path.length === 0;
   const branch = issue.errors.find((issues) => !issues.some(isAboutType));

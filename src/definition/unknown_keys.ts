@@ -1,5 +1,5 @@
 import { isIpv6 } from "./address.ts";
-import { errorAtKey, type Finding } from "./finding.ts";
+import { errorAtKey, type FindingAt } from "./finding.ts";
 import { type JsonPath, valueAt } from "./json_path.ts";
 import { keysAt } from "./keys/schema_at.ts";
 import { oddCharacterHint, spaceHint } from "./odd_characters.ts";
@@ -9,7 +9,7 @@ import { addonListHint, namedAddonHint, presetHint } from "./addons/preset_hints
 import { addonKeyHint } from "./addons/source_hints.ts";
 
 /** Reports an unknown key, and names the key that was meant. @param value the whole definition */
-export function unknownKeyFinding(path: JsonPath, value: unknown): Finding {
+export function unknownKeyFinding(path: JsonPath, value: unknown): FindingAt {
   const key = String(path.at(-1));
   const hint = addonHint(path, value) ?? unknownKeyHint(path, key);
   const finding = errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, hint);

@@ -1,7 +1,7 @@
 import type { HostFile } from "../definition/host_file.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
-import { errorAt, errorAtKey, type Finding, warningAt } from "../definition/finding.ts";
+import { errorAt, errorAtKey, type FindingAt, warningAt } from "../definition/finding.ts";
 import { mountUnitName } from "../definition/host_mounts.ts";
 import { shortUnitName } from "../definition/host_settings.ts";
 import { linesIf, quote } from "../text.ts";
@@ -16,7 +16,7 @@ import type { NodePlan } from "./plan.ts";
 import { planCluster } from "./plan_cluster.ts";
 
 /** Finds entries of `host` that belong to hakube. The two would undo each other in every run. */
-export function checkHost(definition: ClusterDefinition): Finding[] {
+export function checkHost(definition: ClusterDefinition): FindingAt[] {
   const hosts = draftHosts(definition.input);
   if (hosts.length === 0) return [];
   const { nodes } = planCluster(definition);
@@ -55,7 +55,7 @@ const reservedPackages: Reserved = [
   [/^etcd(?:-server)?$/, "hakube installs etcd itself, with etcdVersion"],
 ];
 
-function checkPackages({ path, host }: LocatedHost): Finding[] {
+function checkPackages({ path, host }: LocatedHost): FindingAt[] {
   return (host.packages ?? []).flatMap((name = "", index) => {
     const hint = hintFor(name, reservedPackages);
     const message = `host cannot install the package ${quote(name)}`;
@@ -67,7 +67,7 @@ function checkServices(
   { path, host }: LocatedHost,
   definition: ClusterDefinition,
   nodes: readonly NodePlan[],
-): Finding[] {
+): FindingAt[] {
   const planned = new Set(
     nodes.flatMap(({ node }) => listOf("services", definition, node)).map(({ name }) => name),
   );
@@ -76,7 +76,7 @@ function checkServices(
     const report = (
       message: string,
       hint: string,
-    ): Finding[] => [errorAt([...path, "services", index], rule, message, hint)];
+    ): FindingAt[] => [errorAt([...path, "services", index], rule, message, hint)];
     if (isHakubes(shortUnitName(unit))) {
       return report(`hakube manages the service ${quote(unit)} itself`, "remove it");
     }
@@ -101,7 +101,7 @@ function checkSysctls(
   { path, host }: LocatedHost,
   definition: ClusterDefinition,
   nodes: readonly NodePlan[],
-): Finding[] {
+): FindingAt[] {
   const needed = nodes[0]?.files.find((file) => file.path === nodePaths.sysctls)?.content ?? "";
   // The last one is another name for `net.ipv4.ip_forward`.
   const names = [...needed.match(/(?<=^-?)\w\S+(?= =)/gm) ?? [], "net.ipv4.conf.all.forwarding"];
@@ -111,7 +111,7 @@ function checkSysctls(
     const report = (
       message: string,
       hint: string,
-    ): Finding[] => [errorAtKey([...path, "sysctl", name], rule, message, hint)];
+    ): FindingAt[] => [errorAtKey([...path, "sysctl", name], rule, message, hint)];
     if (names.includes(name)) {
       return report(`hakube sets ${name}, because Kubernetes needs it`, "remove it");
     }
@@ -153,7 +153,7 @@ function checkFiles(
   { path, host }: LocatedHost,
   definition: ClusterDefinition,
   nodes: readonly NodePlan[],
-): Finding[] {
+): FindingAt[] {
   const written = [
     ...new Set(nodes.flatMap((plan) =>
       writtenPaths(definition, {
@@ -207,7 +207,7 @@ const reservedMounts: Reserved = [
 /** hakube keeps a copy of the unit under a longer name, and a file name has at most 255 bytes. */
 const maxUnitLength = 230;
 
-function checkMountEntries({ path, host }: LocatedHost, nodes: readonly NodePlan[]): Finding[] {
+function checkMountEntries({ path, host }: LocatedHost, nodes: readonly NodePlan[]): FindingAt[] {
   const targets = (host.mounts ?? []).map((mount) => mount?.path ?? "");
   return targets.flatMap((target, index) => {
     const unit = mountUnitName(target);

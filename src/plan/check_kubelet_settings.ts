@@ -1,6 +1,7 @@
 import type { ClusterDefinition, JsonObject } from "../definition/cluster_definition.ts";
-import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
+import type { Finding } from "../finding.ts";
 import { durationIn } from "../formats/duration.ts";
 import { isObject } from "../json.ts";
 import { listAlternatives, quote } from "../text.ts";
@@ -10,7 +11,9 @@ import { mergeConfiguration } from "./merge_configuration.ts";
  * Finds settings with which a kubelet does not start, or lets strangers in. The rules are those of
  * `pkg/kubelet/apis/config/validation` and `pkg/kubelet/cm` in the source of Kubernetes.
  */
-export function checkKubeletSettings({ kubeadm, masters, workers }: ClusterDefinition): Finding[] {
+export function checkKubeletSettings(
+  { kubeadm, masters, workers }: ClusterDefinition,
+): FindingAt[] {
   const shared = kubeadm.kubeletConfiguration;
   const nodes = Object.entries({ masters, workers }).flatMap(([role, list]) =>
     list.map(({ kubeletConfiguration: own }, index) => ({
@@ -21,14 +24,12 @@ export function checkKubeletSettings({ kubeadm, masters, workers }: ClusterDefin
   const ofNodes = nodes.flatMap(({ own, path }) =>
     own === undefined ? [] : findProblems(mergeConfiguration(shared, own)).map((problem) => {
       const key = problem.keys.find((one) => one in own);
-      return key === undefined
-        ? toFinding(sharedPath, shared, problem)
-        : toFinding(path, own, problem);
+      return key === undefined ? locate(sharedPath, shared, problem) : locate(path, own, problem);
     })
   );
   // A node may add what the shared settings lack, so these count alone only if a node has nothing else.
   const ofShared = nodes.some(({ own }) => own === undefined) ? findProblems(shared) : [];
-  const all = [...ofShared.map((problem) => toFinding(sharedPath, shared, problem)), ...ofNodes];
+  const all = [...ofShared.map((problem) => locate(sharedPath, shared, problem)), ...ofNodes];
   return [
     ...new Map(all.map((finding) => [`${finding.path} ${finding.message}`, finding])).values(),
   ];
@@ -36,25 +37,23 @@ export function checkKubeletSettings({ kubeadm, masters, workers }: ClusterDefin
 
 const sharedPath: JsonPath = ["kubeadm", "kubeletConfiguration"];
 
-interface KubeletProblem {
+interface KubeletFinding extends Finding {
   /** The settings that cause it. */
   readonly keys: readonly string[];
-  readonly message: string;
-  readonly hint: string;
   /** The kubelet runs, and some people want this. */
   readonly isWarning?: boolean;
 }
 
-function toFinding(
+function locate(
   root: JsonPath,
   settings: JsonObject,
-  { keys, message, hint, isWarning }: KubeletProblem,
-): Finding {
+  { keys, message, hint, isWarning }: KubeletFinding,
+): FindingAt {
   const path = [...root, ...keys.filter((key) => key in settings).slice(0, 1)];
   return (isWarning ? warningAt : errorAt)(path, "harmful-setting", message, hint);
 }
 
-function findProblems(settings: JsonObject): KubeletProblem[] {
+function findProblems(settings: JsonObject): KubeletFinding[] {
   return [
     openAccess,
     wrongLimits,
@@ -70,15 +69,15 @@ function findProblems(settings: JsonObject): KubeletProblem[] {
   ) => find(settings));
 }
 
-function stops(keys: readonly string[], reason: string, hint: string): KubeletProblem[] {
+function stops(keys: readonly string[], reason: string, hint: string): KubeletFinding[] {
   return [{ keys, message: `the kubelet does not start, because ${reason}`, hint }];
 }
 
-function asWarning(problem: KubeletProblem): KubeletProblem {
+function asWarning(problem: KubeletFinding): KubeletFinding {
   return { ...problem, isWarning: true };
 }
 
-function openAccess(settings: JsonObject): KubeletProblem[] {
+function openAccess(settings: JsonObject): KubeletFinding[] {
   const hint = "remove it, and give rights for nodes/metrics or nodes/proxy with RBAC";
   const port = settings["readOnlyPort"];
   const allowsAll = valueAt(settings, ["authorization", "mode"]) === "AlwaysAllow";
@@ -111,7 +110,7 @@ const ranges: Readonly<Record<string, readonly [number, number]>> = {
   oomScoreAdj: [-1000, 1000],
 };
 
-function wrongLimits(settings: JsonObject): KubeletProblem[] {
+function wrongLimits(settings: JsonObject): KubeletFinding[] {
   const outside = Object.entries(ranges).flatMap(([key, [lowest, highest]]) => {
     const value = settings[key];
     if (typeof value !== "number" || value >= lowest && value <= highest) return [];
@@ -135,7 +134,7 @@ function wrongLimits(settings: JsonObject): KubeletProblem[] {
 }
 
 /** A patch or a feature gate can change the result, so these are only warnings. */
-function wrongPeriods(settings: JsonObject): KubeletProblem[] {
+function wrongPeriods(settings: JsonObject): KubeletFinding[] {
   const [critical, total] = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
   const [oldest, youngest] = ["imageMaximumGCAge", "imageMinimumGCAge"];
   const seconds = (key: string): number =>
@@ -166,7 +165,7 @@ const policies: Readonly<Record<string, readonly string[]>> = {
   hairpinMode: ["promiscuous-bridge", "hairpin-veth", "none"],
 };
 
-function unknownPolicies(settings: JsonObject): KubeletProblem[] {
+function unknownPolicies(settings: JsonObject): KubeletFinding[] {
   return Object.entries(policies).flatMap(([key, known]) => {
     const value = settings[key];
     if (!value || known.includes(`${value}`)) return [];
@@ -198,8 +197,8 @@ const knownNames: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** A flag can replace these settings, and a newer kubelet may know more names, so these are only warnings. */
-function unknownNames(settings: JsonObject): KubeletProblem[] {
-  const check = (key: string, name: unknown, known: readonly string[]): KubeletProblem[] =>
+function unknownNames(settings: JsonObject): KubeletFinding[] {
+  const check = (key: string, name: unknown, known: readonly string[]): KubeletFinding[] =>
     !name || known.includes(`${name}`) ? [] : stops(
       [key],
       `it does not know ${quote(name)} in ${key}`,
@@ -217,7 +216,7 @@ function unknownNames(settings: JsonObject): KubeletProblem[] {
 }
 
 /** `parseThresholdStatement` in `pkg/kubelet/eviction`. A flag can replace the limits, so these are only warnings. */
-function wrongThresholds(settings: JsonObject): KubeletProblem[] {
+function wrongThresholds(settings: JsonObject): KubeletFinding[] {
   const isWrong = (limit: string): boolean =>
     limit.endsWith("%") ? parseFloat(limit) > 100 : parseFloat(limit) <= 0;
   const hint = 'use a size above zero, or "0%" to "100%"';
@@ -228,7 +227,7 @@ function wrongThresholds(settings: JsonObject): KubeletProblem[] {
 }
 
 /** The reservations can also be flags of the kubelet, so these are only warnings. */
-function missingReservations(settings: JsonObject): KubeletProblem[] {
+function missingReservations(settings: JsonObject): KubeletFinding[] {
   const has = (...path: string[]): boolean => valueAt(settings, path) !== undefined;
   const hasCpus = has("reservedSystemCPUs") || has("kubeReserved", "cpu") ||
     has("systemReserved", "cpu");
@@ -251,7 +250,7 @@ function missingReservations(settings: JsonObject): KubeletProblem[] {
 }
 
 /** `ParseThresholdConfig` in `pkg/kubelet/eviction`. The periods can also be a flag, so this is only a warning. */
-function missingGracePeriods(settings: JsonObject): KubeletProblem[] {
+function missingGracePeriods(settings: JsonObject): KubeletFinding[] {
   return Object.entries(settings["evictionSoft"] ?? {})
     .filter(([signal, limit]) =>
       !/^(0|100)%$/.test(`${limit}`) &&
@@ -270,7 +269,7 @@ function missingGracePeriods(settings: JsonObject): KubeletProblem[] {
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 const quantity = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/;
 
-function wrongUnits(settings: JsonObject): KubeletProblem[] {
+function wrongUnits(settings: JsonObject): KubeletFinding[] {
   const keys = [
     "kubeReserved",
     "systemReserved",

@@ -1,7 +1,7 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { kubeProxyPhase } from "../definition/checks/check_kubeadm.ts";
 import { apiServerPort } from "../definition/endpoint.ts";
-import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
 import { canonicalFlag } from "../definition/flag_names.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import { quote } from "../text.ts";
@@ -22,7 +22,7 @@ import { checkHelm } from "./addons/check_helm.ts";
  * Checks what only shows once hakube's own values are merged in, mostly settings below `kubeadm` that take away
  * something that the rest of the definition promises.
  */
-export function checkMergedSettings(definition: ClusterDefinition): Finding[] {
+export function checkMergedSettings(definition: ClusterDefinition): FindingAt[] {
   const settings = apiServerSettings(definition);
   const ofVolumes = checkVolumes(definition);
   return [
@@ -54,7 +54,7 @@ const controllerManager = ["kubeadm", "clusterConfiguration", "controllerManager
 const firstKubelets = ["kubeadm", "initConfiguration", "nodeRegistration", "kubeletExtraArgs"];
 const laterKubelets = ["kubeadm", "joinConfiguration", "nodeRegistration", "kubeletExtraArgs"];
 
-function harmful(path: JsonPath, message: string, hint: string): Finding[] {
+function harmful(path: JsonPath, message: string, hint: string): FindingAt[] {
   return [errorAt(path, "harmful-setting", message, hint)];
 }
 
@@ -74,7 +74,7 @@ function findEntry(
 function checkEncryption(
   definition: ClusterDefinition,
   { encryption }: ApiServerSettings,
-): Finding[] {
+): FindingAt[] {
   if (!definition.encryptionAtRest || encryption === "hakube") return [];
   const path = findEntry(definition, apiServer, "encryption-provider-config") ?? volumes;
   return encryption === "own"
@@ -90,7 +90,7 @@ function checkEncryption(
     );
 }
 
-function checkAudit(definition: ClusterDefinition, settings: ApiServerSettings): Finding[] {
+function checkAudit(definition: ClusterDefinition, settings: ApiServerSettings): FindingAt[] {
   if (!definition.audit) return [];
   const at = (name: string) => findEntry(definition, apiServer, name) ?? volumes;
   const otherwise = "if you want no audit log, or only your own, set audit to false";
@@ -119,7 +119,7 @@ function checkAudit(definition: ClusterDefinition, settings: ApiServerSettings):
 
 const keepsNodesApart = "root on one worker could otherwise take over the cluster";
 
-function checkNodeRights(definition: ClusterDefinition, settings: ApiServerSettings): Finding[] {
+function checkNodeRights(definition: ClusterDefinition, settings: ApiServerSettings): FindingAt[] {
   const plugins = findEntry(
     definition,
     apiServer,
@@ -139,7 +139,7 @@ function checkNodeRights(definition: ClusterDefinition, settings: ApiServerSetti
 function checkAuthorizers(
   definition: ClusterDefinition,
   { authorizers }: ApiServerSettings,
-): Finding[] {
+): FindingAt[] {
   if (hasApiServerFile(definition, "authorization-config")) return [];
   const modes = findEntry(definition, apiServer, "authorization-mode");
   const file = findEntry(definition, apiServer, "authorization-config");
@@ -202,7 +202,7 @@ function requiredValues(definition: ClusterDefinition): RequiredValue[] {
 function checkValue(
   definition: ClusterDefinition,
   [list, name, allowed, problem, hint]: RequiredValue,
-): Finding[] {
+): FindingAt[] {
   const values = argumentValues(valueAt(definition, list), name);
   if (values.every((value) => allowed.includes(value))) return [];
   const path = findEntry(definition, list, name) ?? list;
@@ -214,7 +214,7 @@ function kubeletAddresses({ masters, workers }: ClusterDefinition): string[] {
   return [...anyAddress, ...(isAlone ? masters.map(({ privateIP }) => privateIP) : [])];
 }
 
-function checkKubeletAddress(definition: ClusterDefinition): Finding[] {
+function checkKubeletAddress(definition: ClusterDefinition): FindingAt[] {
   const address = definition.kubeadm.kubeletConfiguration["address"] ?? "";
   if (["", ...kubeletAddresses(definition)].includes(`${address}`)) return [];
   return harmful(
@@ -224,7 +224,7 @@ function checkKubeletAddress(definition: ClusterDefinition): Finding[] {
   );
 }
 
-function checkKubeletFlags(definition: ClusterDefinition, list: JsonPath): Finding[] {
+function checkKubeletFlags(definition: ClusterDefinition, list: JsonPath): FindingAt[] {
   return Object.entries(requiredKubeletFlags).flatMap(([name, required]) => {
     const values = argumentValues(valueAt(definition, list), name);
     if (!values.some((value) => differsFromRequired(value, required))) return [];
@@ -238,7 +238,7 @@ function checkKubeletFlags(definition: ClusterDefinition, list: JsonPath): Findi
 }
 
 /** flannel and Cilium use the part of the pod network that the controller manager gives each node. */
-function checkNodeRanges(definition: ClusterDefinition): Finding[] {
+function checkNodeRanges(definition: ClusterDefinition): FindingAt[] {
   const network = findNetworkProvider(definition)?.name;
   if (network !== "flannel" && network !== "cilium") return [];
   const values = (name: string) => argumentValues(valueAt(definition, controllerManager), name);
@@ -260,7 +260,7 @@ function checkNodeRanges(definition: ClusterDefinition): Finding[] {
 }
 
 /** kubeadm gives a worker its taints with this flag. It sets those of a master through the API. */
-function checkTaints(definition: ClusterDefinition): Finding[] {
+function checkTaints(definition: ClusterDefinition): FindingAt[] {
   const path = findEntry(definition, laterKubelets, "register-with-taints");
   const tainted = definition.workers.find(({ taints }) => taints.length > 0);
   if (path === undefined || tainted === undefined) return [];
@@ -272,7 +272,7 @@ function checkTaints(definition: ClusterDefinition): Finding[] {
 }
 
 /** A bundled pod network replaces kube-proxy only if `podNetwork` says so. */
-function checkServices(definition: ClusterDefinition): Finding[] {
+function checkServices(definition: ClusterDefinition): FindingAt[] {
   const { reference, source } = definition.hooks.networkProvider;
   if (usesKubeProxy(definition) || source === "file" || reference === "none") return [];
   if (definition.podNetwork?.replaceKubeProxy) return [];
@@ -289,7 +289,7 @@ function checkServices(definition: ClusterDefinition): Finding[] {
 }
 
 /** With this mode, everyone whom the kubelet lets in can run commands in its pods. */
-function checkKubeletAccess(definition: ClusterDefinition): Finding[] {
+function checkKubeletAccess(definition: ClusterDefinition): FindingAt[] {
   const setting = ["kubeadm", "kubeletConfiguration", "authorization", "mode"];
   const flags = [firstKubelets, laterKubelets].filter((list) =>
     argumentValues(valueAt(definition, list), "authorization-mode").includes("AlwaysAllow")
@@ -307,7 +307,7 @@ function checkKubeletAccess(definition: ClusterDefinition): Finding[] {
 }
 
 /** The flags for the settings that `check_kubelet_settings.ts` warns about. */
-function checkOpeningFlags(definition: ClusterDefinition, list: JsonPath): Finding[] {
+function checkOpeningFlags(definition: ClusterDefinition, list: JsonPath): FindingAt[] {
   const opens = { "read-only-port": /^[1-9]/, "anonymous-auth": /^(t|true|1)$/i };
   return Object.entries(opens)
     .filter(([flag, value]) =>
@@ -323,7 +323,7 @@ function checkOpeningFlags(definition: ClusterDefinition, list: JsonPath): Findi
     );
 }
 
-function checkValidity(definition: ClusterDefinition): Finding[] {
+function checkValidity(definition: ClusterDefinition): FindingAt[] {
   const path = ["kubeadm", "clusterConfiguration", "certificateValidityPeriod"];
   const period = valueAt(definition, path);
   if (typeof period !== "string") return [];

@@ -1,5 +1,5 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import { errorAt, type Finding, warningAt } from "../definition/finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
 import { canonicalFlag } from "../definition/flag_names.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import { quote } from "../text.ts";
@@ -51,7 +51,7 @@ export function userKubeletCertificate(definition: ClusterDefinition): NamedFile
 }
 
 /** Checks that kubelets start with the certificate that the definition names, and that API servers check it. */
-export function checkKubeletCertificate(definition: ClusterDefinition): Finding[] {
+export function checkKubeletCertificate(definition: ClusterDefinition): FindingAt[] {
   const [alone] = servingPairs(definition).flatMap(({ certificate, key }) =>
     certificate !== undefined && key !== undefined ? [] : certificate ?? key ?? []
   );

@@ -15,14 +15,6 @@ export interface WorkspaceContext {
   readonly identityFile?: () => string | undefined;
 }
 
-/** Something that the user has to know. The command line prints it. */
-export interface Warning {
-  readonly message: string;
-  readonly hints?: readonly string[];
-  /** It is about no secret, so `--quiet` and `--json` hide it. */
-  readonly isMinor?: boolean;
-}
-
 /** Returns the user's home directory. @throws UsageError when HOME is not set */
 export function homeDirectory(context: Pick<WorkspaceContext, "environment">): string {
   const home = context.environment("HOME");

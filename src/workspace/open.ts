@@ -7,10 +7,11 @@ import { type ChangeableAssets, changeableAssets } from "../assets/change_assets
 import { checkAssets, OutdatedAssetsError } from "../assets/check_assets.ts";
 import { repairRotations } from "../assets/repair_rotations.ts";
 import { AssetsError, DefinitionError, HakubeError } from "../errors.ts";
+import type { Finding } from "../finding.ts";
 import { conflictSides } from "../git/conflicts.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import { planCluster } from "../plan/plan_cluster.ts";
-import type { Warning, WorkspaceContext } from "./context.ts";
+import type { WorkspaceContext } from "./context.ts";
 import { findForgedScripts } from "./forged_scripts.ts";
 import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
 import { type Fallback, fallbacks } from "./inputs/fallback_files.ts";
@@ -39,8 +40,11 @@ export interface Workspace extends LoadedDefinition, RenderTarget {
   readonly plan: ClusterPlan;
   /** Only if the command needs them. */
   readonly assets: ChangeableAssets | undefined;
-  /** `warnings` has those about the text of the definition. */
-  readonly notices: readonly Warning[];
+  /**
+   * `warnings` has those about the text of the definition. A minor one is about no secret, so `--quiet` and `--json` hide
+   * it.
+   */
+  readonly findings: readonly (Finding & { readonly isMinor?: boolean })[];
 }
 
 /**
@@ -62,21 +66,21 @@ export async function openWorkspace(
     openWith(path, needs, { ...options, text, fallback }, context);
   const workspace =
     await (needs.inputs === "unused" ? withFallback(options.assetsDir, open) : open());
-  const notices = [
+  const findings = [
     ...theirs === undefined
       ? []
       : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
-    ...workspace.notices,
+    ...workspace.findings,
     ...needs.inputs === "guarded" ? await guardInputs(workspace, context) : [],
     ...needs.inputs === "guarded" && !needs.writesAssets
       ? await nameShownFiles(workspace, context)
       : [],
   ];
-  return Object.assign(workspace, { notices });
+  return Object.assign(workspace, { findings });
 }
 
 /** A review asks no questions, but people pass its output on. */
-async function nameShownFiles(target: RenderTarget, context: WorkspaceContext): Promise<Warning[]> {
+async function nameShownFiles(target: RenderTarget, context: WorkspaceContext): Promise<Finding[]> {
   const copied = (await findOutsideFiles(target, context)).filter(({ inputs }) =>
     inputs.some(({ copy }) => copy)
   );
@@ -109,7 +113,7 @@ async function openWith(
   let plan: ClusterPlan | undefined;
   const planOnce = (): ClusterPlan => plan ??= planCluster(loaded.definition);
   return {
-    ...{ ...loaded, path, assetsDir, notices: [] },
+    ...{ ...loaded, path, assetsDir, findings: [] },
     assets: needs.assets && await loadAssets(planOnce(), needs, options, context),
     // `validate` and `show` need no plan, which takes time for many nodes.
     get plan() {
@@ -145,7 +149,7 @@ async function withFallback(
       const opened = await open(fallback).catch(asRefusal);
       if (opened instanceof OutdatedAssetsError) continue;
       if (opened instanceof HakubeError) break;
-      return { ...opened, notices: [{ message: fallbackWarning(error), isMinor: true }] };
+      return { ...opened, findings: [{ message: fallbackWarning(error), isMinor: true }] };
     }
     throw error;
   }

@@ -6,10 +6,11 @@ import {
   HakubeError,
   type Problem,
 } from "../../errors.ts";
+import { type Finding, hintsOf } from "../../finding.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
-import { defaultDirectory, definitionName, type Warning } from "../../workspace/context.ts";
+import { defaultDirectory, definitionName } from "../../workspace/context.ts";
 import type { errorDocument } from "./error_documents.ts";
 import type { DocumentFields } from "../../json_document.ts";
 import { printDocument, styled, type Terminal, warn } from "./terminal.ts";
@@ -124,10 +125,12 @@ export function exitCodeOfOutcomes(outcomes: readonly NodeOutcome[]): number {
 
 /** Prints a warning with its hints. @param definition from `clusterArguments` */
 export function printWarning(
-  { message, hints = [] }: Warning,
+  finding: Finding,
   terminal: Terminal,
   definition: string = "",
 ): void {
-  warn(terminal, message);
-  terminal.err(safeLines(withDefinition(hints, definition).map((hint) => `  hint: ${hint}`)));
+  warn(terminal, finding.message);
+  terminal.err(
+    safeLines(withDefinition(hintsOf(finding), definition).map((hint) => `  hint: ${hint}`)),
+  );
 }

@@ -25,9 +25,9 @@ export async function openFiles(
     throw error;
   });
   const isSilent = options.json || options.quiet;
-  for (const notice of workspace.notices) {
-    if (!(notice.isMinor && isSilent)) {
-      printWarning(notice, context.terminal, clusterArguments(path, options.assetsDir));
+  for (const finding of workspace.findings) {
+    if (!(finding.isMinor && isSilent)) {
+      printWarning(finding, context.terminal, clusterArguments(path, options.assetsDir));
     }
   }
   // A login prints nothing, and a command with assets decides itself when the time has come.
@@ -60,5 +60,5 @@ export function warnWithoutRecord(
 ): void {
   if (assets.clusterRecord !== undefined || json || quiet) return;
   const { message } = noRecordError(plan.definition);
-  printWarning({ message, hints: [installHint] }, terminal, clusterArguments(path, assetsDir));
+  printWarning({ message, hint: installHint }, terminal, clusterArguments(path, assetsDir));
 }

@@ -3,6 +3,7 @@
 import satisfies from "semver/functions/satisfies.js";
 // @ts-types="@types/semver/ranges/valid.d.ts"
 import validRange from "semver/ranges/valid.js";
+import type { Finding } from "../../finding.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { readYaml } from "../../formats/read_yaml.ts";
 import { isObject } from "../../json.ts";
@@ -10,40 +11,37 @@ import { listNames, quote } from "../../text.ts";
 import { valueAt } from "../json_path.ts";
 import type { ChartMetadata } from "./chart_contents.ts";
 
-/** The end of a sentence about a chart, and what to do. */
-export interface ChartProblem {
-  readonly problem: string;
-  readonly hint: string;
-}
-
-/** Finds what keeps Helm from loading a chart: `Metadata.Validate` and `CheckDependencies` in its source. */
-export function findChartProblem(metadata: ChartMetadata): ChartProblem | undefined {
+/**
+ * Finds what keeps Helm from loading a chart: `Metadata.Validate` and `CheckDependencies` in its source. The message is
+ * the end of a sentence about the chart.
+ */
+export function findChartProblem(metadata: ChartMetadata): Finding | undefined {
   const text = metadata.get("Chart.yaml");
   if (text === undefined) {
     const hint =
       "name an archive of helm package or helm pull, and not one with the project's source";
-    return { problem: "has no Chart.yaml in its top directory", hint };
+    return { message: "has no Chart.yaml in its top directory", hint };
   }
   const { documents: [chart] = [], problem, kind } = readYaml(text, { rules: "kubernetes" });
   // Helm takes the last one of equal keys.
   if (kind === "strict" || kind === "duplicate-key") return undefined;
   const hint = "correct it, and check it with helm lint";
-  if (problem !== undefined) return { problem: `has a Chart.yaml that ${problem}`, hint };
+  if (problem !== undefined) return { message: `has a Chart.yaml that ${problem}`, hint };
   const missing = ["name", "version"].find((key) => (valueAt(chart, [key]) ?? "") === "");
-  if (missing !== undefined) return { problem: `has no ${missing} in its Chart.yaml`, hint };
+  if (missing !== undefined) return { message: `has no ${missing} in its Chart.yaml`, hint };
   if (valueAt(chart, ["type"]) === "library") {
     return {
-      problem: "is a library, which Helm cannot install",
+      message: "is a library, which Helm cannot install",
       hint: "name a chart that uses it",
     };
   }
   const values = readYaml(metadata.get("values.yaml") ?? "", { rules: "kubernetes" });
   if (values.kind === "invalid") {
-    return { problem: `has a values.yaml that ${values.problem}`, hint };
+    return { message: `has a values.yaml that ${values.problem}`, hint };
   }
   const absent = missingDependencies(metadata);
   return absent.length === 0 ? undefined : {
-    problem: `lacks ${absent.length === 1 ? "its dependency" : "its dependencies"} ${
+    message: `lacks ${absent.length === 1 ? "its dependency" : "its dependencies"} ${
       listNames(absent.map(quote), 3)
     }`,
     hint: "run helm dependency build in its directory, or name the published archive",

@@ -25,7 +25,7 @@ Deno.test("findSecretProblem() names the cause, and never the content", () => {
   ] as const;
   for (const [kind, text, expected] of cases) {
     const found = findSecretProblem({ kind, secretFile: "./s.yaml" }, text);
-    assert.match(found?.problem ?? "", expected, text);
+    assert.match(found?.message ?? "", expected, text);
     assert.doesNotMatch(JSON.stringify(found), /MARKER/);
   }
 });

@@ -4,7 +4,7 @@ import { addressesInUse, findOverlap, parsePoolRange } from "../addons/address_p
 import { imagesIn } from "../addons/object_images.ts";
 import type { KubernetesObject } from "../addons/read_manifest.ts";
 import type { Addon, ClusterDefinition } from "../cluster_definition.ts";
-import { type Finding, warningAt } from "../finding.ts";
+import { type FindingAt, warningAt } from "../finding.ts";
 import { fullImageName } from "../image_name.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 
@@ -20,7 +20,7 @@ export interface ReadAddon {
 export function checkAcrossAddons(
   definition: ClusterDefinition,
   addons: readonly ReadAddon[],
-): Finding[] {
+): FindingAt[] {
   return [
     ...addons.flatMap((one) => [...checkPools(definition, one), ...checkImages(definition, one)]),
     ...checkStrictArp(definition, addons),
@@ -30,7 +30,7 @@ export function checkAcrossAddons(
 }
 
 /** MetalLB does not check this itself: https://github.com/metallb/metallb/issues/364 */
-function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon): Finding[] {
+function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon): FindingAt[] {
   return objects.filter(({ kind }) => kind === "IPAddressPool")
     .flatMap((pool) => valueAt(pool, ["spec", "addresses"]) ?? []).flatMap((text) => {
       const range = parsePoolRange(String(text));
@@ -49,7 +49,7 @@ function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon)
 }
 
 /** https://metallb.io/installation/#preparation */
-function checkStrictArp({ kubeadm }: ClusterDefinition, addons: readonly ReadAddon[]): Finding[] {
+function checkStrictArp({ kubeadm }: ClusterDefinition, addons: readonly ReadAddon[]): FindingAt[] {
   const path = ["kubeadm", "kubeProxyConfiguration"];
   const setting = (...keys: string[]): unknown => valueAt({ kubeadm }, [...path, ...keys]);
   if (setting("mode") !== "ipvs" || setting("ipvs", "strictARP") === true) return [];
@@ -62,7 +62,7 @@ function checkStrictArp({ kubeadm }: ClusterDefinition, addons: readonly ReadAdd
 function checkTraefik(
   { hooks, podNetwork }: ClusterDefinition,
   addons: readonly ReadAddon[],
-): Finding[] {
+): FindingAt[] {
   const traefik = addons.find(({ addon }) => addon.kind === "chart" && addon.name === "traefik");
   if (
     traefik === undefined || hooks.cloudProvider !== undefined ||
@@ -89,7 +89,7 @@ const traefikPorts: Readonly<Record<string, object>> = {
 };
 
 /** Traefik's chart does not render if a listener names a port of the service instead of one of the pods. */
-function checkListeners(one: ReadAddon): Finding[] {
+function checkListeners(one: ReadAddon): FindingAt[] {
   if (one.addon.kind !== "chart" || !isProject(one, /^traefik$|\/traefik-\d/)) return [];
   const { values } = one.addon;
   const keysAt = (...path: string[]): string[] => {
@@ -130,7 +130,10 @@ function isProject({ addon: { name, source }, objects }: ReadAddon, project: Reg
 }
 
 /** A list that is not complete is only noticed at a site without the internet. */
-function checkImages({ pack }: ClusterDefinition, { addon, path, objects }: ReadAddon): Finding[] {
+function checkImages(
+  { pack }: ClusterDefinition,
+  { addon, path, objects }: ReadAddon,
+): FindingAt[] {
   if (addon.images === undefined && pack === undefined) return [];
   const listed = new Set(addon.images?.map(fullImageName));
   const missing = [...new Set(objects.flatMap(imagesIn))].filter((image) =>

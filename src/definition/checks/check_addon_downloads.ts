@@ -1,13 +1,13 @@
 import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftRemotes, type LocatedRemote } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt } from "../finding.ts";
 import { checkAccess, checkUrl } from "./check_mirrors.ts";
 
 const nameKeys = ["repository", "name", "version"] as const;
 
 /** Checks the charts and manifests that are on servers, without asking these. */
-export function checkAddonDownloads(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkAddonDownloads(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   return draftRemotes(draft).flatMap(({ path, remote }) => {
     const key = remote.url === undefined ? "repository" : "url";
     const url = remote[key];
@@ -19,7 +19,7 @@ export function checkAddonDownloads(draft: DefinitionDraft, deps: DefinitionDeps
 }
 
 /** A chart has either a URL, or all three keys that name it. */
-function checkForm({ path, remote }: LocatedRemote): Finding[] {
+function checkForm({ path, remote }: LocatedRemote): FindingAt[] {
   const given = nameKeys.filter((key) => remote[key] !== undefined);
   const hint = 'write "repository", "name" and "version", or only the "url" of an archive';
   if (remote.url !== undefined) {

@@ -13,7 +13,7 @@ import {
 } from "../addons/read_manifest.ts";
 import type { Addon, ClusterDefinition, JsonObject, ManifestFiles } from "../cluster_definition.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import { checkAcrossAddons, type ReadAddon } from "./check_across_addons.ts";
 import { whenApplied } from "./when_applied.ts";
@@ -25,8 +25,8 @@ import { readYaml } from "../../formats/read_yaml.ts";
 export function checkAddonSources(
   definition: ClusterDefinition,
   deps: DefinitionDeps,
-): Finding[] {
-  const findings: Finding[] = [];
+): FindingAt[] {
+  const findings: FindingAt[] = [];
   const read = definition.addons.map((addon, index): ReadAddon => {
     const path = ["addons", index, addon.kind];
     const { objects, problems } = addon.kind === "chart"
@@ -52,7 +52,7 @@ export function checkAddonSources(
 
 interface CheckedObjects {
   readonly objects: readonly KubernetesObject[];
-  readonly problems: Finding[];
+  readonly problems: FindingAt[];
 }
 
 function checkManifest(
@@ -102,7 +102,7 @@ function checkKustomization(
   path: JsonPath,
   { files }: ManifestFiles,
   resources: readonly string[],
-): Finding[] {
+): FindingAt[] {
   return [...files].flatMap(([name, bytes]) => {
     const text = decodeText(bytes);
     const problems = resources.includes(name) ? checkResource(path, name, text) : [];
@@ -129,7 +129,7 @@ function checkKustomization(
 }
 
 /** A patch can still repair or delete an object that kubectl would refuse. So only what stops kustomize is an error. */
-function checkResource(path: JsonPath, name: string, text: string): Finding[] {
+function checkResource(path: JsonPath, name: string, text: string): FindingAt[] {
   const isValid = isValidResource(text);
   const options = { mayBeEmpty: true, ...isValid && { skips: isDropped } };
   return checkText(path, name, text, options).problems
@@ -141,7 +141,7 @@ function checkSkipped(
   { source }: Addon,
   { addons }: ClusterDefinition,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   if (source.from !== "manifest-files") return [];
   const used = addons.flatMap((one) =>
     ["reference" in one.source ? one.source.reference : [], one.secretFile ?? []].flat().map((
@@ -168,7 +168,7 @@ function checkSkipped(
 function checkValues(
   path: JsonPath,
   addon: Addon,
-): { readonly values: JsonObject; readonly problems: Finding[] } {
+): { readonly values: JsonObject; readonly problems: FindingAt[] } {
   const read = addon.valuesFiles.map(({ reference, text }) => ({ reference, ...readValues(text) }));
   return {
     values: read.map(({ values = {} }) => values).reduce(mergeValues, addon.values),
@@ -213,16 +213,16 @@ function checkChart(
   { source, skipSchemaValidation }: Addon,
   { kubernetesVersion, pack, mirrors }: ClusterDefinition,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   if (source.from !== "chart-files") return [];
   const { metadata, problem } = deps.localChart(source.reference).contents ?? {};
   const subject = `chart ${quote(source.reference)}`;
   const found = metadata
     ? findChartProblem(metadata)
-    : problem && { problem, hint: "check it with helm lint" };
-  if (found) return [errorAt(path, "addon-file", `${subject} ${found.problem}`, found.hint)];
+    : problem && { message: problem, hint: "check it with helm lint" };
+  if (found) return [errorAt(path, "addon-file", `${subject} ${found.message}`, found.hint)];
   if (metadata === undefined) return [];
-  const findings: Finding[] = [];
+  const findings: FindingAt[] = [];
   const range = excludingRange(metadata, kubernetesVersion);
   if (range !== undefined) {
     const message = `${subject} has the kubeVersion ${
@@ -242,7 +242,7 @@ function checkChart(
 }
 
 /** A machine that only validates and renders may have the file encrypted. So only `apply` refuses it. */
-function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): Finding[] {
+function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): FindingAt[] {
   const text = addon.secretFile && deps.fileText(addon.secretFile);
   const found = text === undefined ? undefined : findSecretProblem(addon, text);
   if (found === undefined) return [];
@@ -250,13 +250,13 @@ function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): Fi
     warningAt(
       path,
       "addon-secret-file",
-      `secretFile ${quote(addon.secretFile)} ${found.problem}`,
-      found.hints[0],
+      `secretFile ${quote(addon.secretFile)} ${found.message}`,
+      found.hint,
     ),
   ];
 }
 
-function checkSecrets({ addon: { source }, path, objects }: ReadAddon): Finding[] {
+function checkSecrets({ addon: { source }, path, objects }: ReadAddon): FindingAt[] {
   const secret = objects.find(isFilledSecret);
   if (secret === undefined) return [];
   const index = source.from === "objects" ? source.objects.findIndex((one) => one === secret) : -1;
@@ -269,13 +269,13 @@ function isFilledSecret(object: unknown): boolean {
     ["data", "stringData"].some((key) => Object.keys(valueAt(object, [key]) ?? {}).length > 0);
 }
 
-function secretWarning(path: JsonPath, subject: string): Finding {
+function secretWarning(path: JsonPath, subject: string): FindingAt {
   const message = `${subject} has a Secret, but hakube diff and inspect show it`;
   return warningAt(path, "addon-secret", message, "move the Secret into secretFile");
 }
 
 /** kubectl applies both without a word. Two add-ons may share an object, because each one keeps its own fields. */
-function checkRepeats({ addon, path, objects }: ReadAddon): Finding[] {
+function checkRepeats({ addon, path, objects }: ReadAddon): FindingAt[] {
   const versions = Map.groupBy(objects, (object) => {
     const { name, namespace = addon.namespace } = object["metadata"] as Record<string, unknown>;
     return JSON.stringify([object["apiVersion"], object["kind"], namespace, name]);

@@ -2,7 +2,7 @@ import { decryptHint, encryptedWith } from "../addons/encrypted_files.ts";
 import { archivePath } from "../cluster_definition.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt } from "../finding.ts";
 import { wholeSeconds } from "../../formats/duration.ts";
 import { bundledHookName, defaultNetworkProvider } from "../hook_references.ts";
 import type { JsonPath } from "../json_path.ts";
@@ -16,7 +16,7 @@ import { missingField } from "../addons/read_manifest.ts";
 type AddonDraft = NonNullable<NonNullable<DefinitionDraft["addons"]>[number]>;
 
 /** Checks `addons`. `check_addon_sources.ts` looks into their files. */
-export function checkAddons(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkAddons(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const network = bundledHookName(draft.hooks?.networkProvider ?? defaultNetworkProvider);
   const names = new Set<string>();
   return (draft.addons ?? []).flatMap((addon, index) => {
@@ -40,7 +40,7 @@ function checkName(
   name: string | undefined,
   names: Set<string>,
   network: string,
-): Finding[] {
+): FindingAt[] {
   if (name === undefined) return [];
   if (names.has(name)) {
     const message = `another add-on is named ${quote(name)} too`;
@@ -52,7 +52,7 @@ function checkName(
   return [errorAt(path, "addon-is-network", message, "remove the add-on, or rename it")];
 }
 
-function checkKeys(path: JsonPath, addon: AddonDraft): Finding[] {
+function checkKeys(path: JsonPath, addon: AddonDraft): FindingAt[] {
   const [hasChart, hasManifest] = ["chart", "manifest"].map((key) => Object.hasOwn(addon, key));
   const subject = addon.name === undefined ? "an add-on" : `add-on ${quote(addon.name)}`;
   if (hasChart === hasManifest) {
@@ -70,11 +70,11 @@ function checkChart(
   path: JsonPath,
   addon: AddonDraft,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const { chart } = addon;
   if (typeof chart !== "string") return [];
   const { files, problem, hint } = deps.localChart(chart);
-  const error = (text: string, hint: string | undefined): Finding[] => [
+  const error = (text: string, hint: string | undefined): FindingAt[] => [
     errorAt(path, "addon-file", `chart ${quote(chart)} ${text}`, hint),
   ];
   if (problem !== undefined) return error(problem, hint ?? "name an archive instead: helm package");
@@ -98,7 +98,7 @@ function checkManifest(
   path: JsonPath,
   addon: AddonDraft,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const { manifest } = addon;
   if (manifest === undefined) return [];
   if (typeof manifest === "string") return checkLocalManifest(path, manifest, addon, deps);
@@ -119,9 +119,9 @@ function checkLocalManifest(
   file: string,
   addon: AddonDraft,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const text = deps.fileText(file);
-  const error = (problem: string, hint: string | undefined): Finding[] => [
+  const error = (problem: string, hint: string | undefined): FindingAt[] => [
     errorAt(path, "addon-file", `manifest ${quote(file)} ${problem}`, hint),
   ];
   const directory = deps.manifestDirectory(file);
@@ -147,11 +147,11 @@ function checkValuesFiles(
   path: JsonPath,
   { values }: AddonDraft,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   return [values].flat().flatMap((file, index) => {
     if (typeof file !== "string") return [];
     const place = Array.isArray(values) ? [...path, index] : path;
-    const error = (problem: string, hint: string): Finding[] => [
+    const error = (problem: string, hint: string): FindingAt[] => [
       errorAt(place, "addon-file", `values ${quote(file)} ${problem}`, hint),
     ];
     const text = deps.fileText(file);
@@ -188,7 +188,7 @@ function checkSecretFile(
   file: string | undefined,
   { addons = [] }: DefinitionDraft,
   { localPath, localChart, manifestDirectory }: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   if (file === undefined) return [];
   const isCopiedWith = (source: string): boolean => {
     const [path, directory] = [localPath(file), `${localPath(source)}/`];
@@ -207,7 +207,7 @@ function checkSecretFile(
   return [errorAt(path, "secret-in-addon", message, "move it next to the definition")];
 }
 
-function checkTimeout(path: JsonPath, timeout: string | undefined): Finding[] {
+function checkTimeout(path: JsonPath, timeout: string | undefined): FindingAt[] {
   if (timeout === undefined) return [];
   const seconds = wholeSeconds(timeout);
   if (seconds >= 10 && seconds <= 7200) return [];

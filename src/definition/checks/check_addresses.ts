@@ -9,13 +9,13 @@ import {
 } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
 import { parseEndpoint, urlHost } from "../endpoint.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { quote } from "../../text.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that names and addresses of nodes are unique, and that other machines can reach the addresses. */
-export function checkAddresses(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkAddresses(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const nodes = draftNodes(draft);
   return [
     ...duplicateNames(nodes),
@@ -26,7 +26,7 @@ export function checkAddresses(draft: DefinitionDraft, deps: DefinitionDeps): Fi
   ];
 }
 
-function duplicateNames(nodes: readonly LocatedNode[]): Finding[] {
+function duplicateNames(nodes: readonly LocatedNode[]): FindingAt[] {
   const first = new Map<string, JsonPath>();
   return nodes.flatMap(({ path, node }) => {
     if (node.nodeName === undefined) return [];
@@ -50,9 +50,9 @@ function sameMachineHint(path: JsonPath, other: JsonPath): string | undefined {
 }
 
 /** A node may use the same address for both keys, but not an address of another node. */
-function duplicateAddresses(nodes: readonly LocatedNode[]): Finding[] {
+function duplicateAddresses(nodes: readonly LocatedNode[]): FindingAt[] {
   const first = new Map<string, JsonPath>();
-  const findings: Finding[] = [];
+  const findings: FindingAt[] = [];
   for (const { path, node } of nodes) {
     for (const { key, address } of locatedAddresses(node)) {
       const other = first.get(address);
@@ -70,7 +70,7 @@ function duplicateAddresses(nodes: readonly LocatedNode[]): Finding[] {
 }
 
 /** Two nodes without sshHost are covered by {@link duplicateAddresses}. */
-function duplicateLogins(draft: DefinitionDraft, nodes: readonly LocatedNode[]): Finding[] {
+function duplicateLogins(draft: DefinitionDraft, nodes: readonly LocatedNode[]): FindingAt[] {
   const first = new Map<string, LocatedNode>();
   return nodes.flatMap((placed) => {
     const { path, node } = placed;
@@ -91,7 +91,7 @@ function duplicateLogins(draft: DefinitionDraft, nodes: readonly LocatedNode[]):
   });
 }
 
-function unreachableAddresses(nodes: readonly LocatedNode[]): Finding[] {
+function unreachableAddresses(nodes: readonly LocatedNode[]): FindingAt[] {
   return nodes.flatMap(({ path, node }) =>
     locatedAddresses(node).flatMap(({ key, address }) => {
       if (!isUnreachable(address)) return [];
@@ -115,7 +115,7 @@ function checkLoadBalancerAddress(
   draft: DefinitionDraft,
   nodes: readonly LocatedNode[],
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const written = draft.masterLoadBalancerAddress;
   if (written === undefined || draft.loadBalancer?.type === "local") return [];
   const path = ["masterLoadBalancerAddress"];

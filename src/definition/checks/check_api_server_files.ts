@@ -1,7 +1,7 @@
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 import type { ApiServerFlag } from "../keys/api_server_keys.ts";
 import { quote } from "../../text.ts";
@@ -12,7 +12,7 @@ import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks the files in `apiServerFiles`. With a wrong one, the API servers of a new cluster would never start. */
-export function checkApiServerFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkApiServerFiles(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const version = draft.kubernetesVersion ?? deps.releases.defaultVersion;
   return Object.entries(draft.apiServerFiles ?? {}).flatMap(([flag, reference]) => {
     if (reference === undefined) return [];

@@ -1,13 +1,13 @@
 import { quote } from "../../text.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { wholeSeconds } from "../../formats/duration.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { hookTextProblem } from "./check_hooks.ts";
 
 /** Checks that the script of `applicationCheck` can run, and has a sensible time for that. */
-export function checkApplicationCheck(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkApplicationCheck(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const { script, timeout } = draft.applicationCheck ?? {};
   return [
     ...script === undefined ? [] : checkScript(script, deps),
@@ -15,7 +15,7 @@ export function checkApplicationCheck(draft: DefinitionDraft, deps: DefinitionDe
   ];
 }
 
-function checkScript(script: string, deps: DefinitionDeps): Finding[] {
+function checkScript(script: string, deps: DefinitionDeps): FindingAt[] {
   const path = ["applicationCheck", "script"];
   const unusable = checkCopiedFile(path, "hook-file", script, deps);
   if (unusable !== undefined) return [unusable];
@@ -23,7 +23,7 @@ function checkScript(script: string, deps: DefinitionDeps): Finding[] {
   return problem === undefined ? [] : [errorAt(path, "hook-text", `${quote(script)} ${problem}`)];
 }
 
-function checkTime(timeout: string): Finding[] {
+function checkTime(timeout: string): FindingAt[] {
   const seconds = wholeSeconds(timeout);
   if (seconds >= 10 && seconds <= 6 * 3600) return [];
   return [

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { certificateBlocks } from "../certificates.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, maxFileSize } from "../limits.ts";
 import { quote } from "../../text.ts";
@@ -14,7 +14,7 @@ export function checkCA(
   path: JsonPath,
   reference: string,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const text = deps.fileText(reference);
   const subject = quote(reference);
   if (deps.isTooLarge(reference)) {
@@ -47,7 +47,7 @@ function checkCertificate(
   subject: string,
   pem: string,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const certificate = parse(pem);
   if (certificate === undefined) {
     return [errorAt(path, "ca-format", `a certificate in ${subject} is damaged`)];

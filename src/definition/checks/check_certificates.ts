@@ -1,6 +1,6 @@
 import { definitionDefaults } from "../definition_defaults.ts";
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { durationIn } from "../../formats/duration.ts";
 
@@ -8,11 +8,11 @@ const yearHours = 8760;
 const maxYears = 100;
 
 /** Checks the lifetime of the etcd CA, and that CA and client have different names. */
-export function checkCertificates(draft: DefinitionDraft): Finding[] {
+export function checkCertificates(draft: DefinitionDraft): FindingAt[] {
   return [...checkExpiry(draft), ...checkCommonNames(draft)];
 }
 
-function checkExpiry(draft: DefinitionDraft): Finding[] {
+function checkExpiry(draft: DefinitionDraft): FindingAt[] {
   const written = draft.etcdCACertExpiry;
   if (written === undefined) return [];
   const path = ["etcdCACertExpiry"];
@@ -32,7 +32,7 @@ function checkExpiry(draft: DefinitionDraft): Finding[] {
 }
 
 /** A certificate with the same subject and issuer looks self-signed and fails verification. */
-function checkCommonNames(draft: DefinitionDraft): Finding[] {
+function checkCommonNames(draft: DefinitionDraft): FindingAt[] {
   const keys = ["etcdCACommonName", "etcdClientCommonName"] as const;
   if (keys.some((key) => isInvalid(draft, key))) return [];
   const [caName, clientName] = keys.map((key) => draft[key] ?? definitionDefaults[key]);

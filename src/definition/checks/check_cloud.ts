@@ -1,6 +1,6 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { bundledHookName, isHookPath } from "../hook_references.ts";
 import { quote, quoteAll } from "../../text.ts";
 import { didYouMean } from "../suggest.ts";
@@ -18,7 +18,7 @@ export const builtInProviders = [
 ];
 
 /** Checks the cloud provider, its configuration and its cloud-controller-manager together. */
-export function checkCloud(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkCloud(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const { hooks = {} } = draft;
   const { cloudProvider, cloudControllerManager: manager, cloudProviderConfig: config } = hooks;
   if (typeof cloudProvider === "string" && cloudProvider !== "external") {
@@ -31,7 +31,7 @@ export function checkCloud(draft: DefinitionDraft, deps: DefinitionDeps): Findin
   ];
 }
 
-function unsupportedProvider(provider: string, { bundledHooks }: DefinitionDeps): Finding {
+function unsupportedProvider(provider: string, { bundledHooks }: DefinitionDeps): FindingAt {
   const path = ["hooks", "cloudProvider"];
   if (!builtInProviders.includes(provider)) {
     const message = `cloudProvider must be "external" or null, not ${quote(provider)}`;
@@ -49,7 +49,7 @@ function checkManager(
   isExternal: boolean,
   manager: string | null | undefined,
   { bundledHooks }: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   if (isExternal && (manager === undefined || manager === null)) {
     const message = 'with cloudProvider "external", pods cannot start until a ' +
       "cloud-controller-manager has initialized the nodes";
@@ -65,7 +65,7 @@ function checkManager(
   return [errorAt(["hooks", "cloudControllerManager"], "cloud-without-provider", message, hint)];
 }
 
-function checkConfig(isExternal: boolean, config: string | null | undefined): Finding[] {
+function checkConfig(isExternal: boolean, config: string | null | undefined): FindingAt[] {
   if (typeof config !== "string") return [];
   const path = ["hooks", "cloudProviderConfig"];
   const subject = `cloudProviderConfig ${quote(config)}`;

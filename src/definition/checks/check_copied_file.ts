@@ -1,6 +1,6 @@
 import { quote, unprintable } from "../../text.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
 import { secretProblem } from "./check_hooks.ts";
@@ -12,7 +12,7 @@ export function checkCopiedFile(
   rule: string,
   reference: string,
   deps: DefinitionDeps,
-): Finding | undefined {
+): FindingAt | undefined {
   const text = deps.fileText(reference);
   if (deps.isTooLarge(reference) || isLargerThan(text ?? "", maxHookSize)) {
     return errorAt(path, rule, `${quote(reference)} is larger than ${formatLimit(maxHookSize)}`);

@@ -1,7 +1,7 @@
 import { definitionDefaults } from "../definition_defaults.ts";
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
 import { normalizeDirectory } from "../directory.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 
 const directoryKeys = ["etcdPKIDir", "sshKeysDir", "scriptsDir"] as const;
@@ -20,7 +20,7 @@ interface UsedPath {
 }
 
 /** Checks that the directories in the assets do not overlap. */
-export function checkDirectories(draft: DefinitionDraft): Finding[] {
+export function checkDirectories(draft: DefinitionDraft): FindingAt[] {
   const used: UsedPath[] = reservedPaths.map((path) => ({
     owner: `hakube's own ${quote(path)}`,
     path,

@@ -1,5 +1,5 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { type EtcdSettings, etcdSettings, formatSize } from "../keys/etcd_keys.ts";
 
 /** Kubernetes keeps five minutes of changes, so even a small cluster can need this much. */
@@ -20,7 +20,7 @@ const minElectionTimeout = 200;
 const leaseDeadline = 10_000;
 
 /** Finds settings of etcd that cannot work. */
-export function checkEtcdSettings({ etcd }: DefinitionDraft): Finding[] {
+export function checkEtcdSettings({ etcd }: DefinitionDraft): FindingAt[] {
   if (etcd === undefined || Object.values(etcd).includes(undefined)) return [];
   const settings = etcdSettings(etcd);
   return [...checkQuota(settings), ...checkTiming(settings)];
@@ -28,7 +28,7 @@ export function checkEtcdSettings({ etcd }: DefinitionDraft): Finding[] {
 
 const rule = "etcd-setting";
 
-function checkQuota({ quotaBytes }: EtcdSettings): Finding[] {
+function checkQuota({ quotaBytes }: EtcdSettings): FindingAt[] {
   const path = ["etcd", "quotaBytes"];
   if (quotaBytes < minQuota || quotaBytes > maxQuota) {
     const range = `from ${formatSize(minQuota)} to ${formatSize(maxQuota)}`;
@@ -48,7 +48,7 @@ function checkQuota({ quotaBytes }: EtcdSettings): Finding[] {
   ];
 }
 
-function checkTiming({ heartbeatInterval, electionTimeout }: EtcdSettings): Finding[] {
+function checkTiming({ heartbeatInterval, electionTimeout }: EtcdSettings): FindingAt[] {
   if (heartbeatInterval < 1) {
     const message = "heartbeatInterval must be at least 1ms";
     return [errorAt(["etcd", "heartbeatInterval"], "short-duration", message)];

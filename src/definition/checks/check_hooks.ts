@@ -1,6 +1,6 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import {
   bundledHookName,
   defaultNetworkProvider,
@@ -17,12 +17,12 @@ import { pathHint } from "./path_hint.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the hooks exist and are bash scripts. */
-export function checkHooks(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkHooks(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   if (isInvalid(draft, "hooks")) return [];
   return hookKinds.flatMap((kind) => checkHook(draft, kind, deps));
 }
 
-function checkHook(draft: DefinitionDraft, kind: HookKind, deps: DefinitionDeps): Finding[] {
+function checkHook(draft: DefinitionDraft, kind: HookKind, deps: DefinitionDeps): FindingAt[] {
   const path = hookPath(draft, kind);
   const hooks = draft.hooks ?? {};
   const written = path[0] === "hooks" ? hooks[kind] : draft.podNetwork?.provider;
@@ -66,7 +66,7 @@ function missingHook(
   kind: HookKind,
   reference: string,
   deps: DefinitionDeps,
-): Finding {
+): FindingAt {
   if (isHookPath(reference)) {
     const message = `cannot read the ${kind} script ${quote(reference)}`;
     return errorAt(path, "hook-file", message, pathHint(reference));

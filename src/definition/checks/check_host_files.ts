@@ -3,12 +3,12 @@ import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftHosts } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
 import { fileReferences, pathsOfKind } from "../file_references.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the files in `host` can become part of the boot scripts. */
-export function checkHostFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkHostFiles(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   // With an anchor, hundreds of nodes can name the same file.
   const checked = new Set<string>();
   const secretFiles = pathsOfKind(fileReferences(draft), "secret").map(normalize);

@@ -1,6 +1,6 @@
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, errorAtKey, type Finding, maxProblems, warningAt } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
 import { canonicalFlag } from "../flag_names.ts";
 import { goDurationPattern } from "../../formats/duration.ts";
@@ -13,7 +13,7 @@ import { fieldType, fieldTypes, goType, laterRelease } from "./kubeadm_fields.ts
 import { whenApplied } from "./when_applied.ts";
 
 /** Checks that kubeadm knows the settings, and that they do not change what hakube controls. */
-export function checkKubeadm(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkKubeadm(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
     : minorVersion(draft.kubernetesVersion ?? deps.releases.defaultVersion);
@@ -61,7 +61,7 @@ function checkOwnKubelet(
   node: JsonPath,
   document: object,
   context: Pick<DocumentContext, "release" | "deps">,
-): Finding[] {
+): FindingAt[] {
   const name = "kubeletConfiguration";
   const root = [...node, name];
   return [
@@ -97,14 +97,15 @@ function checkValue(
   type: string,
   value: unknown,
   context: DocumentContext,
-): Finding[] {
+): FindingAt[] {
   const path = [...context.root, ...setting];
   if (value === null || type === "any") return [];
   // hakube reads arguments itself, so every command needs them in the right form.
   const isArgument = setting.some((key) => /^(?:kubeletE|e)xtraArgs$/.test(`${key}`));
-  const report = (error: Finding): Finding => isArgument ? error : whenApplied(error, context.deps);
+  const report = (error: FindingAt): FindingAt =>
+    isArgument ? error : whenApplied(error, context.deps);
   if (Object.hasOwn(scalars, type)) return checkScalar(path, type as ScalarType, value).map(report);
-  const reportType = (expected: string): Finding[] => {
+  const reportType = (expected: string): FindingAt[] => {
     const finding = typeFinding(path, expected, value);
     return [report(type.endsWith("Arg") ? { ...finding, hint: argumentHint } : finding)];
   };
@@ -127,7 +128,7 @@ function checkField(
   parentType: string,
   value: unknown,
   context: DocumentContext & { readonly suggests: boolean },
-): Finding[] {
+): FindingAt[] {
   const { name, release, suggests } = context;
   const path = [...context.root, ...setting];
   const key = `${setting.at(-1)}`;
@@ -152,7 +153,7 @@ function checkField(
 }
 
 /** A warning about a key that `knownSettings()` keeps from the nodes. */
-function leftOut(path: JsonPath, message: string, hint: string | undefined): Finding {
+function leftOut(path: JsonPath, message: string, hint: string | undefined): FindingAt {
   return { ...warningAt(path, "unknown-key", message, hint), at: "key" };
 }
 
@@ -192,7 +193,7 @@ function matches(pattern: RegExp): (value: unknown) => boolean {
   return (value) => typeof value === "string" && pattern.test(value);
 }
 
-function checkScalar(path: JsonPath, type: ScalarType, value: unknown): Finding[] {
+function checkScalar(path: JsonPath, type: ScalarType, value: unknown): FindingAt[] {
   const [expected, isValid] = scalars[type];
   if (isValid(value) || (type === "quantity" && typeof value === "number")) return [];
   if (type !== "duration" && type !== "quantity") return [typeFinding(path, expected, value)];
@@ -206,7 +207,7 @@ function checkArgument(
   setting: JsonPath,
   argument: object,
   { root, deps }: DocumentContext,
-): Finding[] {
+): FindingAt[] {
   const path = [...root, ...setting];
   const missing = ["name", "value"].filter((key) => !Object.hasOwn(argument, key))
     .map((key) => typeFinding([...path, key], "a string", undefined));
@@ -227,7 +228,7 @@ function checkArgument(
 }
 
 /** Rejects invisible characters, although these documents have no schema. */
-export function checkTexts(path: JsonPath, value: unknown): Finding[] {
+export function checkTexts(path: JsonPath, value: unknown): FindingAt[] {
   if (typeof value === "string") {
     if (!unprintable.test(value.replace(/[\n\t]/g, ""))) return [];
     const message = `${quote(value)} contains a control character or an invisible character`;
@@ -244,7 +245,7 @@ export function checkTexts(path: JsonPath, value: unknown): Finding[] {
   });
 }
 
-function checkIgnored(draft: DefinitionDraft): Finding[] {
+function checkIgnored(draft: DefinitionDraft): FindingAt[] {
   return (draft.kubeadm?.ignorePreflightErrors ?? []).flatMap((name, index) => {
     if (name?.toLowerCase() !== "all") return [];
     const message = `${quote(name)} would turn off all of kubeadm's checks of a machine`;
@@ -265,7 +266,7 @@ const harmlessPhases: readonly string[] = [
   "upload-certs",
 ];
 
-function checkSkipped(draft: DefinitionDraft): Finding[] {
+function checkSkipped(draft: DefinitionDraft): FindingAt[] {
   const phases = draft.kubeadm?.initConfiguration?.["skipPhases"];
   return (Array.isArray(phases) ? phases : []).flatMap((phase, index) => {
     if (typeof phase !== "string" || phase === kubeProxyPhase) return [];
@@ -287,7 +288,7 @@ function checkSkipped(draft: DefinitionDraft): Finding[] {
  * warning, because a cluster can have its own approver
  * (https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/#kubelet-serving-certs).
  */
-function checkKubeletCertificates(draft: DefinitionDraft): Finding[] {
+function checkKubeletCertificates(draft: DefinitionDraft): FindingAt[] {
   if (draft.kubeadm?.kubeletConfiguration?.["serverTLSBootstrap"] !== true) return [];
   return [warningAt(
     ["kubeadm", "kubeletConfiguration", "serverTLSBootstrap"],

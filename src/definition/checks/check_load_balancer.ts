@@ -1,11 +1,11 @@
 import { isIpv4, isIpv6 } from "../address.ts";
 import { addressesOf, type DefinitionDraft, draftNodes } from "../definition_draft.ts";
 import { apiServerPort, localEndpoint, parseEndpoint } from "../endpoint.ts";
-import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 
 /** Checks `loadBalancer`, and whether the address of the API fits its type. */
-export function checkLoadBalancer(draft: DefinitionDraft): Finding[] {
+export function checkLoadBalancer(draft: DefinitionDraft): FindingAt[] {
   const { loadBalancer } = draft;
   if (loadBalancer === undefined) return [];
   if (loadBalancer.type === "keepalived") return checkVirtualIp(draft);
@@ -26,7 +26,7 @@ export function checkLoadBalancer(draft: DefinitionDraft): Finding[] {
   return [...local, ...unused];
 }
 
-function checkLocalEndpoint({ masterLoadBalancerAddress: written }: DefinitionDraft): Finding[] {
+function checkLocalEndpoint({ masterLoadBalancerAddress: written }: DefinitionDraft): FindingAt[] {
   const { host, port } = parseEndpoint(written ?? localEndpoint);
   if (host === parseEndpoint(localEndpoint).host && port !== apiServerPort) return [];
   const message = `masterLoadBalancerAddress ${quote(written)} does not fit "type": "local": ` +
@@ -35,7 +35,7 @@ function checkLocalEndpoint({ masterLoadBalancerAddress: written }: DefinitionDr
   return [errorAt(["masterLoadBalancerAddress"], "local-address", message, hint)];
 }
 
-function checkVirtualIp(draft: DefinitionDraft): Finding[] {
+function checkVirtualIp(draft: DefinitionDraft): FindingAt[] {
   if (isIpv6(draft.masters?.[0]?.privateIP ?? "")) {
     const message = "keepalived is not supported in a cluster that only has IPv6 addresses";
     const hint = 'write "type": "local", and remove masterLoadBalancerAddress';
@@ -46,7 +46,7 @@ function checkVirtualIp(draft: DefinitionDraft): Finding[] {
   const { host, port } = parseEndpoint(written);
   const path = ["masterLoadBalancerAddress"];
   const subject = `masterLoadBalancerAddress ${quote(written)}`;
-  const findings: Finding[] = [];
+  const findings: FindingAt[] = [];
   if (!isIpv4(host)) {
     const message = `${subject} is ${
       isIpv6(host) ? "an IPv6 address" : "a DNS name"

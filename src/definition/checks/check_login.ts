@@ -1,9 +1,9 @@
 import { type DefinitionDraft, draftNodes } from "../definition_draft.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 
 /** Checks that host keys are complete and have the given type, which the key itself repeats (RFC 4253, 6.6). */
-export function checkLogin(draft: DefinitionDraft): Finding[] {
+export function checkLogin(draft: DefinitionDraft): FindingAt[] {
   return draftNodes(draft).flatMap(({ path, node }) => {
     const [type = "", base64 = ""] = node.sshHostKey?.split(" ") ?? [];
     if (node.sshHostKey === undefined || encodedKeyType(base64) === type) return [];

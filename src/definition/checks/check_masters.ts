@@ -1,8 +1,8 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 
 /** Checks that the number of masters makes sense: etcd needs a quorum of them. */
-export function checkMasters(draft: DefinitionDraft, allowTwoMasters: boolean): Finding[] {
+export function checkMasters(draft: DefinitionDraft, allowTwoMasters: boolean): FindingAt[] {
   const path = ["masters"];
   const count = draft.masters?.length;
   if (count === undefined) return [];

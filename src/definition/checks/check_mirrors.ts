@@ -2,7 +2,7 @@ import { isObject } from "../../json.ts";
 import { extractCertificates } from "../certificates.ts";
 import { type DefinitionDraft, draftMirrors, type LocatedMirror } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt, warningAt } from "../finding.ts";
 import { dockerHub, meansDockerHub, registryServer } from "../image_name.ts";
 import type { JsonPath } from "../json_path.ts";
 import { quote } from "../../text.ts";
@@ -10,7 +10,7 @@ import { didYouMean } from "../suggest.ts";
 import { checkCA } from "./check_ca.ts";
 
 /** Checks `mirrors`. */
-export function checkMirrors(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkMirrors(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   return [
     ...draftMirrors(draft).flatMap((located) => checkMirror(located, deps)),
     ...draftMirrors(draft).flatMap(checkRegistryPath),
@@ -20,7 +20,7 @@ export function checkMirrors(draft: DefinitionDraft, deps: DefinitionDeps): Find
   ];
 }
 
-function checkMirror({ path, mirror }: LocatedMirror, deps: DefinitionDeps): Finding[] {
+function checkMirror({ path, mirror }: LocatedMirror, deps: DefinitionDeps): FindingAt[] {
   if (typeof mirror === "string") return checkUrl(path, mirror);
   if (mirror === undefined) return [];
   if (mirror.url === undefined) {
@@ -40,9 +40,9 @@ export function checkAccess(
   url: string,
   { ca, credentialsFile }: Partial<Record<"ca" | "credentialsFile", string | undefined>>,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const isPlain = url.startsWith("http://");
-  const findings: Finding[] = [];
+  const findings: FindingAt[] = [];
   if (ca !== undefined) {
     findings.push(...checkCA([...path, "ca"], ca, deps));
     if (isPlain) {
@@ -64,7 +64,7 @@ export function checkAccess(
  * Warns about the URL of a project in Harbor and similar registries, whose API is at `/v2/PROJECT`. containerd requests
  * `URL/v2/IMAGE` otherwise. Longer paths are usually those of Artifactory and Nexus, where that is right.
  */
-function checkRegistryPath({ path, mirror }: LocatedMirror): Finding[] {
+function checkRegistryPath({ path, mirror }: LocatedMirror): FindingAt[] {
   const url = typeof mirror === "string" ? mirror : mirror?.url;
   if (path[1] !== "images" || url === undefined || !URL.canParse(url)) return [];
   const { origin, pathname } = new URL(url);
@@ -76,7 +76,7 @@ function checkRegistryPath({ path, mirror }: LocatedMirror): Finding[] {
 }
 
 /** Docker Hub has one name in images and another one in URLs. containerd uses both as they are written. */
-function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): Finding[] {
+function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): FindingAt[] {
   return Object.entries(images).flatMap(([registry, mirror]) => {
     const path = ["mirrors", "images", registry];
     const url = typeof mirror === "string" ? mirror : mirror?.url;
@@ -92,7 +92,7 @@ function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): Fin
 }
 
 /** apt accepts only one CA per host. */
-function checkPackageCAs(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+function checkPackageCAs(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const { kubernetesPackages: kubernetes, containerdPackages: containerd } = draft.mirrors ?? {};
   if (typeof kubernetes !== "object" || typeof containerd !== "object") return [];
   const caText = (mirror: typeof kubernetes) =>
@@ -109,7 +109,7 @@ function hostname(url: string | undefined): string | undefined {
 }
 
 /** Programs disagree about the meaning of `.` and `..` in a URL. */
-export function checkUrl(path: JsonPath, url: string): Finding[] {
+export function checkUrl(path: JsonPath, url: string): FindingAt[] {
   if (/[?&][\w-]*(token|password|secret|signature|sig|api[_-]?key)=/i.test(url)) {
     const message = "the URL has a secret in its query, and would be in scripts and logs";
     const hint = "use credentialsFile, or download the file and write its path";
@@ -127,7 +127,7 @@ function downloadedAddons({ addons = [] }: DefinitionDraft): string[] {
   );
 }
 
-function checkManifestNames(draft: DefinitionDraft, manifests: readonly string[]): Finding[] {
+function checkManifestNames(draft: DefinitionDraft, manifests: readonly string[]): FindingAt[] {
   return Object.entries(draft.mirrors?.manifests ?? {}).flatMap(([name, mirror]) => {
     if (mirror === undefined || manifests.includes(name)) return [];
     const message = `there is no manifest ${quote(name)}`;

@@ -6,7 +6,7 @@
 import { isObject } from "../../json.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { canonicalFlag } from "../flag_names.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
@@ -15,7 +15,7 @@ import { compareVersions, minorVersion } from "../version.ts";
 import { type NameKind, releasesByName } from "./kubernetes_names.ts";
 
 /** Checks flags, feature gates and admission plugins. A program does not start with one that it does not know. */
-export function checkNames(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkNames(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const release = isInvalid(draft, "kubernetesVersion")
     ? undefined
     : minorVersion(draft.kubernetesVersion ?? deps.releases.defaultVersion);
@@ -73,7 +73,7 @@ function writtenFlags({ kubeadm }: DefinitionDraft): WrittenFlag[] {
 
 const flagName = /^[a-zA-Z\d][\w-]*$/;
 
-function checkForm({ name, value, path }: WrittenFlag): Finding[] {
+function checkForm({ name, value, path }: WrittenFlag): FindingAt[] {
   const report = (problem: string, hint: string) => [
     errorAt(path, "harmful-setting", `argument ${quote(name)} ${problem}`, hint),
   ];
@@ -162,7 +162,7 @@ const labels: Readonly<Record<NameKind, string>> = {
   kubeadmGates: "kubeadm feature gate",
 };
 
-function describe({ kind, name, path }: WrittenName, release: string): Finding {
+function describe({ kind, name, path }: WrittenName, release: string): FindingAt {
   const report = (message: string, hint: string) => errorAt(path, "unknown-name", message, hint);
   const subject = `${labels[kind]} ${quote(name)}`;
   const releases = releasesByName(kind).get(name) ?? [];

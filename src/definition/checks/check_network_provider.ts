@@ -1,7 +1,7 @@
 import { kubernetesRegistry } from "../../catalog/kubernetes.ts";
 import { type DefinitionDraft, draftNodes } from "../definition_draft.ts";
 import type { DefinitionDeps, KnownNetwork } from "../definition_deps.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import {
   bundledHookName,
   defaultNetworkProvider,
@@ -16,7 +16,7 @@ import { nodePrefix } from "./check_networks.ts";
 import { checkPodNetwork } from "./check_pod_network.ts";
 
 /** Checks that the rest of the definition meets the needs of a bundled pod network. */
-export function checkNetworkProvider(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkNetworkProvider(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const reference = draft.podNetwork?.provider ?? draft.hooks?.networkProvider ??
     defaultNetworkProvider;
   const name = bundledHookName(reference);
@@ -39,7 +39,7 @@ function providerPath(draft: DefinitionDraft): JsonPath {
   return hookPath(draft, "networkProvider");
 }
 
-function checkIpv6(draft: DefinitionDraft, name: string): Finding[] {
+function checkIpv6(draft: DefinitionDraft, name: string): FindingAt[] {
   if (name === defaultNetworkProvider || !draft.masters?.[0]?.privateIP?.includes(":")) return [];
   const message = `hakube does not support ${name} with IPv6 yet`;
   const hint = `write ${quote(defaultNetworkProvider)}, or remove the IPv6 addresses of the nodes`;
@@ -47,13 +47,13 @@ function checkIpv6(draft: DefinitionDraft, name: string): Finding[] {
 }
 
 /** hakube cannot set the MTU of a network that it does not know. */
-function checkUnusedMtu({ podNetworkMTU }: DefinitionDraft): Finding[] {
+function checkUnusedMtu({ podNetworkMTU }: DefinitionDraft): FindingAt[] {
   if (podNetworkMTU === undefined) return [];
   const message = "podNetworkMTU has no effect, because hakube does not configure this pod network";
   return [warningAt(["podNetworkMTU"], "mtu-unused", message, "set the MTU in your own network")];
 }
 
-function notTestedWarning(draft: DefinitionDraft, name: string): Finding {
+function notTestedWarning(draft: DefinitionDraft, name: string): FindingAt {
   const message = `hakube is not tested regularly with ${name}`;
   const hint = `to use a tested pod network, write ${quote(defaultNetworkProvider)}`;
   return warningAt(providerPath(draft), "network-not-tested", message, hint);
@@ -64,7 +64,7 @@ function checkRegistries(
   draft: DefinitionDraft,
   name: string,
   { registries }: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   const images = draft.mirrors?.images;
   // Other mirrors do not mean that the nodes are offline.
   if (images === undefined || !Object.hasOwn(images, kubernetesRegistry)) return [];
@@ -84,7 +84,7 @@ function checkRelease(
   { releases }: DefinitionDeps,
   name: string,
   network: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   const version = draft.kubernetesVersion ?? releases.defaultVersion;
   const kept = releases.release(minorVersion(version))?.keptVersions?.[name];
   const { version: release, kubernetes } = network.release(
@@ -109,7 +109,7 @@ function checkMaxPods(
   draft: DefinitionDraft,
   name: string,
   { podsPerNode }: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   if (podsPerNode === undefined) return [];
   const addresses = Math.min(podsPerNode, 2 ** (32 - nodePrefix(draft, "ipv4")) - 3);
   const owners = draftNodes(draft).filter(({ node }) => node.kubeletConfiguration).map(({ path }) =>

@@ -3,7 +3,7 @@ import { defaultRange } from "../definition_defaults.ts";
 import { type DefinitionDraft, draftNodes, isInvalid } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
 import { parseEndpoint } from "../endpoint.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { canonicalFlag } from "../flag_names.ts";
 import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
@@ -46,7 +46,7 @@ export function nodePrefix({ kubeadm }: DefinitionDraft, family: "ipv4" | "ipv6"
 }
 
 /** Checks form and size of the pod and service ranges, and that they do not contain other addresses. */
-export function checkNetworks(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkNetworks(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const keys = (["podNetworkCIDR", "serviceCIDR"] as const).filter((key) => !isInvalid(draft, key));
   const networks = keys.flatMap((key) =>
     (draft[key] ?? defaultRange(key, draft.masters?.[0]?.privateIP)).split(",")
@@ -62,7 +62,7 @@ export function checkNetworks(draft: DefinitionDraft, deps: DefinitionDeps): Fin
 }
 
 /** Nodes, pods and services must all have IPv4 addresses, IPv6 addresses, or both. */
-function checkFamilies(draft: DefinitionDraft): Finding[] {
+function checkFamilies(draft: DefinitionDraft): FindingAt[] {
   const [first, ...others] = draftNodes(draft)
     .flatMap(({ path, node: { privateIP } }) => privateIP === undefined ? [] : { path, privateIP });
   if (first === undefined) return [];
@@ -103,11 +103,11 @@ function familiesOf(addresses: string): string {
   return addresses.split(",").map((one) => one.includes(":") ? "IPv6" : "IPv4").join(" and ");
 }
 
-function checkForm(draft: DefinitionDraft, network: Network, deps: DefinitionDeps): Finding[] {
+function checkForm(draft: DefinitionDraft, network: Network, deps: DefinitionDeps): FindingAt[] {
   const { key, range } = network;
   if (draft[key] === undefined) return [];
   const canonical = networkOf(range);
-  const findings: Finding[] = [];
+  const findings: FindingAt[] = [];
   if (range !== canonical) {
     const message = `${key} ${quote(range)} does not start at the first address of its range`;
     findings.push(errorAt([key], "not-canonical", message, `write ${quote(canonical)}`));
@@ -128,7 +128,7 @@ function checkForm(draft: DefinitionDraft, network: Network, deps: DefinitionDep
   return findings;
 }
 
-function checkOverlap(draft: DefinitionDraft, networks: readonly Network[]): Finding[] {
+function checkOverlap(draft: DefinitionDraft, networks: readonly Network[]): FindingAt[] {
   const key = draft.podNetworkCIDR === undefined ? "serviceCIDR" : "podNetworkCIDR";
   const services = networks.filter((network) => network.key === "serviceCIDR");
   return networks.filter((network) => network.key === "podNetworkCIDR").flatMap((pods) =>
@@ -140,7 +140,7 @@ function checkOverlap(draft: DefinitionDraft, networks: readonly Network[]): Fin
   );
 }
 
-function checkPodNetworkSize(draft: DefinitionDraft, networks: readonly Network[]): Finding[] {
+function checkPodNetworkSize(draft: DefinitionDraft, networks: readonly Network[]): FindingAt[] {
   const nodes = (draft.masters?.length ?? 0) + (draft.workers?.length ?? 0);
   return networks.filter(({ key }) => key === "podNetworkCIDR").flatMap((pods) => {
     const [prefix, , longest] = prefixesOf(draft, pods);
@@ -158,7 +158,7 @@ function checkPodNetworkSize(draft: DefinitionDraft, networks: readonly Network[
 }
 
 /** The address of a machine must not be in a range that the cluster uses for pods or services. */
-function checkMachines(draft: DefinitionDraft, networks: readonly Network[]): Finding[] {
+function checkMachines(draft: DefinitionDraft, networks: readonly Network[]): FindingAt[] {
   const machines: { path: JsonPath; key: string; address: string }[] = draftNodes(draft).flatMap(
     ({ path, node }) =>
       node.privateIP?.split(",")

@@ -1,5 +1,5 @@
 import { type DefinitionDraft, draftNodes, type LocatedNode } from "../definition_draft.ts";
-import { errorAt, errorAtKey, type Finding, warningAt } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt, warningAt } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
 
@@ -18,7 +18,7 @@ const reservedTaints: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Checks names, labels, taints and `schedulable` of all nodes. */
-export function checkNodeMarks(draft: DefinitionDraft): Finding[] {
+export function checkNodeMarks(draft: DefinitionDraft): FindingAt[] {
   return draftNodes(draft).flatMap((placed) => [
     ...checkName(placed, draft.autoscaling?.namePrefix),
     ...checkLabels(placed),
@@ -28,7 +28,7 @@ export function checkNodeMarks(draft: DefinitionDraft): Finding[] {
 }
 
 /** Warns if all nodes keep ordinary pods away. */
-export function checkRoomForPods(draft: DefinitionDraft): Finding[] {
+export function checkRoomForPods(draft: DefinitionDraft): FindingAt[] {
   const nodes = draftNodes(draft);
   if (draft.autoscaling !== undefined) return [];
   const listed = valueAt(draft, ["kubeadm", "initConfiguration", "nodeRegistration", "taints"]);
@@ -47,7 +47,7 @@ export function checkRoomForPods(draft: DefinitionDraft): Finding[] {
 }
 
 /** A machine that joins by itself must never have the name of another node. */
-function checkName({ path, node: { nodeName } }: LocatedNode, prefix?: string): Finding[] {
+function checkName({ path, node: { nodeName } }: LocatedNode, prefix?: string): FindingAt[] {
   if (prefix === undefined || !nodeName?.startsWith(prefix)) return [];
   const message = `nodeName ${quote(nodeName)} starts with autoscaling.namePrefix ${quote(prefix)}`;
   return [
@@ -55,7 +55,7 @@ function checkName({ path, node: { nodeName } }: LocatedNode, prefix?: string): 
   ];
 }
 
-function checkLabels({ path, node }: LocatedNode): Finding[] {
+function checkLabels({ path, node }: LocatedNode): FindingAt[] {
   return Object.keys(node.labels ?? {}).flatMap((label) => {
     const reserved = reservedLabels.find(([pattern]) => pattern.test(label));
     if (reserved === undefined) return [];
@@ -64,7 +64,7 @@ function checkLabels({ path, node }: LocatedNode): Finding[] {
   });
 }
 
-function checkTaints({ path, node }: LocatedNode): Finding[] {
+function checkTaints({ path, node }: LocatedNode): FindingAt[] {
   const identities = new Set<string>();
   return (node.taints ?? []).flatMap((taint, index) => {
     if (taint?.key === undefined) return [];
@@ -84,7 +84,7 @@ function checkTaints({ path, node }: LocatedNode): Finding[] {
   });
 }
 
-function checkSchedulable({ path, node }: LocatedNode): Finding[] {
+function checkSchedulable({ path, node }: LocatedNode): FindingAt[] {
   if (path[0] === "masters" || node.schedulable === undefined) return [];
   const message = "schedulable is only for masters: workers always run pods";
   return [errorAtKey([...path, "schedulable"], "schedulable-worker", message, "remove it")];

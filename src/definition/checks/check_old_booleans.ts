@@ -1,6 +1,6 @@
 import { quote } from "../../text.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { type DefinitionText, type Finding, warningAt } from "../finding.ts";
+import { type DefinitionText, type FindingAt, warningAt } from "../finding.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
 
 /**
@@ -10,8 +10,8 @@ import { type JsonPath, pathLabel } from "../json_path.ts";
 export function checkOldBooleans(
   { addons = [], podNetwork }: DefinitionDraft,
   { typedAt }: Pick<DefinitionText, "typedAt">,
-): Finding[] {
-  const check = (value: unknown, path: JsonPath): Finding[] => {
+): FindingAt[] {
+  const check = (value: unknown, path: JsonPath): FindingAt[] => {
     if (typeof value === "object" && value !== null) {
       return Object.entries(value)
         .flatMap(([key, item]) => check(item, [...path, Array.isArray(value) ? Number(key) : key]));

@@ -1,12 +1,12 @@
 import { kubernetesRegistry } from "../../catalog/kubernetes.ts";
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
 
 /** Finds settings of kubeadm that do more than they seem to, whatever hakube's own settings are. */
-export function checkOverrides(draft: DefinitionDraft): Finding[] {
+export function checkOverrides(draft: DefinitionDraft): FindingAt[] {
   return [
     ...runDocuments.flatMap((name) => checkRun(draft, name)),
     ...checkJoinPhases(draft),
@@ -18,7 +18,7 @@ export function checkOverrides(draft: DefinitionDraft): Finding[] {
 /** The documents that control one run of kubeadm. */
 const runDocuments = ["initConfiguration", "joinConfiguration"] as const;
 
-function checkRun({ kubeadm }: DefinitionDraft, name: typeof runDocuments[number]): Finding[] {
+function checkRun({ kubeadm }: DefinitionDraft, name: typeof runDocuments[number]): FindingAt[] {
   const dryRun = kubeadm?.[name]?.["dryRun"] !== true ? [] : [errorAt(
     ["kubeadm", name, "dryRun"],
     "harmful-setting",
@@ -36,7 +36,7 @@ function checkRun({ kubeadm }: DefinitionDraft, name: typeof runDocuments[number
 }
 
 /** For example, a master gets its taints in the phase `control-plane-join`. */
-function checkJoinPhases({ kubeadm }: DefinitionDraft): Finding[] {
+function checkJoinPhases({ kubeadm }: DefinitionDraft): FindingAt[] {
   const written = kubeadm?.joinConfiguration?.["skipPhases"];
   const phases: readonly unknown[] = Array.isArray(written) ? written : [];
   const index = phases.findIndex((one) => typeof one === "string" && one !== "preflight");
@@ -49,7 +49,7 @@ function checkJoinPhases({ kubeadm }: DefinitionDraft): Finding[] {
   )];
 }
 
-function checkPauseImage({ kubeadm, mirrors }: DefinitionDraft): Finding[] {
+function checkPauseImage({ kubeadm, mirrors }: DefinitionDraft): FindingAt[] {
   const registry = kubernetesRegistry;
   const repository = kubeadm?.clusterConfiguration?.["imageRepository"];
   const isOther = typeof repository === "string" && !["", registry].includes(repository);
@@ -63,7 +63,7 @@ function checkPauseImage({ kubeadm, mirrors }: DefinitionDraft): Finding[] {
 }
 
 /** https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/#hard-eviction-thresholds */
-function checkEviction({ kubeadm }: DefinitionDraft): Finding[] {
+function checkEviction({ kubeadm }: DefinitionDraft): FindingAt[] {
   const { evictionHard, mergeDefaultEvictionSettings } = kubeadm?.kubeletConfiguration ?? {};
   if (!isObject(evictionHard) || mergeDefaultEvictionSettings === true) return [];
   const isSet = (signal: string) => (evictionHard[signal] ?? null) !== null;

@@ -1,9 +1,9 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
 
 /** Finds settings that hakube does not support on masters with dnf. */
-export function checkPackageManager(draft: DefinitionDraft): Finding[] {
+export function checkPackageManager(draft: DefinitionDraft): FindingAt[] {
   const { masters = [], packageManager, snapshots, kubeadm } = draft;
   if (!masters.some((node) => (node?.packageManager ?? packageManager) === "dnf")) return [];
   // The curl of Red Hat Enterprise Linux 9 cannot sign uploads.

@@ -1,4 +1,4 @@
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
 import { quote } from "../../text.ts";
 
@@ -9,7 +9,7 @@ const freeTextKeys = ["labels", "taints", "kubeadm", "kubeletConfiguration", "va
  * Finds placeholders such as `TODO`, which the schema often accepts, for example as the name of a host.
  * @param value the definition as written; any value is accepted
  */
-export function checkPlaceholders(value: unknown, path: JsonPath = []): Finding[] {
+export function checkPlaceholders(value: unknown, path: JsonPath = []): FindingAt[] {
   if (typeof value === "string") {
     if (!isPlaceholder(value)) return [];
     const message = `${pathLabel(path)} ${quote(value)} is a placeholder`;

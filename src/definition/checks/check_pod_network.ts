@@ -1,7 +1,7 @@
 import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { KnownNetwork } from "../definition_deps.ts";
-import { errorAt, errorAtKey, type Finding } from "../finding.ts";
+import { errorAt, errorAtKey, type FindingAt } from "../finding.ts";
 import { bundledHookName } from "../hook_references.ts";
 import { asWritten, valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
@@ -15,7 +15,7 @@ export function checkPodNetwork(
   draft: DefinitionDraft,
   name: string,
   network: KnownNetwork | undefined,
-): Finding[] {
+): FindingAt[] {
   if (draft.podNetwork === undefined) return [];
   if (network === undefined) return [...checkOneProvider(draft), ...checkUnused(draft)];
   return [
@@ -26,7 +26,7 @@ export function checkPodNetwork(
   ];
 }
 
-function checkOneProvider({ podNetwork, hooks }: DefinitionDraft): Finding[] {
+function checkOneProvider({ podNetwork, hooks }: DefinitionDraft): FindingAt[] {
   const [one, other] = [podNetwork?.provider, hooks?.networkProvider];
   if (!one || !other || bundledHookName(one) === bundledHookName(other)) return [];
   const message = `podNetwork.provider is ${quote(one)}, but hooks.networkProvider is ${
@@ -35,7 +35,7 @@ function checkOneProvider({ podNetwork, hooks }: DefinitionDraft): Finding[] {
   return [errorAt(["hooks", "networkProvider"], "two-networks", message, "remove one of them")];
 }
 
-function checkUnused({ podNetwork = {} }: DefinitionDraft): Finding[] {
+function checkUnused({ podNetwork = {} }: DefinitionDraft): FindingAt[] {
   return Object.keys(podNetwork).filter((key) => key !== "provider").map((key) =>
     errorAtKey(
       ["podNetwork", key],
@@ -50,7 +50,7 @@ function checkVersion(
   { podNetwork: { version, sha256 } = {}, mirrors }: DefinitionDraft,
   name: string,
   { versions }: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   const ofMirror = valueAt(mirrors, ["manifests", name, "sha256"]);
   if (sha256 !== undefined && version === undefined) {
     const message = `podNetwork.sha256 needs the version of ${name} that it belongs to`;
@@ -75,7 +75,7 @@ function checkFeatures(
   { podNetwork = {} }: DefinitionDraft,
   name: string,
   { features }: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   const problems = {
     networkPolicies: podNetwork.networkPolicies === false &&
       `${name} always enforces network policies`,
@@ -101,7 +101,7 @@ function checkValues(
   { podNetwork: { values = {} } = {} }: DefinitionDraft,
   name: string,
   { features, reservedValues }: KnownNetwork,
-): Finding[] {
+): FindingAt[] {
   const path = ["podNetwork", "values"];
   const reserved = Object.entries(reservedValues).flatMap(([setting, instead]) => {
     const keys = asWritten(values, setting.split("."));

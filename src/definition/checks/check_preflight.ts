@@ -1,6 +1,6 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { didYouMean } from "../suggest.ts";
 
@@ -8,7 +8,7 @@ import { didYouMean } from "../suggest.ts";
 export function checkPreflight(
   draft: DefinitionDraft,
   { preflightChecks }: Pick<DefinitionDeps, "preflightChecks">,
-): Finding[] {
+): FindingAt[] {
   return (draft.ignorePreflight ?? []).flatMap((name, index) => {
     if (name === undefined || preflightChecks.includes(name)) return [];
     const message = `there is no preflight check ${quote(name)}`;

@@ -5,7 +5,7 @@ import {
   isExampleRecipient,
   ownRecipientHint,
 } from "../example_recipients.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
 
 /**
@@ -15,8 +15,8 @@ import { type JsonPath, pathLabel } from "../json_path.ts";
 export function checkRecipients(
   { snapshots, recipients = [] }: DefinitionDraft,
   deps: DefinitionDeps,
-): Finding[] {
-  const check = (path: JsonPath, key: string | undefined, report: typeof errorAt): Finding[] =>
+): FindingAt[] {
+  const check = (path: JsonPath, key: string | undefined, report: typeof errorAt): FindingAt[] =>
     isExampleRecipient(key)
       ? [
         report(

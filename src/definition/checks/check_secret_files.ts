@@ -5,7 +5,7 @@ import {
   draftRemotes,
 } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { type Finding, warningAt } from "../finding.ts";
+import { type FindingAt, warningAt } from "../finding.ts";
 import { isHookPath } from "../hook_references.ts";
 import { type JsonPath, pathLabel } from "../json_path.ts";
 import { spaceHint } from "../odd_characters.ts";
@@ -16,7 +16,7 @@ import { leadingVariable } from "./path_hint.ts";
  * Checks that files with secrets exist. If not, this is only a warning: a CI system that validates and renders
  * does not need them, because only `install` reads them.
  */
-export function checkSecretFiles(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkSecretFiles(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const config = draft.hooks?.cloudProviderConfig;
   const credentials = draft.snapshots?.s3?.credentialsFile;
   const isFile = typeof config === "string" && isHookPath(config);
@@ -41,7 +41,7 @@ export function checkSecretFiles(draft: DefinitionDraft, deps: DefinitionDeps): 
   ];
 }
 
-function checkFile(path: JsonPath, file: string, deps: DefinitionDeps): Finding[] {
+function checkFile(path: JsonPath, file: string, deps: DefinitionDeps): FindingAt[] {
   if (deps.hasSecretFile(file)) return [];
   const variable = checkVariable(path, file);
   if (variable.length > 0) return variable;
@@ -50,7 +50,7 @@ function checkFile(path: JsonPath, file: string, deps: DefinitionDeps): Finding[
   return [warningAt(path, "secret-file-missing", message, hint)];
 }
 
-function checkVariable(path: JsonPath, file: string): Finding[] {
+function checkVariable(path: JsonPath, file: string): FindingAt[] {
   const [variable] = leadingVariable.exec(file) ?? [];
   if (variable === undefined) return [];
   const message = `${pathLabel(path)} ${quote(file)} has a variable, which hakube does not expand`;

@@ -1,6 +1,6 @@
 import type { DefinitionDraft } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { errorAt, type Finding } from "../finding.ts";
+import { errorAt, type FindingAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { durationIn } from "../../formats/duration.ts";
 import { checkCA } from "./check_ca.ts";
@@ -10,7 +10,7 @@ import { whenApplied } from "./when_applied.ts";
 export function checkSnapshots(
   { snapshots }: DefinitionDraft,
   deps: DefinitionDeps,
-): Finding[] {
+): FindingAt[] {
   const { every, recipient, s3 } = snapshots ?? {};
   const findings = s3?.ca === undefined ? [] : checkCA(["snapshots", "s3", "ca"], s3.ca, deps);
   if (every !== undefined && durationIn("h", every) < 1) {

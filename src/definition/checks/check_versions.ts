@@ -1,7 +1,7 @@
 import { type DefinitionDraft, isInvalid } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
 import type { KnownRelease } from "../known_releases.ts";
-import { errorAt, type Finding, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { quote } from "../../text.ts";
 import { compareVersions, minorVersion } from "../version.ts";
 
@@ -18,7 +18,7 @@ const oldestPackaged = "1.24.0";
 const firstFixed = ["1.10.11", "1.11.5", "1.12.3", "1.13.0"] as const;
 
 /** Checks that the versions can be installed and work together. */
-export function checkVersions(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+export function checkVersions(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   return [
     ...checkKubernetes(draft, deps),
     ...checkEtcd(draft, deps),
@@ -35,7 +35,7 @@ function findRelease(draft: DefinitionDraft, deps: DefinitionDeps): KnownRelease
   );
 }
 
-function checkKubernetes(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+function checkKubernetes(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const { releases, today } = deps;
   const version = draft.kubernetesVersion ?? releases.defaultVersion;
   if (draft.kubernetesVersion === undefined && version === releases.recommended) return [];
@@ -71,7 +71,7 @@ export function tooOldReason(version: string, minors: readonly string[]): string
   return `${removed}, and CVE-2018-1002105 lets anyone become cluster admin`;
 }
 
-function checkEtcd(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+function checkEtcd(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const path = ["etcdVersion"];
   const version = draft.etcdVersion;
   if (version === undefined) return [];
@@ -96,7 +96,7 @@ function hasUserEtcdSha256(draft: DefinitionDraft): boolean {
   return sha256.amd64 !== undefined || sha256.arm64 !== undefined;
 }
 
-function checkContainerd(draft: DefinitionDraft, deps: DefinitionDeps): Finding[] {
+function checkContainerd(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   const version = draft.containerdVersion;
   const release = findRelease(draft, deps);
   if (version === undefined) return [];
@@ -115,7 +115,7 @@ function checkContainerd(draft: DefinitionDraft, deps: DefinitionDeps): Finding[
   return [errorAt(path, "containerd-too-old", message, hint)];
 }
 
-function checkDocker(draft: DefinitionDraft): Finding[] {
+function checkDocker(draft: DefinitionDraft): FindingAt[] {
   if (draft.dockerVersion === undefined) return [];
   const message = `dockerVersion ${quote(draft.dockerVersion)} has no effect: ` +
     "Kubernetes uses containerd since 1.24";

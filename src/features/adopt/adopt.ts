@@ -156,14 +156,14 @@ async function assertAdoptable(
   ]);
   const { observed } = inEffect;
   assertAllReachable(new Map([...observed.failures, ...machines.failures]));
-  const { obstacles, notes } = reviewAdoption({
+  const { problems, notes } = reviewAdoption({
     plan,
     applied,
     nodes: required(observed.kubernetesNodes),
     settings: settingsOfMasters(plan, observed),
     machines: machines.answers,
   });
-  assertSupported(clusterName, [...otherPackages(cluster), ...obstacles]);
+  assertSupported(clusterName, [...otherPackages(cluster), ...problems]);
   assertNothingIsLost(cluster, inEffect, {
     // The user has not chosen hakube's defaults, so they must not replace a value that a person has set.
     isLost: ({ isManual, isEdit, setting }) =>

@@ -263,7 +263,7 @@ function generalSettings(cluster: KubeadmCluster): JsonObject {
 }
 
 /** Reasons why hakube cannot take over the cluster. One sentence each. */
-export function clusterObstacles(cluster: KubeadmCluster): string[] {
+export function clusterProblems(cluster: KubeadmCluster): string[] {
   const configuration = clusterConfiguration(cluster);
   const port = apiServerValues(cluster, "secure-port").find((one) => one !== `${apiServerPort}`);
   if (port !== undefined) return [`its API servers use port ${port}, and not ${apiServerPort}`];

@@ -10,7 +10,7 @@ import { parseDefinition } from "../../definition/parse_definition.ts";
 import { releaseCatalog } from "../../plan/release_catalog.ts";
 import {
   addUserSettings,
-  clusterObstacles,
+  clusterProblems,
   describeCluster,
   type KubeadmCluster,
   runningSettings,
@@ -167,9 +167,9 @@ Deno.test("runningSettings() reads the arguments of older versions of kubeadm", 
   assert.deepEqual(scheduler, { extraArgs: [{ name: "v", value: "4" }] });
 });
 
-Deno.test("clusterObstacles() names what hakube does not support", () => {
-  assert.deepEqual(clusterObstacles(kubeadmCluster()), []);
-  const reasons = (cluster: string) => clusterObstacles(kubeadmCluster({ cluster })).join();
+Deno.test("clusterProblems() names what hakube does not support", () => {
+  assert.deepEqual(clusterProblems(kubeadmCluster()), []);
+  const reasons = (cluster: string) => clusterProblems(kubeadmCluster({ cluster })).join();
   assert.match(reasons(""), /kubeadm did not create it/);
   assert.match(reasons("etcd: { external: { endpoints: [https://10.0.0.5:2379] } }"), /external/);
   assert.match(reasons("networking: { podSubnet: 'fd00::/56' }"), /IPv6/);
@@ -181,25 +181,25 @@ function pod(...command: string[]): string {
   return JSON.stringify({ metadata: { name: command[0] }, spec: { containers: [{ command }] } });
 }
 
-Deno.test("clusterObstacles() names the port of API servers that hakube cannot ask", () => {
+Deno.test("clusterProblems() names the port of API servers that hakube cannot ask", () => {
   const controlPlane = `\x1e${pod("kube-apiserver", "--secure-port=8443")}`;
-  assert.deepEqual(clusterObstacles(kubeadmCluster({ cluster: "", controlPlane })), [
+  assert.deepEqual(clusterProblems(kubeadmCluster({ cluster: "", controlPlane })), [
     "its API servers use port 8443, and not 6443",
   ]);
 });
 
-Deno.test("clusterObstacles() names both addresses of any master", () => {
+Deno.test("clusterProblems() names both addresses of any master", () => {
   const etcdMembers = memberList({ a: "10.0.0.10", b: "10.1.0.11" });
   assert.match(
-    clusterObstacles(kubeadmCluster({}, { etcdMembers })).join("\n"),
+    clusterProblems(kubeadmCluster({}, { etcdMembers })).join("\n"),
     /^b: etcd uses the address 10.1.0.11, but the kubelet reports 10.0.0.11; add --node-ip=10.1.0.11 .*$/,
   );
 });
 
-Deno.test("clusterObstacles() accepts an own file with keys, unless hakube needs its path", () => {
+Deno.test("clusterProblems() accepts an own file with keys, unless hakube needs its path", () => {
   const reasons = (file: string) => {
     const controlPlane = `\x1e${pod("kube-apiserver", `--encryption-provider-config=${file}`)}`;
-    return clusterObstacles(kubeadmCluster({ controlPlane }));
+    return clusterProblems(kubeadmCluster({ controlPlane }));
   };
   assert.deepEqual(reasons("/etc/kubernetes/enc/enc.yaml"), []);
   assert.match(reasons("/etc/kubernetes/encryption/config.yaml").join(), /needs the path/);

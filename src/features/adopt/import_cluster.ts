@@ -27,7 +27,7 @@ import type { Files, SshConnection } from "../../ports.ts";
 import { LauncherSession, type Runner } from "../../runs/launcher.ts";
 import {
   addUserSettings,
-  clusterObstacles,
+  clusterProblems,
   describeCluster,
   type KubeadmCluster,
   runningSettings,
@@ -67,7 +67,7 @@ export async function importCluster(request: ImportRequest): Promise<string> {
   const { value } = parseDefinition(request.text, path);
   const described = describeCluster(expandDefinition(value) as WrittenDefinition, cluster);
   const clusterName = `${described["clusterName"] ?? cluster.master}`;
-  assertSupported(clusterName, clusterObstacles(cluster));
+  assertSupported(clusterName, clusterProblems(cluster));
   assertSupported(
     clusterName,
     linesIf([
@@ -162,10 +162,10 @@ async function readCluster(
   };
 }
 
-/** @throws PreconditionError if there are obstacles */
-export function assertSupported(clusterName: string, obstacles: readonly string[]): void {
-  if (obstacles.length === 0) return;
-  throw new PreconditionError(`hakube cannot take over "${clusterName}"`, obstacles);
+/** @throws PreconditionError if there are problems */
+export function assertSupported(clusterName: string, problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  throw new PreconditionError(`hakube cannot take over "${clusterName}"`, problems);
 }
 
 /** Reports problems without line numbers, because the user has not seen this definition yet. */

@@ -24,7 +24,7 @@ export type NodeSetup = StateAnswer<"adoption">;
 /** What the user has to know about a part of the cluster. One sentence each. */
 export interface Review {
   /** The change would stop halfway, or lose something that pods or clients depend on. */
-  readonly obstacles: readonly string[];
+  readonly problems: readonly string[];
   /** For the plan: other things that change, or that hakube leaves to the user. */
   readonly notes: readonly string[];
 }

@@ -27,7 +27,7 @@ export function reviewAdoption(cluster: KubeadmCluster): Review {
       ),
     ];
   };
-  return { obstacles: lines("obstacles"), notes: lines("notes") };
+  return { problems: lines("problems"), notes: lines("notes") };
 }
 
 function reviewNode(node: NodeDefinition, machine: NodeSetup, cluster: KubeadmCluster): Review[] {
@@ -47,7 +47,7 @@ function reviewTools({ kubectlVersion, patches }: NodeSetup, { plan }: KubeadmCl
   const { kubernetesVersion } = plan.definition;
   const [kubectl = ""] = kubectlVersion.split("-");
   const directory = userPatches(plan);
-  const obstacles = linesIf(
+  const problems = linesIf(
     [
       kubectl !== "" && kubectl !== kubernetesVersion,
       `the package kubectl has version ${kubectl}; install ${kubernetesVersion}, or remove it`,
@@ -57,7 +57,7 @@ function reviewTools({ kubectlVersion, patches }: NodeSetup, { plan }: KubeadmCl
       `kubeadm needs the directory ${directory} for its patches; create it, even if it stays empty`,
     ],
   );
-  return { obstacles, notes: [] };
+  return { problems, notes: [] };
 }
 
 const directory = "/etc/kubernetes/manifests";
@@ -72,14 +72,14 @@ function reviewStaticPods({ staticPods }: NodeSetup): Review {
     return pod === undefined || isOfKubeadm ? [] : [{ file, pod }];
   });
   return {
-    obstacles: others.flatMap(({ file, pod }) => podObstacles(`${directory}/${file}`, pod)),
+    problems: others.flatMap(({ file, pod }) => podProblems(`${directory}/${file}`, pod)),
     notes: others.map(({ file }) =>
       `the static pod in ${file} keeps running, but a node that hakube installs does not get it`
     ),
   };
 }
 
-function podObstacles(path: string, { name, hostPaths }: StaticPod): string[] {
+function podProblems(path: string, { name, hostPaths }: StaticPod): string[] {
   // The kubelet would keep the old pod when hakube changes or removes its manifest.
   if (kubeadmPods.includes(name)) {
     return [`${path} is a second manifest of ${name}; move it out of ${directory}`];

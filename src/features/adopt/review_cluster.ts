@@ -16,13 +16,13 @@ import type { KubeadmCluster, Review } from "./review.ts";
 export function reviewCluster(cluster: KubeadmCluster): Review {
   const { plan, nodes } = cluster;
   return {
-    obstacles: nodes.length === 0 ? [] : [...nodeObstacles(cluster), ...dnsObstacles(cluster)],
+    problems: nodes.length === 0 ? [] : [...nodeProblems(cluster), ...dnsProblems(cluster)],
     notes: [...storedSettingNotes(cluster), ...addonNotes(plan), ...fileNotes(plan)],
   };
 }
 
 /** API servers will accept a kubelet only if hakube has issued its certificate, for the address that it reports. */
-function nodeObstacles({ plan, nodes }: KubeadmCluster): string[] {
+function nodeProblems({ plan, nodes }: KubeadmCluster): string[] {
   const defined = allNodes(plan.definition);
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const unknown = new Set(byName.keys()).difference(new Set(namesOf(defined)));
@@ -43,7 +43,7 @@ function nodeObstacles({ plan, nodes }: KubeadmCluster): string[] {
 }
 
 /** The scripts wait until CoreDNS runs on two nodes. */
-function dnsObstacles({ plan: { definition }, nodes, machines }: KubeadmCluster): string[] {
+function dnsProblems({ plan: { definition }, nodes, machines }: KubeadmCluster): string[] {
   if (coreDNSPatch(definition) === undefined) return [];
   const replicas = definition.masters.map(({ nodeName }) => machines.get(nodeName)?.dnsReplicas);
   return linesIf([

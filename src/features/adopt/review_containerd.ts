@@ -21,7 +21,7 @@ export function reviewContainerd(machine: NodeSetup): Review {
     .map(parseToml);
   if (now === undefined || after === undefined || defaults === undefined) {
     return {
-      obstacles: ["containerd does not print its settings: containerd config migrate"],
+      problems: ["containerd does not print its settings: containerd config migrate"],
       notes: [],
     };
   }
@@ -36,7 +36,7 @@ export function reviewContainerd(machine: NodeSetup): Review {
   );
   const remedy = "to keep that, copy it to a file in /etc/containerd/conf.d";
   return {
-    obstacles: linesIf(
+    problems: linesIf(
       [needed.length > 0, `containerd would lose ${describe(needed)}; ${remedy}`],
       [
         !usesSystemd(fields),

@@ -32,7 +32,7 @@ export function reviewControlPlane(
     definition,
   );
   return {
-    obstacles: Object.entries(expected).flatMap(([name, wanted]) =>
+    problems: Object.entries(expected).flatMap(([name, wanted]) =>
       argumentValues(apiServer, name).filter((value) => value !== wanted)
         .map((value) => `its API server has --${name}=${value}, but hakube needs ${wanted}`)
     ),

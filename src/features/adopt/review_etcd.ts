@@ -19,14 +19,14 @@ export function reviewEtcd(
   machine: NodeSetup,
   { plan }: KubeadmCluster,
 ): Review {
-  if (machine.etcd === "") return { obstacles: [], notes: [] }; // it is a service already
+  if (machine.etcd === "") return { problems: [], notes: [] }; // it is a service already
   const pod = parsePod(machine.etcd);
-  if (pod === undefined) return { obstacles: [`${manifest} is not a valid pod`], notes: [] };
+  if (pod === undefined) return { problems: [`${manifest} is not a valid pod`], notes: [] };
   const { etcdVersion } = plan.definition;
   const running = runningEtcd(machine);
   const data = pod.hostPathOf(flagOf(pod, "data-dir") ?? nodePaths.etcdData);
   const service = etcdEnvironment(plan.definition, node) + etcdUnit();
-  const obstacles = [
+  const problems = [
     ...linesIf([
       running !== "" && compareVersions(running, etcdVersion) > 0,
       `its etcd ${running} is newer than etcdVersion ${etcdVersion}`,
@@ -40,7 +40,7 @@ export function reviewEtcd(
     ...userSettings(pod, node).flatMap((setting) => lostSetting(setting, service, machine)),
   ];
   return {
-    obstacles,
+    problems,
     notes: linesIf([running !== "" && running !== etcdVersion, `etcd ${running} → ${etcdVersion}`]),
   };
 }
@@ -155,12 +155,12 @@ export function reviewMembers(
 ): Review {
   const withPod = masters.flatMap(({ nodeName }) => machines.get(nodeName) ?? [])
     .filter(({ etcd }) => etcd !== "");
-  if (withPod.length === 0) return { obstacles: [], notes: [] };
+  if (withPod.length === 0) return { problems: [], notes: [] };
   const members = withPod.map(etcdMembers).find((list) => list.length > 0);
-  if (members === undefined) return { obstacles: ["etcd does not list its members"], notes: [] };
+  if (members === undefined) return { problems: ["etcd does not list its members"], notes: [] };
   const found = new Set(members.map(({ peerURLs }) => peerURLs.join(",")));
   const expected = new Set(masters.map(peerUrl));
-  const obstacles = [
+  const problems = [
     ...masters.filter((master) => !found.has(peerUrl(master))).map(({ nodeName, privateIP }) =>
       `${nodeName}: etcd has no member at its privateIP ${privateIP}`
     ),
@@ -168,5 +168,5 @@ export function reviewMembers(
       `etcd has a member at ${url}, where the definition has no master`
     ),
   ];
-  return { obstacles, notes: [] };
+  return { problems, notes: [] };
 }

@@ -34,10 +34,10 @@ export function reviewKubelet(machine: NodeSetup, cluster: KubeadmCluster): Revi
   const hasPatches = userPatches(plan) !== undefined;
   const own = userFlags(flags, plan);
   return {
-    obstacles: [
-      ...runtimeObstacles(flags, containerRuntimeEndpoint),
-      ...flagObstacles(flags, plan),
-      ...dnsObstacles(flags, configuration, plan),
+    problems: [
+      ...runtimeProblems(flags, containerRuntimeEndpoint),
+      ...flagProblems(flags, plan),
+      ...dnsProblems(flags, configuration, plan),
       ...linesIf([
         lost !== "" && !hasPatches,
         `the kubelet would lose ${lost} from ${file}. For all nodes, add that to ` +
@@ -76,7 +76,7 @@ function compareConfiguration(
   };
 }
 
-function runtimeObstacles(flags: readonly Flag[], configured: unknown): string[] {
+function runtimeProblems(flags: readonly Flag[], configured: unknown): string[] {
   const endpoint = argumentValues(flags, "container-runtime-endpoint").at(-1) ??
     formatSetting(configured || criSocket);
   return linesIf([
@@ -85,7 +85,7 @@ function runtimeObstacles(flags: readonly Flag[], configured: unknown): string[]
   ]);
 }
 
-function flagObstacles(flags: readonly Flag[], plan: ClusterPlan): string[] {
+function flagProblems(flags: readonly Flag[], plan: ClusterPlan): string[] {
   const last = (name: string) => argumentValues(flags, name).at(-1);
   const certificate = last("tls-cert-file");
   const { apiServer } = configuredFlags(clusterSettings(plan));
@@ -109,7 +109,7 @@ function flagObstacles(flags: readonly Flag[], plan: ClusterPlan): string[] {
 }
 
 /** kubeadm derives these fields, so a definition cannot have them. NodeLocal DNSCache changes the first one. */
-function dnsObstacles(
+function dnsProblems(
   flags: readonly Flag[],
   configuration: unknown,
   { definition }: ClusterPlan,

@@ -5,6 +5,7 @@
 import { formatCount } from "../../text.ts";
 import { type Problem, UsageError } from "../../errors.ts";
 import type { Draft } from "../../definition/edit/new_definition.ts";
+import type { Finding } from "../../finding.ts";
 
 /** What the file of another tool says about a cluster. */
 export interface ImportedCluster {
@@ -14,7 +15,8 @@ export interface ImportedCluster {
   readonly origins: readonly string[];
   /** Added one after the other, because hakube may not accept every value. */
   readonly settings: readonly ImportedSetting[];
-  readonly warnings: readonly ImportWarning[];
+  /** What hakube leaves out, or does differently. */
+  readonly warnings: readonly Finding[];
   /** Names of all other variables or outputs. */
   readonly unused: readonly string[];
 }
@@ -25,12 +27,6 @@ export interface ImportedSetting {
   /** The key of the definition that it sets. */
   readonly key: string;
   readonly addTo: (draft: Draft) => Draft;
-}
-
-/** Something that hakube leaves out, or does differently. */
-export interface ImportWarning {
-  readonly message: string;
-  readonly hints?: readonly string[];
 }
 
 /** Finds the problems of a draft, including those for missing answers. */
@@ -92,7 +88,7 @@ export async function acceptImport(
     ...imported.origins,
   ];
   const replaced: string[] = [];
-  const rejected: ImportWarning[] = [];
+  const rejected: Finding[] = [];
   for (const { origins, key, addTo } of imported.settings) {
     if (givenKeys.has(key)) {
       replaced.push(...origins);

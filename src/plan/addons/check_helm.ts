@@ -1,10 +1,10 @@
 import { helm, helm3, helm3End } from "../../catalog/helm.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { type Finding, warningAt } from "../../definition/finding.ts";
+import { type FindingAt, warningAt } from "../../definition/finding.ts";
 import { addonHelm } from "./addon_downloads.ts";
 
 /** A cluster that keeps Helm 3 only because of its past, or of its mirror, should know how to leave it. */
-export function checkHelm(definition: ClusterDefinition): Finding[] {
+export function checkHelm(definition: ClusterDefinition): FindingAt[] {
   const { input, mirrors, pack } = definition;
   if (input.helmVersion !== undefined || addonHelm(definition)?.version !== helm3.version) {
     return [];

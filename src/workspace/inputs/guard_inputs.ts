@@ -1,12 +1,13 @@
 import { dirname, join, relative } from "node:path";
 import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
 import { UsageError } from "../../errors.ts";
+import type { Finding } from "../../finding.ts";
 import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { ifReadable } from "../../git/repository.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import { listNames } from "../../text.ts";
-import type { Warning, WorkspaceContext } from "../context.ts";
+import type { WorkspaceContext } from "../context.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";
 import { type InputFile, realPathOf, type RenderTarget } from "./input_files.ts";
 
@@ -18,7 +19,7 @@ import { type InputFile, realPathOf, type RenderTarget } from "./input_files.ts"
 export async function guardInputs(
   target: RenderTarget,
   context: WorkspaceContext,
-): Promise<Warning[]> {
+): Promise<Finding[]> {
   await assertNoSecretIsCopied(target, context);
   await assertNoKeyIsNamed(target, context);
   return [...await findPrivateOriginals(target, context), ...findHiddenCharacters(target.inputs)];
@@ -52,7 +53,7 @@ export async function assertNoKeyIsNamed(
 async function findPrivateOriginals(
   target: RenderTarget,
   context: WorkspaceContext,
-): Promise<Warning[]> {
+): Promise<Finding[]> {
   // Certificates and public keys are no secret, and neither is what `helm dependency update` downloads.
   const copied = target.inputs.filter(({ kind, copy, reference }) =>
     copy !== undefined && kind !== "certificates" &&
@@ -74,9 +75,8 @@ async function findPrivateOriginals(
     message: `Git ${how} ${
       listNames(all.map(({ reference }) => reference), 10)
     }, but would take the plain copy in ${target.assetsDir}`,
-    hints: [
+    hint:
       "if that is secret, take it out and render again before you commit; an add-on has secretFile for this, and a chart .helmignore",
-    ],
   }));
 }
 
@@ -88,7 +88,7 @@ export async function areAssetsInGit(trees: WorkTrees, assetsDir: string): Promi
 }
 
 /** These change the order in which a reviewer sees a text. The checks of scripts refuse them; data may need them. */
-function findHiddenCharacters(inputs: readonly InputFile[]): Warning[] {
+function findHiddenCharacters(inputs: readonly InputFile[]): Finding[] {
   return inputs.flatMap(({ reference, copy }) => {
     const text = new TextDecoder().decode(copy);
     const hasHidden = !text.includes("\0") && /[\u202a-\u202e\u2066-\u2069]/.test(text);

@@ -6,10 +6,11 @@ import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { Sealer } from "../../assets/sealed/sealer.ts";
 import type { Side } from "../../assets/sealed/secrets_version.ts";
 import { AssetsError, HakubeError } from "../../errors.ts";
+import { asFinding, type Finding } from "../../finding.ts";
 import { findRepository, ifReadable } from "../../git/repository.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
-import { isPipe, type Warning, type WorkspaceContext } from "../context.ts";
+import { isPipe, type WorkspaceContext } from "../context.ts";
 import { explainForeignFiles } from "../foreign_files.ts";
 import { changesKeys, type Needs, needs } from "../needs.ts";
 import { HeldAssets } from "./held_assets.ts";
@@ -60,7 +61,7 @@ export class CommandSecrets implements SealedSecrets {
 
   constructor(
     private readonly context: WorkspaceContext,
-    private readonly warn: (warning: Warning) => void,
+    private readonly warn: (warning: Finding) => void,
   ) {
     this.#disk = watchedFiles(context.ports.files, {
       secrets: this.#secrets,
@@ -113,7 +114,7 @@ export class CommandSecrets implements SealedSecrets {
     } catch (error) {
       if (this.isStrict || !(error instanceof HakubeError)) throw error;
       await this.explain(error);
-      if (!await this.#isReviewer()) this.warn(error);
+      if (!await this.#isReviewer()) this.warn(asFinding(error));
     }
     if (!needed.survivesConflicts) return;
     const { recordStandIns } = await import("./stand_ins.ts");
@@ -262,6 +263,6 @@ export class CommandSecrets implements SealedSecrets {
     // One file can be there in two spellings.
     const distinct = new Map(paths.map((path) => [relative(".", path), path]));
     const warnings = await gitWarnings([...distinct.values()], sealed, this.context);
-    for (const { message, hint } of warnings) this.warn({ message, hints: [hint] });
+    for (const warning of warnings) this.warn(warning);
   }
 }

@@ -1,3 +1,4 @@
+import type { Finding } from "../../finding.ts";
 import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { ifReadable } from "../../git/repository.ts";
 import { type GitState, WorkTrees } from "../../git/work_trees.ts";
@@ -5,11 +6,6 @@ import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
 import { listNames } from "../../text.ts";
 import type { WorkspaceContext } from "../context.ts";
-
-export interface GitWarning {
-  readonly message: string;
-  readonly hint: string;
-}
 
 /**
  * Finds the secrets that Git would take, and an encrypted file that it would leave out.
@@ -20,11 +16,11 @@ export async function gitWarnings(
   secrets: readonly string[],
   sealed: string | undefined,
   { ports: { files }, environment }: WorkspaceContext,
-): Promise<GitWarning[]> {
+): Promise<Finding[]> {
   const trees = new WorkTrees(files, environment);
   const paths = await groupByState(secrets, trees, files);
   const { tracked, untracked } = paths;
-  const warnings: GitWarning[] = [];
+  const warnings: Finding[] = [];
   if (paths.unknown.length > 0) {
     warnings.push({
       message: "hakube cannot read Git's index, so it cannot tell whether Git has your secrets",

@@ -3,9 +3,9 @@ import { localDirectory } from "../../assets/local_paths.ts";
 import { OverlayFiles } from "../../assets/overlay_files.ts";
 import { isSealed, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import { AssetsError } from "../../errors.ts";
+import type { Finding } from "../../finding.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
-import type { Warning } from "../context.ts";
 
 /**
  * Holds files of the assets in memory, where one command reads them in the place of those on the disk. This is how a
@@ -20,7 +20,7 @@ export class HeldAssets {
   /** The assets that the command must not change; undefined if it may. */
   #readOnly: string | undefined;
 
-  constructor(private readonly disk: Files, private readonly warn: (warning: Warning) => void) {
+  constructor(private readonly disk: Files, private readonly warn: (warning: Finding) => void) {
     const memory = this.memory = new OverlayFiles(disk);
     this.files = {
       ...disk,
@@ -77,7 +77,7 @@ export class HeldAssets {
       await this.memory.writeAtomically(path, bytes, mode);
       this.warn({
         message: `${error.message}, so only this command trusts the new host keys`,
-        hints: ["to keep them, accept them once where you can write the assets"],
+        hint: "to keep them, accept them once where you can write the assets",
       });
     }
   }

@@ -1,9 +1,9 @@
 import { join, relative } from "node:path";
+import type { Finding } from "../../finding.ts";
 import { findRepository, ifReadable } from "../../git/repository.ts";
 import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-import type { Warning } from "../context.ts";
 
 /** The search must stay quick in a large repository. */
 const maxDirectories = 2000;
@@ -13,7 +13,7 @@ const maxDirectories = 2000;
  * @param directory has assets without keys
  * @returns a warning if the work tree has such files
  */
-export async function findLeftKeys(files: Files, directory: string): Promise<Warning | undefined> {
+export async function findLeftKeys(files: Files, directory: string): Promise<Finding | undefined> {
   const kindOf = async (...names: string[]) => (await ifReadable(files.stat(join(...names))))?.kind;
   const top = (await findRepository(files, directory))?.top;
   const places = top === undefined ? [] : [top];
@@ -25,9 +25,8 @@ export async function findLeftKeys(files: Files, directory: string): Promise<War
       return {
         message:
           `${from} has keys, but no assets; if a commit has moved those, hakube cannot check the keys and recipients in ${to} against the ones that you had`,
-        hints: [
+        hint:
           `in that case, push nothing before you have run this, and rendered again: cp -R -p ${from}/. ${to}`,
-        ],
       };
     }
     for (

@@ -4,6 +4,7 @@ import { downloadMirrors, type LoginFile } from "../../plan/site/mirror_access.t
 import { quote } from "../../text.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
+import { hintsOf } from "../../finding.ts";
 import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
 import { homeDirectory, type WorkspaceContext } from "../context.ts";
 import { type LoginUse, maxLoginSize, parseLoginFile } from "./login_file.ts";
@@ -117,8 +118,8 @@ export function assertAddonSecrets(
     const found = findSecretProblem({ kind, secretFile }, decodeText(bytes));
     if (found === undefined) continue;
     throw new UsageError(
-      `secretFile of the add-on ${name}: "${secretFile}" ${found.problem}`,
-      found.hints,
+      `secretFile of the add-on ${name}: "${secretFile}" ${found.message}`,
+      hintsOf(found),
     );
   }
 }

@@ -101,7 +101,7 @@ function review(
 ): Review {
   const plan = planCluster({ ...base, kubeadm: { ...base.kubeadm, ...kubeadm } });
   const path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
-  const { obstacles, notes } = reviewAdoption({
+  const { problems, notes } = reviewAdoption({
     plan,
     applied: [{ ...clusterSettings(plan), kubelet: kubeadm?.kubeletConfiguration ?? {} }],
     nodes: parseNodes(apiList(nodes)),
@@ -123,15 +123,15 @@ function review(
     }]]),
   });
   return {
-    obstacles,
+    problems,
     notes: notes.filter((note) => !/^CoreDNS restarts|DaemonSet kube-proxy/.test(note)),
   };
 }
 
-/** Expects exactly these obstacles and notes. */
-function expect(situation: Situation, obstacles: RegExp[], notes: RegExp[] = []): void {
+/** Expects exactly these problems and notes. */
+function expect(situation: Situation, problems: RegExp[], notes: RegExp[] = []): void {
   const found = review(situation);
-  for (const [lines, patterns] of [[found.obstacles, obstacles], [found.notes, notes]] as const) {
+  for (const [lines, patterns] of [[found.problems, problems], [found.notes, notes]] as const) {
     assert.equal(lines.length, patterns.length, lines.join("\n"));
     patterns.forEach((pattern, index) => assert.match(lines[index] ?? "", pattern));
   }

@@ -1,6 +1,7 @@
 import { readStateScript } from "../../../assets/templates.ts";
 import { Tunnel, type TunnelObserver } from "../../../cluster/tunnel/tunnel.ts";
 import { PreconditionError } from "../../../errors.ts";
+import { asFinding } from "../../../finding.ts";
 import { safeLines } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, printWarning, withDefinition } from "../../output/error_report.ts";
@@ -68,7 +69,7 @@ function reporter(
     },
     onError(error) {
       // kubectl repeats each request several times.
-      if (error.message !== lastError) printWarning(error, terminal, definition);
+      if (error.message !== lastError) printWarning(asFinding(error), terminal, definition);
       lastError = error.message;
     },
   };

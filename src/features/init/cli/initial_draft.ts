@@ -9,7 +9,7 @@ import { readToolOutput } from "../tool_output.ts";
 import type { Prompter } from "../../../ports.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../../cli/cli_context.ts";
-import { styled } from "../../../cli/output/terminal.ts";
+import { printWarning } from "../../../cli/output/error_report.ts";
 import { decodeText } from "../../../formats/decode_text.ts";
 import type { DraftChecker } from "./draft_checker.ts";
 import type { InitOptions } from "./init_options.ts";
@@ -83,10 +83,7 @@ function printImport(
 ): void {
   terminal.err(safe`used from ${source}: ${used.join(", ") || "nothing"}\n`);
   if (replaced.length > 0) terminal.err(safe`replaced by options: ${replaced.join(", ")}\n`);
-  for (const { message, hints = [] } of warnings) {
-    terminal.err(safe`${styled(terminal, "yellow", "warning")}: ${message}\n`);
-    for (const hint of hints) terminal.err(safe`  hint: ${hint}\n`);
-  }
+  for (const warning of warnings) printWarning(warning, terminal);
   if (unused.length === 0) return;
   const isListed = options.verbose || unused.length <= maxListed;
   const names = isListed ? `: ${unused.join(", ")}` : " (to list them, add --verbose)";

@@ -1,6 +1,7 @@
 import { listNames } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
-import type { ImportedCluster, ImportWarning } from "../imported_cluster.ts";
+import type { Finding } from "../../../finding.ts";
+import type { ImportedCluster } from "../imported_cluster.ts";
 import { assertNodeCount } from "../input_limits.ts";
 import { clusterSettings, jumpHostSetting } from "./cluster_settings.ts";
 import {
@@ -87,7 +88,7 @@ function findHosts(inventory: Inventory, source: string): ClusterHosts {
 function findStack(
   inventory: Inventory,
   { master, nodes }: ClusterHosts,
-): { readonly stack: Stack; readonly stackWarnings: readonly ImportWarning[] } {
+): { readonly stack: Stack; readonly stackWarnings: readonly Finding[] } {
   const names = ["ipv6_stack", "enable_dual_stack_networks"];
   if (!inventory.flag(master, ...names)) return { stack: "ipv4", stackWarnings: [] };
   if (inventory.flag(master, "ipv4_stack") === false) return { stack: "ipv6", stackWarnings: [] };
@@ -100,7 +101,7 @@ function findStack(
     stack: "ipv4",
     stackWarnings: [{
       message: `${name} not used: these hosts have no variable ip6: ${listNames(without, 5)}`,
-      hints: ["add the IPv6 address of each node, and run ansible-inventory again"],
+      hint: "add the IPv6 address of each node, and run ansible-inventory again",
     }],
   };
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { runInProcess } from "../../../../tests/support/fakes/cli_context.ts";
 import { runInit, textOf } from "../../../../tests/support/in_process/run_init.ts";
 import type { Draft } from "../../../definition/edit/new_definition.ts";
+import { hintsOf } from "../../../finding.ts";
 import { importInventory } from "./ansible_inventory.ts";
 
 /** The variables of all hosts, as they come from group_vars. */
@@ -204,7 +205,7 @@ function imported(
 ): Draft & { readonly said: string } {
   const text = inventory(changes, changedGroups);
   const { draft, settings, warnings } = importInventory(text, "x.json", new Set());
-  const said = warnings.flatMap(({ message, hints = [] }) => [message, ...hints]).join("\n");
+  const said = warnings.flatMap((warning) => [warning.message, ...hintsOf(warning)]).join("\n");
   return { ...settings.reduce((current, { addTo }) => addTo(current), draft), said };
 }
 

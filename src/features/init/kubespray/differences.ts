@@ -1,7 +1,8 @@
 import { bundledHooks } from "../../../assets/templates.ts";
 import { defaultNetworkProvider } from "../../../definition/hook_references.ts";
+import type { Finding } from "../../../finding.ts";
 import { listNames, quote } from "../../../text.ts";
-import type { ImportedSetting, ImportWarning } from "../imported_cluster.ts";
+import type { ImportedSetting } from "../imported_cluster.ts";
 import { type Inventory, isTrue } from "./inventory.ts";
 import type { ClusterHosts } from "./inventory_nodes.ts";
 
@@ -18,7 +19,7 @@ const explanations: Readonly<Record<string, (value: string) => string | undefine
 };
 
 /** Says what hakube does differently from what the variables of the cluster say. */
-export function settingDifferences(inventory: Inventory, master: string): ImportWarning[] {
+export function settingDifferences(inventory: Inventory, master: string): Finding[] {
   return Object.entries(explanations).flatMap(([name, explain]) => {
     const value = inventory.text(master, name);
     const explanation = value === undefined ? undefined : explain(value);
@@ -29,7 +30,7 @@ export function settingDifferences(inventory: Inventory, master: string): Import
 }
 
 /** The pod network is not imported, because its settings in Kubespray would be missing. */
-export function networkDifference(inventory: Inventory, master: string): ImportWarning[] {
+export function networkDifference(inventory: Inventory, master: string): Finding[] {
   const name = inventory.text(master, "kube_network_plugin");
   if (name === defaultNetworkProvider) return [];
   if (name === undefined) {
@@ -51,7 +52,7 @@ export function networkDifference(inventory: Inventory, master: string): ImportW
 export function missingGroupWarning(
   inventory: Inventory,
   { nodes }: ClusterHosts,
-): ImportWarning[] {
+): Finding[] {
   const members = new Set(inventory.hostsIn("k8s_cluster"));
   const outside = nodes.filter((host) => !members.has(host));
   if (outside.length === 0) return [];
@@ -60,8 +61,8 @@ export function missingGroupWarning(
     : `${listNames(outside, 5)}: not in the group`;
   return [{
     message: `${subject} k8s_cluster, so all settings in group_vars/k8s_cluster are missing`,
-    hints: [
-      "in INI, add three lines: [k8s_cluster:children], kube_control_plane and kube_node",
+    hint: "in INI, add three lines: [k8s_cluster:children], kube_control_plane and kube_node",
+    moreHints: [
       "in YAML, add to the groups: k8s_cluster: { children: { kube_control_plane: {}, kube_node: {} } }",
       "then run ansible-inventory again",
     ],
@@ -81,7 +82,7 @@ const passwords = [
 export function hostDifferences(
   inventory: Inventory,
   { masters, nodes }: ClusterHosts,
-): ImportWarning[] {
+): Finding[] {
   const isMaster = new Set(masters);
   const etcd = inventory.hostsIn("etcd").filter((host) => !isMaster.has(host));
   const known = new Set([...nodes, ...etcd, ...inventory.hostsIn("bastion").slice(0, 1)]);
@@ -109,7 +110,7 @@ export function conflictWarnings(
   inventory: Inventory,
   { master, nodes }: ClusterHosts,
   variables: readonly string[],
-): ImportWarning[] {
+): Finding[] {
   return variables.flatMap((name) => {
     const written = (host: string) => JSON.stringify(inventory.variablesOf(host)[name]);
     const used = written(master);
@@ -123,7 +124,7 @@ export function conflictWarnings(
 export function rejectionWarnings(
   inventory: Inventory,
   settings: readonly ImportedSetting[],
-): ImportWarning[] {
+): Finding[] {
   const used = new Set(settings.flatMap(({ origins }) => origins));
   return [...inventory.rejected].map(([name, reason]) => ({
     message: `${name} not used${used.has(name) ? " for some hosts" : ""}: ${reason}`,

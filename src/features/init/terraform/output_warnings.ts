@@ -1,7 +1,8 @@
+import type { Finding } from "../../../finding.ts";
 import { listNames, quote } from "../../../text.ts";
 import { isObject } from "../../../json.ts";
 import { addressesIn } from "../find_addresses.ts";
-import type { ImportedCluster, ImportWarning } from "../imported_cluster.ts";
+import type { ImportedCluster } from "../imported_cluster.ts";
 import type { ApiAddress } from "./api_address.ts";
 import { nodeFormHint } from "./find_nodes.ts";
 import { wordsIn } from "./machines.ts";
@@ -17,7 +18,7 @@ export function describeRest(
 ): Pick<ImportedCluster, "warnings" | "unused"> {
   const used = new Set(origins);
   const known = new Set(addressesIn(result));
-  const warnings: ImportWarning[] = [];
+  const warnings: Finding[] = [];
   const unused: string[] = [];
   for (const output of outputs) {
     const value = typeof output.value === "string" ? wordsIn(output.value) : output.value;
@@ -32,23 +33,23 @@ function leftOutWarning(
   { name, meaning: { topic, scope, words }, isSensitive }: Output,
   addresses: readonly string[],
   isUsed: boolean,
-): ImportWarning {
+): Finding {
   const shown = isSensitive ? "(sensitive)" : listNames(addresses, 5);
   const message = `addresses in the output ${quote(name)} are not used: ${shown}`;
   if (isUsed) return { message };
   if (words.includes("bastion")) {
-    return { message, hints: ["to connect through it, add --jump-host"] };
+    return { message, hint: "to connect through it, add --jump-host" };
   }
   if (topic === "api") {
-    return { message, hints: ["to choose the address of the API, use --address"] };
+    return { message, hint: "to choose the address of the API, use --address" };
   }
   if (topic === "other" || topic === undefined || scope === "public") return { message };
   const option = topic === "masters" ? "--masters-output" : "--workers-output";
-  return { message, hints: [`if these are more nodes, name all their outputs with ${option}`] };
+  return { message, hint: `if these are more nodes, name all their outputs with ${option}` };
 }
 
 /** Machines that are still starting have no address yet. */
-export function emptyListWarnings(all: readonly NodeList[], hasWorkers: boolean): ImportWarning[] {
+export function emptyListWarnings(all: readonly NodeList[], hasWorkers: boolean): Finding[] {
   return all.filter((list) => {
     const { topic, family, pool, scope, isAddress, words } = list.meaning;
     const isOfNodes = family === "" ||
@@ -58,16 +59,16 @@ export function emptyListWarnings(all: readonly NodeList[], hasWorkers: boolean)
     return !hasWorkers && (topic === "workers" || topic === "nodes") && list.machines.length > 0;
   }).map(({ origins }) => ({
     message: `the output ${quote(origins[0])} contains no addresses`,
-    hints: [nodeFormHint],
+    hint: nodeFormHint,
   }));
 }
 
 /** For the lists that are used although they have only public addresses. */
-export function publicAddressWarnings(lists: readonly NodeList[]): ImportWarning[] {
+export function publicAddressWarnings(lists: readonly NodeList[]): Finding[] {
   const names = new Set(lists.filter(({ isPublic }) => isPublic).map(({ origins }) => origins[0]));
   return [...names].map((name) => ({
     message: `nodes reach each other at the public addresses in the output ${quote(name)}`,
-    hints: ["if the machines also have private addresses, add an output with them"],
+    hint: "if the machines also have private addresses, add an output with them",
   }));
 }
 
@@ -75,31 +76,31 @@ export function publicAddressWarnings(lists: readonly NodeList[]): ImportWarning
 export function doubtfulWorkerWarnings(
   masters: readonly NodeList[],
   workers: readonly NodeList[],
-): ImportWarning[] {
-  const hints = ["if they are not, name the workers with --workers-output or --workers"];
+): Finding[] {
+  const hint = "if they are not, name the workers with --workers-output or --workers";
   const families = new Set(masters.map(({ meaning }) => meaning.family));
   return workers.flatMap(({ origins: [origin], meaning: { family }, machines }) => {
     if (family !== "" && masters.length > 0 && !families.has("") && !families.has(family)) {
       const message = `the output ${quote(origin)} is not named like that of the masters, ` +
         "but its machines count as workers";
-      return [{ message, hints }];
+      return [{ message, hint }];
     }
     if (meaningOf(origin).topic === "workers") return [];
     const names = machines.flatMap(({ name, role }) =>
       name === undefined || role !== undefined || meaningOf(name).topic === "nodes" ? [] : name
     );
     const message = `machines without a role in the output ${quote(origin)} count as workers`;
-    return names.length === 0 ? [] : [{ message: `${message}: ${listNames(names, 10)}`, hints }];
+    return names.length === 0 ? [] : [{ message: `${message}: ${listNames(names, 10)}`, hint }];
   });
 }
 
 /** Names the fields of machines that a definition has keys for. @param used the outputs with the nodes */
-export function unusedFieldWarnings(used: readonly Output[]): ImportWarning[] {
+export function unusedFieldWarnings(used: readonly Output[]): Finding[] {
   return used.flatMap(({ name, value }) => {
     const fields = [...new Set(settingFieldsIn(value))];
     return fields.length === 0 ? [] : [{
       message: `fields in the output ${quote(name)} are not used: ${listNames(fields, 5)}`,
-      hints: ["add them to the nodes in the definition: sshLoginUser, sshPort, labels, taints"],
+      hint: "add them to the nodes in the definition: sshLoginUser, sshPort, labels, taints",
     }];
   });
 }
@@ -115,17 +116,15 @@ function settingFieldsIn(value: unknown): string[] {
 }
 
 /** Nothing says which program puts a virtual IP on the masters, or what a plain load balancer is for. */
-export function loadBalancerWarning(api: ApiAddress | undefined): ImportWarning[] {
+export function loadBalancerWarning(api: ApiAddress | undefined): Finding[] {
   if (api === undefined) return [];
   const { meaning } = api.output;
   const isVirtual = meaning.words.includes("vip");
   if (!isVirtual && (namesKubernetes(meaning) || meaning.words.includes("api"))) return [];
   return [{
     message: `hakube expects your own load balancer at the output ${quote(api.output.name)}`,
-    hints: [
-      isVirtual
-        ? "to let the masters share this address, add --load-balancer keepalived"
-        : "if it is for applications and not for the API, delete masterLoadBalancerAddress",
-    ],
+    hint: isVirtual
+      ? "to let the masters share this address, add --load-balancer keepalived"
+      : "if it is for applications and not for the API, delete masterLoadBalancerAddress",
   }];
 }
