@@ -3,16 +3,11 @@ import type { FactReader, Observation } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { blameUnreachable } from "../cluster/preconditions.ts";
 import { UnreadableError } from "../cluster/required_facts.ts";
-import type { Work } from "../cluster/rules/rule.ts";
-import {
-  factsOfRules,
-  findObstacles,
-  hasLastingRules,
-  type Obstacle,
-  refusalOf,
-} from "../cluster/rules/rules.ts";
+import type { RuleFinding, Work } from "../cluster/rules/rule.ts";
+import { factsOfRules, findBlocking, hasLastingRules, refusalOf } from "../cluster/rules/rules.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
 import { HakubeError } from "../errors.ts";
+import { describeFinding } from "../finding.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
 import { type Change, listWork, type ObservedWork, type Operation, type Stage } from "./change.ts";
 import { checkRoomForPods } from "./room_for_pods.ts";
@@ -53,7 +48,7 @@ async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
     const causes = obstaclesOf(work, await observeFor([work], cluster), cluster).filter(({ id }) =>
       id !== "unreadable"
     );
-    error.hints = [...causes.map(({ text }) => text), ...error.hints];
+    error.hints = [...causes.map(describeFinding), ...error.hints];
     await blameUnreachable(cluster, cluster.plan.definition.masters, () => Promise.reject(error));
   }
   throw error;
@@ -125,14 +120,14 @@ async function observeFor(
   return { ...known, ...added, failures: new Map([...known.failures, ...added.failures]) };
 }
 
-function obstaclesOf(work: Work, seen: Observation, { plan, ports }: LiveCluster): Obstacle[] {
-  return findObstacles(seen, { plan, now: ports.clock.now() }, work);
+function obstaclesOf(work: Work, seen: Observation, { plan, ports }: LiveCluster): RuleFinding[] {
+  return findBlocking(seen, { plan, now: ports.clock.now() }, work);
 }
 
 /** @throws if anything speaks against the work */
 function refuse(
   work: Work,
-  obstacles: readonly Obstacle[],
+  obstacles: readonly RuleFinding[],
   seen: Observation,
   { plan }: LiveCluster,
 ): void {

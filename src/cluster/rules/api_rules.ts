@@ -8,11 +8,11 @@ import {
   type MasterStates,
   mastersWhere,
 } from "../facts/master_state.ts";
-import { type Finding, findingIf, type Rule, rule, type Work } from "./rule.ts";
+import { findingIf, type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
 
 function masterRule(
   id: string,
-  find: (masters: MasterStates, definition: ClusterDefinition) => Finding[],
+  find: (masters: MasterStates, definition: ClusterDefinition) => RuleFinding[],
   blocks: Rule["blocks"] = [],
 ): Rule {
   return rule({
@@ -31,7 +31,7 @@ export const apiRules: readonly Rule[] = [
     blocks: ["restart", "new-keys", "renew", "stop", "adopt"],
     // If no API server works, a renewal has none to harm, and may be the cure.
     allowsUnread: ({ isDown = false }, { kind }) => isDown && kind === "renew",
-    repair: "to repair an API server whose files or settings differ: hakube apply DEFINITION; " +
+    hint: "to repair an API server whose files or settings differ: hakube apply DEFINITION; " +
       "to restart only its master: hakube reboot DEFINITION NODE",
     find({ masters, kubernetesNodes }, { plan }) {
       const interrupted = knownOr(kubernetesNodes, []).filter((node) => node.isBeingUpgraded);
@@ -99,7 +99,7 @@ function findSilentApiServers(
   masters: MasterStates,
   definition: ClusterDefinition,
   interrupted: readonly string[],
-): Finding[] {
+): RuleFinding[] {
   if (masters.size === 0) return [];
   const ready = namesOf(
     definition.masters.filter((master) => bestReadyz(masters, apiServerAddress(master)) === 200),
@@ -125,7 +125,7 @@ function findSilentApiServers(
 }
 
 /** Finds masters that the load balancer should forward to, but does not. */
-function findUnbalanced(masters: MasterStates, definition: ClusterDefinition): Finding[] {
+function findUnbalanced(masters: MasterStates, definition: ClusterDefinition): RuleFinding[] {
   // keepalived's virtual IP is always on only one of them. With a local load balancer, masters prefer themselves.
   if (definition.loadBalancer.type !== "external") return [];
   if (bestReadyz(masters, formatEndpoint(definition.masterLoadBalancerAddress)) !== 200) return [];

@@ -12,7 +12,7 @@ import {
 } from "../facts/etcd_members.ts";
 import { etcd, masters } from "../facts/facts.ts";
 import type { MasterState } from "../facts/master_state.ts";
-import { type Finding, findingIf, type Rule, rule, type Work } from "./rule.ts";
+import { findingIf, type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
 
 /** What the rules below know if a master can list the members. */
 interface Etcd {
@@ -24,8 +24,8 @@ interface Etcd {
 
 /** Declares a rule about the members. It finds nothing if they are unreadable, which `etcd-silent` reports. */
 function memberRule(
-  declared: Pick<Rule, "id" | "blocks" | "repair">,
-  find: (etcd: Etcd) => Finding[],
+  declared: Pick<Rule, "id" | "blocks" | "hint">,
+  find: (etcd: Etcd) => RuleFinding[],
 ): Rule {
   return rule({
     ...declared,
@@ -45,7 +45,7 @@ export const etcdRules: readonly Rule[] = [
     id: "etcd-silent",
     reads: { etcd, masters },
     blocks: ["compare", "restart", "remove", "stop", "defrag"],
-    repair: startMembers,
+    hint: startMembers,
     find: ({ etcd, masters }) =>
       findingIf(etcd.kind !== "known" && masters.size > 0, {
         message: "etcd does not answer on any master that hakube can reach",
@@ -79,7 +79,7 @@ export const etcdRules: readonly Rule[] = [
     ...findSlowMachines(etcd),
   ]),
   memberRule(
-    { id: "no-tolerance", blocks: ["restart", "stop"], repair: startMembers },
+    { id: "no-tolerance", blocks: ["restart", "stop"], hint: startMembers },
     findNoTolerance,
   ),
   memberRule(
@@ -143,7 +143,10 @@ export function labelOf({ name, id, peerUrl }: EtcdMember): string {
   return name || id || peerUrl;
 }
 
-function describeGhost({ name, id, peerUrl, isHealthy }: EtcdMember, plan: ClusterPlan): Finding {
+function describeGhost(
+  { name, id, peerUrl, isHealthy }: EtcdMember,
+  plan: ClusterPlan,
+): RuleFinding {
   const subject = `the etcd member "${name || id}" at ${peerUrl}`;
   if (!isHealthy) {
     return {
@@ -159,7 +162,7 @@ function describeGhost({ name, id, peerUrl, isHealthy }: EtcdMember, plan: Clust
   };
 }
 
-function findNoTolerance({ members, quorum, plan: { definition } }: Etcd): Finding[] {
+function findNoTolerance({ members, quorum, plan: { definition } }: Etcd): RuleFinding[] {
   const { voters, healthy, needed, tolerated, state } = quorum;
   if (state !== "ok" || tolerated > 0) return [];
   const blocks = ({ kind, nodes }: Work): boolean =>
@@ -179,7 +182,7 @@ function findNoTolerance({ members, quorum, plan: { definition } }: Etcd): Findi
 const maxWaitingShare = 0.25;
 
 /** Finds the masters whose disk or processor makes etcd slow. They explain other findings, and block nothing. */
-function findSlowMachines({ members, quorum, masters }: Etcd): Finding[] {
+function findSlowMachines({ members, quorum, masters }: Etcd): RuleFinding[] {
   if (quorum.state !== "no leader" && !members.some(isSlow)) return [];
   return [...masters].flatMap(([node, { etcdWaits }]) => {
     if (etcdWaits === undefined) return [];
@@ -203,7 +206,7 @@ function findSlowMachines({ members, quorum, masters }: Etcd): Finding[] {
 /** From this share of its limit on, the database is reported. It leaves enough time to free space. */
 const maxUsedShare = 0.8;
 
-function findLittleSpace({ members, masters }: Etcd): Finding[] {
+function findLittleSpace({ members, masters }: Etcd): RuleFinding[] {
   if (isFull(members)) return [];
   return members.flatMap(({ name, status }) => {
     // Before etcd 3.6.6, only the member's metrics have the limit. It is negative if the user has turned it off.
@@ -220,7 +223,7 @@ function findLittleSpace({ members, masters }: Etcd): Finding[] {
 /** etcd stops if it cannot create its next two log files. */
 const minFreeBytes = 128 * 2 ** 20;
 
-function findFullDisks(masters: Etcd["masters"]): Finding[] {
+function findFullDisks(masters: Etcd["masters"]): RuleFinding[] {
   return [...masters].flatMap(([node, { etcdDisk }]) => {
     if (etcdDisk === undefined || etcdDisk.freeBytes >= minFreeBytes) return [];
     const message =

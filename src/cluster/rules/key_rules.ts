@@ -6,7 +6,7 @@ import { compareMasters, compareWithAssets, newKeysHint } from "../compare_keys.
 import { masters } from "../facts/facts.ts";
 import type { MasterStates, UserKubeconfig } from "../facts/master_state.ts";
 import type { CertificateStatus } from "../cluster_status.ts";
-import { type Finding, type Rule, rule, type Work } from "./rule.ts";
+import { type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
 
 /** The rules about the certificates and keys on the masters. */
 export const keyRules: readonly Rule[] = [
@@ -114,7 +114,7 @@ function stopsControlPlane({ path, daysLeft = 0 }: CertificateStatus): boolean {
 }
 
 /** Reports one finding for the certificates of a master, because most of them expire together. */
-function findExpiry(certificates: readonly CertificateStatus[], plan: ClusterPlan): Finding[] {
+function findExpiry(certificates: readonly CertificateStatus[], plan: ClusterPlan): RuleFinding[] {
   const expiring = certificates.filter((one) => (one.daysLeft ?? 0) < dueDays(one, plan))
     .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
   const [first] = expiring;

@@ -4,7 +4,7 @@ import { type MasterStates, mastersWhere } from "../facts/master_state.ts";
 import type { MirrorStatus, SnapshotStatus } from "../cluster_status.ts";
 import { lostWorkerHint } from "../lost_workers.ts";
 import { readAgainHint, UnansweredError } from "../required_facts.ts";
-import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { findingIf, type Rule, rule, type RuleFinding } from "./rule.ts";
 import { isExampleRecipient } from "../../definition/example_recipients.ts";
 
 const switchOn = "switch on the machines that are off, and run the same command again";
@@ -16,20 +16,20 @@ export const machineRules: readonly Rule[] = [
     reads: { etcd },
     blocks: ["restart", "new-keys", "stop", "defrag"],
     isLasting: true,
-    repair: switchOn,
+    hint: switchOn,
     find: ({ failures, etcd }, { plan }) =>
       namesOf(plan.definition.masters).flatMap((node) => {
         const message = failures.get(node)?.message;
         if (failures.get(node) instanceof UnansweredError) {
-          return [{ node, message: `${message}`, repair: readAgainHint }];
+          return [{ node, message: `${message}`, hint: readAgainHint }];
         }
         // A master whose member is healthy is not lost. It may have another address than an old definition says.
         const isDown = etcd.kind === "known" &&
           !etcd.value.some(({ name, isHealthy }) => name === node && isHealthy);
-        const repair = isDown
+        const hint = isDown
           ? `${switchOn}; if ${node} is lost: hakube reset DEFINITION ${node}`
           : undefined;
-        return message === undefined ? [] : [{ node, message, repair }];
+        return message === undefined ? [] : [{ node, message, hint }];
       }),
   }),
   // Monitoring may only be allowed to log in to the masters. They report whether a worker is Ready.
@@ -47,7 +47,7 @@ export const machineRules: readonly Rule[] = [
           node,
           message,
           isNote,
-          repair: lostWorkerHint(node),
+          hint: lostWorkerHint(node),
         });
       }),
   }),
@@ -163,7 +163,7 @@ export function newestSnapshot(masters: MasterStates, now: Date): SnapshotStatus
   }).toSorted((one, other) => one.ageSeconds - other.ageSeconds)[0];
 }
 
-function findBrokenMirror({ node, state, packs }: MirrorStatus): Finding[] {
+function findBrokenMirror({ node, state, packs }: MirrorStatus): RuleFinding[] {
   const hint = "; run: hakube apply DEFINITION";
   if (state === "not uploaded") {
     // With an earlier pack, nodes still get what they have needed so far.

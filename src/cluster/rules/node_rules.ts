@@ -4,12 +4,12 @@ import { quoteForShell } from "../../quote_for_shell.ts";
 import { knownOr } from "../observation.ts";
 import type { KubernetesNode } from "../facts/cluster_state.ts";
 import { kubernetesNodes, masters } from "../facts/facts.ts";
-import { type Finding, findingIf, type Rule, rule, type Work } from "./rule.ts";
+import { findingIf, type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
 
 /** Declares a rule that looks at each node that the API lists. If the list is unreadable, `api-silent` reports that. */
 function nodeRule(
-  declared: Pick<Rule, "id" | "blocks" | "repair">,
-  find: (node: KubernetesNode, definition: ClusterDefinition) => Finding[],
+  declared: Pick<Rule, "id" | "blocks" | "hint">,
+  find: (node: KubernetesNode, definition: ClusterDefinition) => RuleFinding[],
 ): Rule {
   return rule({
     ...declared,
@@ -49,7 +49,7 @@ export const nodeRules: readonly Rule[] = [
     id: "node-missing",
     reads: { kubernetesNodes },
     blocks: ["restart"],
-    repair: "to install the missing nodes: hakube apply DEFINITION",
+    hint: "to install the missing nodes: hakube apply DEFINITION",
     find({ kubernetesNodes }, { plan }) {
       if (kubernetesNodes.kind !== "known") return [];
       const listed = new Set(kubernetesNodes.value.map(({ name }) => name));
@@ -68,14 +68,14 @@ export const nodeRules: readonly Rule[] = [
           message: "is in the cluster, but not in the definition",
           blocks: () => true,
           // A colleague may have added a node that works, so no hint removes it.
-          repair: ready === "True"
+          hint: ready === "True"
             ? "your files may be old; get the definition that has all nodes, and render it"
             : `add ${name} to the definition, or remove it from the cluster: hakube reset DEFINITION ${
               quoteForShell(name)
             }`,
         })),
   }),
-  nodeRule({ id: "node-silent", blocks: ["restart"], repair: repairNode }, (node, definition) => {
+  nodeRule({ id: "node-silent", blocks: ["restart"], hint: repairNode }, (node, definition) => {
     if (node.ready !== "Unknown") return [];
     const message = "its kubelet has stopped reporting";
     if (!hasJoinedItself(definition, node.name)) return [{ message, blocks: needsReady(node) }];
@@ -84,7 +84,7 @@ export const nodeRules: readonly Rule[] = [
     return [{ message: `${message}; if the machine no longer exists: ${command}`, isNote: true }];
   }),
   nodeRule(
-    { id: "node-not-ready", blocks: ["restart"], repair: repairNode },
+    { id: "node-not-ready", blocks: ["restart"], hint: repairNode },
     (node) =>
       findingIf(node.ready === "False", {
         message: `is not Ready${node.reason && `: ${node.reason}`}`,
@@ -139,7 +139,7 @@ function needsReady({ name, isBeingUpgraded }: KubernetesNode): (work: Work) => 
 function findOtherAddresses(
   definition: ClusterDefinition,
   listed: readonly KubernetesNode[],
-): Finding[] {
+): RuleFinding[] {
   const addresses = new Map(listed.map(({ name, addresses }) => [name, addresses]));
   return allNodes(definition).flatMap(({ nodeName: node, privateIP, role }) => {
     const found = addresses.get(node) ?? [];

@@ -10,7 +10,7 @@ import {
 } from "../facts/cluster_state.ts";
 import { failedWebhooks, kubernetesNodes, pods } from "../facts/facts.ts";
 import { output } from "../facts/state_protocol.ts";
-import { type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { findingIf, type Rule, rule, type RuleFinding } from "./rule.ts";
 import { parseJson } from "../../formats/read_json.ts";
 
 /** The pods that the pod network runs on each node. They are absent if the network is the user's own. */
@@ -59,7 +59,7 @@ interface Pods {
   readonly plan: ClusterPlan;
 }
 
-function podRule(id: string, find: (pods: Pods) => Finding[]): Rule {
+function podRule(id: string, find: (pods: Pods) => RuleFinding[]): Rule {
   return rule({
     id,
     reads: { pods, kubernetesNodes },

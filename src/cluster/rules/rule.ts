@@ -1,6 +1,7 @@
 import type { AcceptedKeys } from "../../assets/accepted_keys.ts";
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import type { Manifest } from "../../assets/manifest.ts";
+import type { Finding } from "../../finding.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { FactReaders, Observation, Unreadable } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
@@ -43,18 +44,12 @@ export interface Work {
   readonly alternative?: string;
 }
 
-/** What a rule has found. */
-export interface Finding {
-  /** Absent if it affects the whole cluster. */
-  readonly node?: string | undefined;
-  /** What is wrong, without the node's name. */
-  readonly message: string;
+/** What a rule has found. It gets `id`, `isLasting` and, unless it has its own, `hint` from that rule. */
+export interface RuleFinding extends Finding, Partial<Pick<Rule, "id" | "isLasting">> {
   /** It does not make the cluster unhealthy. */
   readonly isNote?: boolean;
   /** Whether it blocks this work of one of the rule's kinds. Default: if the work changes its node, or if it has no node. */
   readonly blocks?: (work: Work) => boolean;
-  /** Replaces the `repair` of its rule. */
-  readonly repair?: string | undefined;
 }
 
 /** What rules know besides the observation. `status` also works without assets. */
@@ -82,8 +77,8 @@ export interface Rule<Readers extends FactReaders = FactReaders> {
   /** Whether this work may start although a fact of the rule is unreadable. By default, it may not. */
   readonly allowsUnread?: (fact: Unreadable, work: Work, plan: ClusterPlan) => boolean;
   /** What repairs it, as the hint of a refusal. It is absent if the messages say that. */
-  readonly repair?: string;
-  find(seen: Observation<Readers>, background: Background): Finding[];
+  readonly hint?: string;
+  find(seen: Observation<Readers>, background: Background): RuleFinding[];
 }
 
 /** Declares a rule. It gives `find()` the types of the facts in `reads`. */
@@ -92,6 +87,6 @@ export function rule<Readers extends FactReaders>(declared: Rule<Readers>): Rule
 }
 
 /** Returns a list with this finding if the condition holds, and otherwise an empty one. */
-export function findingIf(condition: boolean, finding: Finding): Finding[] {
+export function findingIf(condition: boolean, finding: RuleFinding): RuleFinding[] {
   return condition ? [finding] : [];
 }

@@ -5,6 +5,7 @@
  */
 
 import { ConnectionError, PreconditionError } from "../../errors.ts";
+import { describeFinding } from "../../finding.ts";
 import type { FactReaders, Observation } from "../observation.ts";
 import type { StatusFinding } from "../cluster_status.ts";
 import { describeUnreadable, isUnreadable, readAgainHint } from "../required_facts.ts";
@@ -15,7 +16,7 @@ import { keyRules } from "./key_rules.ts";
 import { machineRules } from "./machine_rules.ts";
 import { nodeRules } from "./node_rules.ts";
 import { podRules } from "./pod_rules.ts";
-import type { Background, Finding, Rule, Work, WorkKind } from "./rule.ts";
+import type { Background, Rule, RuleFinding, Work, WorkKind } from "./rule.ts";
 import { versionRules } from "./version_rules.ts";
 
 export const rules: readonly Rule[] = [
@@ -44,10 +45,12 @@ export function hasLastingRules(kind: WorkKind): boolean {
   return blocking([kind]).some(({ isLasting }) => isLasting);
 }
 
-function find(rule: Rule, seen: Observation, background: Background): Finding[] {
+function find(rule: Rule, seen: Observation, background: Background): RuleFinding[] {
   const missing = Object.keys(rule.reads).filter((name) => !(name in seen));
   if (missing.length > 0) throw new Error(`the rule ${rule.id} needs ${missing.join(", ")}`);
-  return rule.find(seen as Observation<FactReaders>, background);
+  const { id, hint, isLasting = false } = rule;
+  return rule.find(seen as Observation<FactReaders>, background)
+    .map((finding) => ({ ...finding, id, isLasting, hint: finding.hint ?? hint }));
 }
 
 /** Applies all rules to an observation that has {@link factsOfRules}. */
@@ -59,39 +62,22 @@ export function findAll(seen: Observation, background: Background): StatusFindin
   );
 }
 
-/** A finding that blocks work. */
-export interface Obstacle {
-  readonly id: string;
-  readonly isLasting: boolean;
-  readonly repair: string | undefined;
-  readonly node: string | undefined;
-  /** One line for people, with the name of the node. */
-  readonly text: string;
-}
-
 /**
  * Finds what blocks this work: the findings of its rules, and the facts that they could not read.
  * @param seen must have {@link factsOfRules} of its kind
  */
-export function findObstacles(seen: Observation, background: Background, work: Work): Obstacle[] {
+export function findBlocking(seen: Observation, background: Background, work: Work): RuleFinding[] {
   const changed = new Set(work.nodes);
   const found = blocking([work.kind]).flatMap((rule) =>
     find(rule, seen, background)
       .filter(({ node, blocks }) => blocks?.(work) ?? (node === undefined || changed.has(node)))
-      .map(({ node, message, repair = rule.repair }) => ({
-        id: rule.id,
-        isLasting: rule.isLasting ?? false,
-        repair,
-        node,
-        text: node === undefined ? message : `${node}: ${message}`,
-      }))
   );
   // If etcd is full, the API servers may not answer either, so nothing else is certain.
   const full = found.filter(({ id }) => id === "etcd-full");
   return full.length > 0 ? full : [...found, ...findUnread(seen, background, work)];
 }
 
-function findUnread(seen: Observation, { plan }: Background, work: Work): Obstacle[] {
+function findUnread(seen: Observation, { plan }: Background, work: Work): RuleFinding[] {
   const facts: Readonly<Record<string, unknown>> = seen;
   const texts = blocking([work.kind]).flatMap(({ reads, allowsUnread }) =>
     Object.keys(reads).flatMap((name) => {
@@ -102,13 +88,7 @@ function findUnread(seen: Observation, { plan }: Background, work: Work): Obstac
         : [];
     })
   );
-  return [...new Set(texts)].map((text) => ({
-    id: "unreadable",
-    isLasting: false,
-    repair: readAgainHint,
-    node: undefined,
-    text,
-  }));
+  return [...new Set(texts)].map((message) => ({ id: "unreadable", message, hint: readAgainHint }));
 }
 
 /**
@@ -118,11 +98,11 @@ function findUnread(seen: Observation, { plan }: Background, work: Work): Obstac
  */
 export function refusalOf(
   { kind, objections = [], alternative }: Work,
-  obstacles: readonly Obstacle[],
+  findings: readonly RuleFinding[],
   { failures }: Observation,
   clusterName: string,
 ): PreconditionError | ConnectionError | undefined {
-  if (obstacles.length + objections.length === 0) return undefined;
+  if (findings.length + objections.length === 0) return undefined;
   const name = `"${clusterName}"`;
   const message = {
     "compare": `${name} cannot be changed in its current state`,
@@ -138,23 +118,23 @@ export function refusalOf(
     "adopt": `${name} cannot be taken over in its current state`,
   }[kind];
   const hints = [
-    ...describeObstacles(obstacles, objections),
+    ...refusalHints(findings, objections),
     ...alternative === undefined ? [] : [alternative],
   ];
-  const [failure] = obstacles.flatMap(({ node = "" }) => failures.get(node) ?? []);
+  const [failure] = findings.flatMap(({ node = "" }) => failures.get(node) ?? []);
   if (failure === undefined) return new PreconditionError(message, hints);
   return new ConnectionError(failure.failure, message, hints, { cause: failure });
 }
 
 /** The hints of a refusal: first all reasons, and then what repairs them. */
-function describeObstacles(
-  obstacles: readonly Obstacle[],
+function refusalHints(
+  findings: readonly RuleFinding[],
   objections: readonly string[],
 ): string[] {
   return [
-    ...obstacles.map(({ text }) => text),
+    ...findings.map(describeFinding),
     ...objections,
-    ...new Set(obstacles.flatMap(({ repair }) => repair ?? [])),
-    ...obstacles.length > 0 ? ["to see all findings: hakube status DEFINITION"] : [],
+    ...new Set(findings.flatMap(({ hint }) => hint ?? [])),
+    ...findings.length > 0 ? ["to see all findings: hakube status DEFINITION"] : [],
   ];
 }

@@ -8,7 +8,7 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import { parsed } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 import type { Background, Work } from "./rule.ts";
-import { findAll, findObstacles, refusalOf } from "./rules.ts";
+import { findAll, findBlocking, refusalOf } from "./rules.ts";
 import { lineOf } from "../../../tests/support/samples/api_lists.ts";
 
 /** `tests/slow/states/damaged_states_test.ts` tries whole commands. These tests are about work on only some of the nodes. */
@@ -88,10 +88,10 @@ const restarts: readonly (readonly [string, Replacement[], Omit<Work, "kind">, s
   }, ""],
 ];
 
-Deno.test("findObstacles() finds only what endangers this restart", async (t) => {
+Deno.test("findBlocking() finds only what endangers this restart", async (t) => {
   for (const [title, replacements, work, expected] of restarts) {
     await t.step(title, () => {
-      const found = findObstacles(observed(...replacements), { plan, now }, {
+      const found = findBlocking(observed(...replacements), { plan, now }, {
         ...work,
         kind: "restart",
       });
@@ -104,16 +104,16 @@ Deno.test("refusalOf() says whether the same command can work later", () => {
   const off = new ConnectionError("unreachable", "no answer");
   const work = { kind: "restart", nodes: all } as const;
   const kindOf = (seen: ReturnType<typeof observed>) =>
-    refusalOf(work, findObstacles(seen, { plan, now }, work), seen, "lab")?.kind;
+    refusalOf(work, findBlocking(seen, { plan, now }, work), seen, "lab")?.kind;
   assert.equal(kindOf({ ...observed(), failures: new Map([["w1", off]]) }), "connection");
   assert.equal(kindOf(observed(notReady("w1"))), "check-failed");
 });
 
-Deno.test("findObstacles() suggests to remove an unreachable master only if its member is down", () => {
+Deno.test("findBlocking() suggests to remove an unreachable master only if its member is down", () => {
   const failures = new Map([["m2", new ConnectionError("unreachable", "no answer")]]);
   const repairs = (seen: ReturnType<typeof observed>): string =>
-    findObstacles({ ...seen, failures }, { plan, now }, { kind: "restart", nodes: all })
-      .map(({ repair }) => repair).join("\n");
+    findBlocking({ ...seen, failures }, { plan, now }, { kind: "restart", nodes: all })
+      .map(({ hint }) => hint).join("\n");
   assert.doesNotMatch(repairs(observed()), /hakube reset/);
   assert.match(repairs(observed(memberDown(12))), /hakube reset DEFINITION m2/);
 });

@@ -21,7 +21,7 @@ import {
   type ObservedState,
 } from "../facts/facts.ts";
 import { labelOf } from "./etcd_rules.ts";
-import { type Background, type Finding, findingIf, type Rule, rule } from "./rule.ts";
+import { type Background, findingIf, type Rule, rule, type RuleFinding } from "./rule.ts";
 
 /** The rules about versions: nodes have those of the definition, and users learn about newer ones. */
 export const versionRules: readonly Rule[] = [
@@ -34,7 +34,7 @@ export const versionRules: readonly Rule[] = [
       const interrupted = listed.filter(({ isBeingUpgraded }) => isBeingUpgraded).map(({ name }) =>
         name
       );
-      const find = (program: Program, running: Running): Finding[] =>
+      const find = (program: Program, running: Running): RuleFinding[] =>
         findOthers(program, running, interrupted, background);
       return withRemainder(background.plan.definition, [
         ...find(
@@ -80,7 +80,7 @@ function findOthers(
   running: Running,
   interrupted: readonly string[],
   { plan: { definition }, record }: Background,
-): Finding[] {
+): RuleFinding[] {
   const key = keysOfPrograms[program];
   const defined = definition[key];
   const hasBegun = record?.lastUpgrade?.to[key] === defined;
@@ -104,7 +104,10 @@ function findOthers(
   });
 }
 
-function withRemainder(definition: ClusterDefinition, findings: readonly Finding[]): Finding[] {
+function withRemainder(
+  definition: ClusterDefinition,
+  findings: readonly RuleFinding[],
+): RuleFinding[] {
   const waiting = new Set(
     findings.flatMap(({ node = "", isNote }) =>
       isNote && !hasJoinedItself(definition, node) ? node : []
@@ -117,7 +120,7 @@ function withRemainder(definition: ClusterDefinition, findings: readonly Finding
 }
 
 /** Notes the default versions of this hakube that the cluster does not have. It keeps its own until the user agrees. */
-function findNewDefaults({ definition, release }: ClusterPlan): Finding[] {
+function findNewDefaults({ definition, release }: ClusterPlan): RuleFinding[] {
   const defaults: readonly [keyof ClusterDefinition & `${string}Version`, string][] = [
     ["kubernetesVersion", release.newestPatch],
     ["etcdVersion", release.etcd],
@@ -141,7 +144,7 @@ function findNewDefaults({ definition, release }: ClusterPlan): Finding[] {
 function findNewerNetwork(
   definition: ClusterDefinition,
   { network, nodes }: Pick<ObservedState, "network" | "nodes">,
-): Finding[] {
+): RuleFinding[] {
   const provider = findNetworkProvider(definition);
   if (provider === undefined) return [];
   // The master that installed the network still has the file.

@@ -1,24 +1,25 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
-import { findObstacles } from "../../cluster/rules/rules.ts";
+import { findBlocking } from "../../cluster/rules/rules.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
+import { describeFinding } from "../../finding.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
 
 const plan = planCluster(resolvedDefinition());
 const { definition } = plan;
 const dead = new ConnectionError("unreachable", '"m2" does not answer');
 
-function obstacles(seen: ReturnType<typeof observedMasters>): string[] {
+function blocking(seen: ReturnType<typeof observedMasters>): string[] {
   const work = { kind: "stop", nodes: namesOf(definition.masters) } as const;
-  return findObstacles(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work).map((
-    { text },
-  ) => text);
+  return findBlocking(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work).map(
+    describeFinding,
+  );
 }
 
 Deno.test("the rules allow a drill of a healthy cluster", () => {
-  assert.deepEqual(obstacles(observedMasters(plan)), []);
+  assert.deepEqual(blocking(observedMasters(plan)), []);
 });
 
 Deno.test("the rules refuse a drill with an unreachable master", () => {
@@ -27,7 +28,7 @@ Deno.test("the rules refuse a drill with an unreachable master", () => {
     (answer, name) => name === "m2" ? undefined : answer,
     dead,
   );
-  assert.deepEqual(obstacles(observations), [`m2: ${dead.message}`]);
+  assert.deepEqual(blocking(observations), [`m2: ${dead.message}`]);
 });
 
 Deno.test("the rules refuse a drill with a master that an earlier drill has stopped", () => {
@@ -35,7 +36,7 @@ Deno.test("the rules refuse a drill with a master that an earlier drill has stop
     const master = { ...answer.master, restore: name === "m1" ? "active\n" : "inactive\n" };
     return { ...answer, master };
   });
-  assert.deepEqual(obstacles(observations), [
+  assert.deepEqual(blocking(observations), [
     "m1: was stopped by hakube drill, and will start again automatically",
   ]);
 });
@@ -46,7 +47,7 @@ Deno.test("the rules refuse a drill with an unhealthy etcd member, with the numb
     health[2].health = false;
     return { ...answer, etcd: { ...answer.etcd, health: JSON.stringify(health) } };
   });
-  const violations = obstacles(observations);
+  const violations = blocking(observations);
   assert.ok(
     violations.includes("m2: its etcd member is slow: it did not answer a read within 3 seconds"),
   );
@@ -67,6 +68,6 @@ Deno.test("the rules refuse a drill with an API server or load balancer that is 
       const apiServers = answer.master.apiServers.replace(`${host} 200`, `${host} 500`);
       return { ...answer, master: { ...answer.master, apiServers } };
     });
-    assert.deepEqual(obstacles(observations), expected);
+    assert.deepEqual(blocking(observations), expected);
   }
 });

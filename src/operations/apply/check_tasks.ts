@@ -1,7 +1,8 @@
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { findObstacles } from "../../cluster/rules/rules.ts";
+import { findBlocking } from "../../cluster/rules/rules.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { describeFinding } from "../../finding.ts";
 import { assertPoliciesCanChange } from "../settings/check_policies.ts";
 import { assertNothingIsLost } from "../settings/check_settings.ts";
 import type { Differences } from "./differences.ts";
@@ -43,11 +44,11 @@ export function remainingProblems(planned: PlannedTasks): string[] {
   // Tasks may repair what would block a restart, but none changes an address.
   const ofRestart = tasks.length > 0
     ? []
-    : findObstacles(observed, background, { kind: "restart", nodes })
+    : findBlocking(observed, background, { kind: "restart", nodes })
       .filter(({ node = "" }) => !observed.failures.has(node));
   const all = namesOf(allNodes(cluster.plan.definition)).filter((name) =>
     !wanted.missing.includes(name)
   );
-  return [...ofRestart, ...findObstacles(observed, background, { kind: "boot-script", nodes: all })]
-    .slice(0, maxNotes).map(({ text }) => `this problem remains: ${text}`);
+  return [...ofRestart, ...findBlocking(observed, background, { kind: "boot-script", nodes: all })]
+    .slice(0, maxNotes).map((one) => `this problem remains: ${describeFinding(one)}`);
 }

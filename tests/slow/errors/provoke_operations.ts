@@ -1,5 +1,5 @@
 import type { Work } from "../../../src/cluster/rules/rule.ts";
-import { findObstacles, refusalOf } from "../../../src/cluster/rules/rules.ts";
+import { findBlocking, refusalOf } from "../../../src/cluster/rules/rules.ts";
 import { newVersions, versionsOf } from "../../support/samples/installed_versions.ts";
 import { observedMasters } from "../../support/samples/observed_masters.ts";
 import { definitionPath as cluster, installedSite } from "../../support/fakes/installed_site.ts";
@@ -236,7 +236,7 @@ function attempt(kind: Work["kind"], from: string | RegExp, to: string, others?:
   const work = { kind, nodes, objections: others ?? [] };
   throw refusalOf(
     work,
-    findObstacles(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work),
+    findBlocking(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work),
     seen,
     definition.clusterName,
   );

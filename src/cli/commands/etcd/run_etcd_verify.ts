@@ -96,15 +96,15 @@ async function verifySnapshot(
   if (examined === undefined || examined.contents.objects.size === 0) {
     throw new PreconditionError(`${name} contains no Kubernetes objects`, ["use another snapshot"]);
   }
-  const obstacles = obstaclesIn(examined, cluster);
+  const found = problemsIn(examined, cluster);
   const trial = await runTrial(master, snapshot, examined, cluster);
   const { keyMismatch } = nodes;
   const problems = [
-    obstacles.map(({ problem }) => problem),
+    found.map(({ problem }) => problem),
     keyMismatch?.message ?? [],
     trial.problems,
   ].flat();
-  const hints = (obstacles[0] ?? keyMismatch)?.hints ?? [];
+  const hints = (found[0] ?? keyMismatch)?.hints ?? [];
   const { size, sha256, record } = snapshot;
   return {
     kind: "SnapshotReport",
@@ -129,7 +129,7 @@ function snapshotOpener(
   return (file) => openSnapshot(file, cluster, how, ports.files);
 }
 
-function obstaclesIn(
+function problemsIn(
   { differences, contents }: ExaminedSnapshot,
   cluster: LoadedCluster,
 ): { readonly problem: string; readonly hints: readonly string[] }[] {
