@@ -15,6 +15,15 @@ export interface KeyCopy {
   readonly isRevoked: boolean;
 }
 
+/** The key of a repository that ends before long. The next new node would need it. */
+export interface EndingKey extends KeyCopy {
+  /** Of the repository. */
+  readonly name: string;
+  readonly fingerprint: string;
+  /** Whether the repository has answered, so that hakube knows that it has no extended copy. */
+  readonly isCertain: boolean;
+}
+
 /** @returns undefined if the file has anything but this key */
 export function keyCopy(
   url: string,

@@ -7,6 +7,7 @@ import { masters } from "../facts/facts.ts";
 import type { MasterStates, UserKubeconfig } from "../facts/master_state.ts";
 import type { CertificateStatus } from "../cluster_status.ts";
 import { type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
+import { signingKeyRule } from "./signing_key_rules.ts";
 
 /** The rules about the certificates and keys on the masters. */
 export const keyRules: readonly Rule[] = [
@@ -48,12 +49,7 @@ export const keyRules: readonly Rule[] = [
             newKeysHint(plan.definition.recipients),
         })),
   }),
-  rule({
-    id: "signing-key",
-    reads: {},
-    blocks: [],
-    find: (_, { endingKeys = [] }) => endingKeys.map((message) => ({ message, isNote: true })),
-  }),
+  signingKeyRule,
   // Scripts may need the kubeconfigs that an earlier hakube made for login users, so hakube keeps them.
   rule({
     id: "user-kubeconfig",

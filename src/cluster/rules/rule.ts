@@ -3,6 +3,7 @@ import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import type { Manifest } from "../../assets/manifest.ts";
 import type { Finding } from "../../finding.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
+import type { EndingKey } from "../../preflight/key_end.ts";
 import type { FactReaders, Observation, Unreadable } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 
@@ -59,8 +60,7 @@ export interface Background {
   readonly keys?: readonly AcceptedKeys[] | undefined;
   readonly record?: Pick<ClusterRecord, "repairs" | "recovery" | "lastUpgrade"> | undefined;
   readonly manifest?: Manifest | undefined;
-  /** One sentence for each signing key of a repository that ends before long. */
-  readonly endingKeys?: readonly string[];
+  readonly endingKeys?: readonly EndingKey[];
   readonly mirrors?: readonly MirrorStatus[] | undefined;
 }
 

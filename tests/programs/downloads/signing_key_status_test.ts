@@ -1,8 +1,8 @@
 // needs: node namespaces, curl, gpg
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { SigningKeyReader } from "../../../src/cli/commands/status/signing_key_findings.ts";
 import { rules } from "../../../src/cluster/rules/rules.ts";
+import { SigningKeyReader } from "../../../src/cluster/rules/signing_key_rules.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
@@ -46,7 +46,7 @@ async function notes(
   const background = {
     plan: planCluster(definition),
     now: clock.now(),
-    endingKeys: reader.messages(),
+    endingKeys: reader.endingKeys,
   };
   return rule.find({ failures: new Map() } as never, background).map(({ isNote, message }) =>
     `${isNote ? "note" : "problem"} ${rule.id}: ${message}`

@@ -37,10 +37,10 @@ import {
   type ReadOptions,
 } from "../../session/reach_nodes.ts";
 import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
-import { SigningKeyReader } from "./signing_key_findings.ts";
 import { findingsText, statusText } from "./status_view.ts";
 import { checkAddons } from "../../../cluster/addons/check_addons.ts";
 import { readyMasters } from "../../../cluster/facts/facts.ts";
+import { SigningKeyReader } from "../../../cluster/rules/signing_key_rules.ts";
 import { readAddons } from "../../session/read_addons.ts";
 
 export const clusterStatusDocument = jsonDocument("ClusterStatus", {
@@ -88,7 +88,7 @@ export async function runStatus(
     ...{ plan, now: ports.clock.now(), record: assets?.clusterRecord, manifest: assets?.manifest },
     keys: await readAcceptedKeys({ plan, directory: options.assetsDir, ports }),
     mirrors: mirrors.status(),
-    endingKeys: signingKeys.messages(),
+    endingKeys: signingKeys.endingKeys,
   };
   const absence = await checkExistence(plan, observed, access, options);
   const differences = await findDifferences(plan, observed, secrets, access, ports);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { unsignedKey } from "../../../../tests/support/fakes/pack_sources.ts";
-import { SimulatedCluster } from "../../../../tests/support/fakes/simulated_cluster.ts";
+import { unsignedKey } from "../../../tests/support/fakes/pack_sources.ts";
+import { SimulatedCluster } from "../../../tests/support/fakes/simulated_cluster.ts";
 
 Deno.test("SigningKeyReader adds a note to status, which stays healthy without the mirror's login", async () => {
   const { key, fingerprint: keyFingerprint } = unsignedKey(350);
