@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { ConnectionError, PreconditionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
-import type { SshChannel, SshConnection } from "../ports.ts";
+import type { SshConnection } from "../ports.ts";
 import type { Bundle } from "./bundle.ts";
-import { type LineReader, type RemoteSession, startAsRoot, withTimeout } from "./remote_script.ts";
+import { type RemoteSession, startAsRoot } from "./remote_script.ts";
 
 export interface LauncherOptions {
   /** Text of the parts in `lib/launcher/`. */
@@ -15,21 +15,11 @@ export interface LauncherOptions {
 /** A launcher that has reported the state of its node and waits for a request. */
 export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
   readonly greeting: Greeting;
-  readonly #channel: SshChannel;
-  readonly #reader: LineReader;
-  readonly #stderr: Promise<string>;
-  readonly #nodeName: string;
+  readonly #session: RemoteSession;
 
-  private constructor(
-    greeting: Greeting,
-    { channel, reader, stderr }: RemoteSession,
-    nodeName: string,
-  ) {
+  private constructor(greeting: Greeting, session: RemoteSession) {
     this.greeting = greeting;
-    this.#channel = channel;
-    this.#reader = reader;
-    this.#stderr = stderr;
-    this.#nodeName = nodeName;
+    this.#session = session;
   }
 
   /** @throws ConnectionError `sudo` when the launcher cannot run as root, `lost` */
@@ -58,7 +48,7 @@ export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
     }, nodeName);
     const { channel, greeting: line } = session;
     const greeting = parse(line);
-    if (greeting !== undefined) return new LauncherSession(greeting, session, nodeName);
+    if (greeting !== undefined) return new LauncherSession(greeting, session);
     channel.end();
     throw new ConnectionError(
       "sudo",
@@ -74,8 +64,8 @@ export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
    * @throws ConnectionError `lost`
    */
   async describe(patterns: readonly string[]): Promise<string | undefined> {
-    await this.#channel.write(new TextEncoder().encode(`describe ${patterns.join(" ")}\n`));
-    const line = await withTimeout(this.#reader.line(maxDescriptionLength), this.#nodeName);
+    await this.#session.send(`describe ${patterns.join(" ")}`);
+    const line = await this.#session.answer(maxDescriptionLength);
     return description.safeParse(parseJson(line ?? "")).data?.text;
   }
 
@@ -84,8 +74,8 @@ export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
    * @returns its answer; undefined if it has ended
    */
   async remember(history: string): Promise<string | undefined> {
-    await this.#channel.write(new TextEncoder().encode(`remember ${history}\n`));
-    return await withTimeout(this.#reader.line(), this.#nodeName);
+    await this.#session.send(`remember ${history}`);
+    return await this.#session.answer();
   }
 
   /** Uploads a bundle and starts its script. The run continues when we disconnect. */
@@ -117,12 +107,12 @@ export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
 
   /** What follows the answer: the run's output after `start`, `attach` and `read`; the script after `script`. */
   output(): AsyncIterable<Uint8Array> {
-    return this.#reader.rest();
+    return this.#session.reader.rest();
   }
 
   /** Asks the run to stop before its next step. */
   async stopRun(): Promise<void> {
-    await this.#channel.write(new TextEncoder().encode("stop\n"));
+    await this.#session.send("stop");
   }
 
   /**
@@ -130,26 +120,26 @@ export class LauncherSession<Greeting extends RunGreeting = NodeGreeting> {
    * @throws ConnectionError `lost` when the connection broke instead
    */
   async ended(): Promise<void> {
-    await this.#channel.exit;
+    await this.#session.channel.exit;
   }
 
   /** Stops the launcher. The run continues. */
   detach(): void {
-    this.#channel.end();
+    this.#session.channel.end();
   }
 
   async #ask(request: string, bundle?: Uint8Array): Promise<LauncherAnswer> {
-    await this.#channel.write(new TextEncoder().encode(request));
-    if (bundle !== undefined) await this.#channel.write(bundle);
-    const line = await withTimeout(this.#reader.line(), this.#nodeName);
+    await this.#session.channel.write(new TextEncoder().encode(request));
+    if (bundle !== undefined) await this.#session.channel.write(bundle);
+    const line = await this.#session.answer();
     const answer = line === undefined ? undefined : parseAnswer(line);
     if (answer !== undefined) return answer;
     this.detach();
     await this.ended();
     // The launcher exited without an answer, for example because the node's disk is full.
-    const output = `${line ?? ""} ${await this.#stderr}`.trim().replaceAll(/\s+/g, " ");
+    const output = `${line ?? ""} ${await this.#session.stderr}`.trim().replaceAll(/\s+/g, " ");
     throw new PreconditionError(
-      `"${this.#nodeName}" did not start the run: ${output.slice(0, 300) || "no output"}`,
+      `"${this.#session.nodeName}" did not start the run: ${output.slice(0, 300) || "no output"}`,
       ["nothing was changed there; fix the problem and run the command again"],
     );
   }

@@ -13,15 +13,44 @@ export interface RemoteScript {
   readonly greeting: string;
 }
 
-/** A {@link RemoteScript} that is running and has printed its greeting. */
-export interface RemoteSession {
-  readonly channel: SshChannel;
-  /** The whole first line. */
-  readonly greeting: string;
-  /** Reads what follows the greeting. */
-  readonly reader: LineReader;
-  /** Standard error, at most 4 KiB. Resolves when the script has exited. */
-  readonly stderr: Promise<string>;
+/** A {@link RemoteScript} that is running and has printed its greeting. Each protocol talks to its node through this. */
+export class RemoteSession {
+  constructor(
+    readonly nodeName: string,
+    readonly channel: SshChannel,
+    /** The whole first line. */
+    readonly greeting: string,
+    /** Reads what follows the greeting. */
+    readonly reader: LineReader,
+    /** Standard error, at most 4 KiB. Resolves when the script has exited. */
+    readonly stderr: Promise<string>,
+  ) {}
+
+  /** Sends a request, and adds its line feed. */
+  async send(line: string): Promise<void> {
+    await this.channel.write(new TextEncoder().encode(`${line}\n`));
+  }
+
+  /** Reads the next line within the usual time. @throws ConnectionError `lost` */
+  answer(maxLength?: number): Promise<string | undefined> {
+    return withTimeout(this.reader.line(maxLength), this.nodeName);
+  }
+
+  /** Waits for the node. @throws ConnectionError `lost` with this problem when it takes too long */
+  within<Result>(work: Promise<Result>, seconds: number, problem: string): Promise<Result> {
+    return withDeadline(work, seconds, () => this.lost(problem));
+  }
+
+  /** @param problem the end of a sentence about the node */
+  lost(problem: string): ConnectionError {
+    return new ConnectionError("lost", `"${this.nodeName}" ${problem}`);
+  }
+
+  /** Ends the input of the script, and gives it this long to exit by itself. */
+  async close(seconds: number): Promise<void> {
+    this.channel.end();
+    await this.within(this.channel.exit, seconds, "did not exit").catch(() => {});
+  }
 }
 
 /** Timeout of the greeting and of each answer. It is long because the launcher queries etcd first. */
@@ -54,7 +83,7 @@ export async function startAsRoot(
 }
 
 /** Waits for an answer from a node. @throws ConnectionError `lost` when it takes too long */
-export async function withTimeout<Result>(
+async function withTimeout<Result>(
   work: Promise<Result>,
   nodeName: string,
 ): Promise<Result> {
@@ -129,7 +158,7 @@ async function start(options: StartOptions, prompt: string | undefined): Promise
   const { line, noise } = next;
   if (line?.startsWith(program.greeting)) {
     if (prompt !== undefined) passwords?.accepted();
-    return { channel, greeting: line, reader, stderr: stderr.rest };
+    return new RemoteSession(nodeName, channel, line, reader, stderr.rest);
   }
   // Whatever is running there may wait for input.
   channel.end();

@@ -1,6 +1,4 @@
 import type { z } from "zod";
-import { withDeadline } from "../deadline.ts";
-import { ConnectionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";
 import { type RemoteScript, type RemoteSession, startAsRoot } from "./remote_script.ts";
@@ -20,17 +18,15 @@ export interface RequestScript<Known extends AnswerTypes> {
 
 /** A running {@link RequestScript}. Its answers are validated, because a node may be compromised. */
 export class RequestSession<Known extends AnswerTypes> implements AsyncDisposable {
+  readonly nodeName: string;
   readonly #session: RemoteSession;
   readonly #script: RequestScript<Known>;
   /** The script reads one request after another, and answers in that order. These are the ends of both queues. */
   #lastSent: Promise<unknown> = Promise.resolve();
   #lastAnswered: Promise<string | undefined> = Promise.resolve(undefined);
 
-  private constructor(
-    readonly nodeName: string,
-    session: RemoteSession,
-    script: RequestScript<Known>,
-  ) {
+  private constructor(session: RemoteSession, script: RequestScript<Known>) {
+    this.nodeName = session.nodeName;
     this.#session = session;
     this.#script = script;
   }
@@ -41,8 +37,7 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
     script: RequestScript<Known>,
     nodeName: string,
   ): Promise<RequestSession<Known>> {
-    const session = await startAsRoot(connection, script.program, nodeName);
-    return new RequestSession(nodeName, session, script);
+    return new RequestSession(await startAsRoot(connection, script.program, nodeName), script);
   }
 
   /**
@@ -68,28 +63,23 @@ export class RequestSession<Known extends AnswerTypes> implements AsyncDisposabl
     const { channel, reader } = this.#session;
     const { answers, maxAnswerLength } = this.#script;
     const sent = this.#lastSent = this.#lastSent.then(async () => {
-      await channel.write(new TextEncoder().encode(`${[request, ...args].join(" ")}\n`));
+      await this.#session.send([request, ...args].join(" "));
       for await (const chunk of body) await channel.write(chunk);
     });
-    const late = (): Error => this.#lost(`did not answer "${request}" within ${answerSeconds} s`);
+    const late = `did not answer "${request}" within ${answerSeconds} s`;
     const line = await (this.#lastAnswered = Promise.all([sent, this.#lastAnswered])
-      .then(() => withDeadline(reader.line(maxAnswerLength), answerSeconds, late)));
-    if (line === undefined) throw this.#lost(`disconnected before it answered "${request}"`);
+      .then(() => this.#session.within(reader.line(maxAnswerLength), answerSeconds, late)));
+    if (line === undefined) {
+      throw this.#session.lost(`disconnected before it answered "${request}"`);
+    }
     const answer = answers[request]?.safeParse(parseJson(line));
-    if (!answer?.success) throw this.#lost(`sent an invalid answer to "${request}"`);
+    if (!answer?.success) throw this.#session.lost(`sent an invalid answer to "${request}"`);
     // The compiler cannot match a schema that was looked up to its request.
     return answer.data as z.infer<Known[Request]>;
   }
 
   /** Stops the script and everything that it started. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#session.channel.end();
-    const ended = this.#session.channel.exit.catch(() => {});
-    const { answerSeconds } = this.#script;
-    await withDeadline(ended, answerSeconds, () => this.#lost("does not exit")).catch(() => {});
-  }
-
-  #lost(problem: string): ConnectionError {
-    return new ConnectionError("lost", `"${this.nodeName}" ${problem}`);
+    await this.#session.close(this.#script.answerSeconds);
   }
 }

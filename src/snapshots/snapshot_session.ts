@@ -1,7 +1,6 @@
 import { Buffer } from "node:buffer";
 import { z } from "zod";
-import { withDeadline } from "../deadline.ts";
-import { ConnectionError, PreconditionError } from "../errors.ts";
+import { PreconditionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";
 import type { Claim } from "../runs/launcher.ts";
@@ -43,9 +42,11 @@ export interface TrialAnswer {
 
 /** `lib/sessions/snapshot.sh`, running on a master and waiting for a request. */
 export class SnapshotSession implements AsyncDisposable {
+  readonly nodeName: string;
   readonly #session: RemoteSession;
 
-  private constructor(readonly nodeName: string, session: RemoteSession) {
+  private constructor(session: RemoteSession) {
+    this.nodeName = session.nodeName;
     this.#session = session;
   }
 
@@ -59,8 +60,7 @@ export class SnapshotSession implements AsyncDisposable {
     program: string,
     nodeName: string,
   ): Promise<SnapshotSession> {
-    const session = await startAsRoot(connection, snapshotProgram(program), nodeName);
-    return new SnapshotSession(nodeName, session);
+    return new SnapshotSession(await startAsRoot(connection, snapshotProgram(program), nodeName));
   }
 
   /**
@@ -87,23 +87,23 @@ export class SnapshotSession implements AsyncDisposable {
     onProgress: OnBytes,
   ): Promise<AsyncIterable<Uint8Array>> {
     const words = [configuration, ca].map((text) => Buffer.from(text).toString("base64"));
-    await this.#write(`fetch ${words.join(" ")}\n`);
+    await this.#session.send(`fetch ${words.join(" ")}`);
     const answer = await this.#answer(silenceSeconds, onProgress);
-    if (answer.answer !== "fetched") throw this.#lost('sent a wrong answer to "fetch"');
+    if (answer.answer !== "fetched") throw this.#session.lost('sent a wrong answer to "fetch"');
     return this.#pieces(answer.size);
   }
 
   /** Whether the node's data was restored under this token. */
   async isRestored(token: string): Promise<boolean> {
-    await this.#write(`ask ${token}\n`);
+    await this.#session.send(`ask ${token}`);
     return (await this.#answer(silenceSeconds)).answer === "present";
   }
 
   /** The newest revision of the node's etcd data; 0 when it has none. */
   async revision(): Promise<bigint> {
-    await this.#write("revision\n");
+    await this.#session.send("revision");
     const answer = await this.#answer(silenceSeconds);
-    if (answer.answer !== "revision") throw this.#lost('sent a wrong answer to "revision"');
+    if (answer.answer !== "revision") throw this.#session.lost('sent a wrong answer to "revision"');
     return BigInt(answer.revision);
   }
 
@@ -115,13 +115,13 @@ export class SnapshotSession implements AsyncDisposable {
   async claim(claim: Omit<Claim, "startedAt">, replaced: string | undefined): Promise<void> {
     const { command, source, token, revisionFloor, startedBy } = claim;
     const words = [command, source, token, revisionFloor, startedBy, replaced ?? "-"];
-    await this.#write(`claim ${words.join(" ")}\n`);
+    await this.#session.send(`claim ${words.join(" ")}`);
     await this.#answer(silenceSeconds);
   }
 
   /** Removes the claim with this token, and what the operation has prepared. */
   async release(token: string): Promise<void> {
-    await this.#write(`release ${token}\n`);
+    await this.#session.send(`release ${token}`);
     await this.#answer(silenceSeconds);
   }
 
@@ -130,7 +130,7 @@ export class SnapshotSession implements AsyncDisposable {
    * @throws PreconditionError when the node has no room for it, or received damaged data
    */
   async put(token: string, snapshot: SnapshotUpload, onSent: OnBytes): Promise<void> {
-    await this.#write(`put ${token} ${snapshot.size} ${snapshot.sha256}\n`);
+    await this.#session.send(`put ${token} ${snapshot.size} ${snapshot.sha256}`);
     if ((await this.#answer(silenceSeconds)).answer === "present") return onSent(snapshot.size);
     await this.#send(snapshot, onSent);
   }
@@ -146,19 +146,19 @@ export class SnapshotSession implements AsyncDisposable {
     onSent: OnBytes,
   ): Promise<TrialAnswer> {
     const encoded = Buffer.from(key ?? "/none").toString("base64");
-    await this.#write(`try_restore ${snapshot.size} ${snapshot.sha256} ${encoded}\n`);
+    await this.#session.send(`try_restore ${snapshot.size} ${snapshot.sha256} ${encoded}`);
     await this.#answer(silenceSeconds);
     const answer = await this.#send(snapshot, onSent);
-    if (answer.answer !== "restored") throw this.#lost('sent a wrong answer to "try_restore"');
+    if (answer.answer !== "restored") {
+      throw this.#session.lost('sent a wrong answer to "try_restore"');
+    }
     const value = Buffer.concat(await Array.fromAsync(this.#pieces(answer.size)));
     return { objects: answer.objects, value: value.toString() };
   }
 
   /** Stops the script. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#session.channel.end();
-    const exit = this.#session.channel.exit.catch(() => {});
-    await withDeadline(exit, exitSeconds, () => this.#lost("did not exit")).catch(() => {});
+    await this.#session.close(exitSeconds);
   }
 
   async #send({ pieces }: SnapshotUpload, onSent: OnBytes): Promise<SnapshotAnswer> {
@@ -171,9 +171,9 @@ export class SnapshotSession implements AsyncDisposable {
   }
 
   async #receive(request: string, onProgress: OnBytes): Promise<SnapshotStream> {
-    await this.#write(`${request}\n`);
+    await this.#session.send(request);
     const taken = await this.#answer(silenceSeconds, onProgress);
-    if (taken.answer !== "taken") throw this.#lost(`sent a wrong answer to "${request}"`);
+    if (taken.answer !== "taken") throw this.#session.lost(`sent a wrong answer to "${request}"`);
     return { taken, pieces: this.#pieces(taken.size) };
   }
 
@@ -182,35 +182,27 @@ export class SnapshotSession implements AsyncDisposable {
     if (left === 0) return;
     const rest = this.#session.reader.rest();
     const next = () =>
-      withDeadline(
-        rest.next(),
-        silenceSeconds,
-        () => this.#lost(`sent nothing for ${silenceSeconds} s`),
-      );
+      this.#session.within(rest.next(), silenceSeconds, `sent nothing for ${silenceSeconds} s`);
     for (let piece; !(piece = await next()).done;) {
       const ours = piece.value.subarray(0, left);
       left -= ours.length;
       if (ours.length > 0) yield ours;
       if (left === 0) return;
     }
-    throw this.#lost(`sent only ${size - left} of ${size} bytes`);
-  }
-
-  async #write(text: string): Promise<void> {
-    await this.#session.channel.write(new TextEncoder().encode(text));
+    throw this.#session.lost(`sent only ${size - left} of ${size} bytes`);
   }
 
   /** Waits for the next answer, and reports progress until then. */
   async #answer(seconds: number, onProgress: OnBytes = () => {}): Promise<SnapshotAnswer> {
     for (;;) {
-      const line = await withDeadline(
+      const line = await this.#session.within(
         this.#session.reader.line(),
         seconds,
-        () => this.#lost(`did not answer for ${seconds} s`),
+        `did not answer for ${seconds} s`,
       );
-      if (line === undefined) throw this.#lost("closed the session without an answer");
+      if (line === undefined) throw this.#session.lost("closed the session without an answer");
       const answer = parseSnapshotLine(line);
-      if (answer === undefined) throw this.#lost("sent an invalid answer");
+      if (answer === undefined) throw this.#session.lost("sent an invalid answer");
       if ("busy" in answer) {
         onProgress(answer.busy);
         continue;
@@ -220,10 +212,6 @@ export class SnapshotSession implements AsyncDisposable {
       }
       return answer;
     }
-  }
-
-  #lost(problem: string): ConnectionError {
-    return new ConnectionError("lost", `"${this.nodeName}" ${problem}`);
   }
 }
 

@@ -45,7 +45,7 @@ export class AvailabilityProbe implements AsyncDisposable {
     const { connection, nodeName, program, loadBalancer } = options;
     const session = await startAsRoot(connection, probeScript(program), nodeName);
     const probe = new AvailabilityProbe(options, session);
-    await probe.#send(`begin ${loadBalancer}`);
+    await session.send(`begin ${loadBalancer}`);
     return probe;
   }
 
@@ -88,7 +88,7 @@ export class AvailabilityProbe implements AsyncDisposable {
    * @throws ConnectionError when the probe is lost
    */
   async stop(): Promise<readonly number[]> {
-    await this.#send("end");
+    await this.#session.send("end");
     return await withDeadline(
       this.#readable,
       endSeconds,
@@ -98,13 +98,7 @@ export class AvailabilityProbe implements AsyncDisposable {
 
   /** Ends the probe, which then deletes what it wrote. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#session.channel.end();
-    const exit = this.#session.channel.exit.catch(() => {});
-    await withDeadline(exit, endSeconds, () => this.#lost("did not exit")).catch(() => {});
-  }
-
-  async #send(line: string): Promise<void> {
-    await this.#session.channel.write(new TextEncoder().encode(`${line}\n`));
+    await this.#session.close(endSeconds);
   }
 
   async #listen(): Promise<readonly number[]> {
