@@ -49,9 +49,9 @@ const details: Readonly<Partial<Record<CheckId, string>>> = {
 /** Creates `docs/reference/preflight.md` from the list of checks. */
 export function preflightReference(): string {
   const rows = checkIds.map((id) => {
-    const { severity, needed, remedy } = preflightChecks[id];
+    const { severity, needed, hint } = preflightChecks[id];
     const requirement = id in details ? `${needed}. ${details[id]}` : needed;
-    return [`\`${id}\``, severity, requirement, remedy];
+    return [`\`${id}\``, severity, requirement, hint];
   });
   return [
     "# Preflight checks",

@@ -36,11 +36,11 @@ export function checkCharts(
   { assets }: Pick<CheckContext, "assets">,
   findings: NodeFindings,
 ): void {
-  const remedy =
+  const hint =
     "check the version, sha256 and credentialsFile of the chart; hakube addons pin looks it up";
   for (const { message, request: { status } } of problems) {
     findings.add("sources", message, {
-      ...status !== undefined && { remedy },
+      ...status !== undefined && { hint },
       ...assets?.etcdClusterId !== undefined && { severity: "warning" },
     });
   }

@@ -39,9 +39,9 @@ export function checkImages(
   for (const [first, ...others] of groups.values()) {
     if (first === undefined) continue;
     const names = listNames([first, ...others].map(({ name }) => name), maxListedImages);
-    const remedy = remedyFor(first, definition);
+    const hint = hintFor(first, definition);
     findings.add("sources", describe(first, names), {
-      ...(remedy !== undefined && { remedy }),
+      ...(hint !== undefined && { hint }),
       ...(isWarning(first) && { severity: "warning" }),
     });
   }
@@ -54,7 +54,7 @@ function describe({ kind, server, failure: { reason } }: ImageProblem, names: st
 }
 
 /** @returns undefined if the network is the likely cause */
-function remedyFor(
+function hintFor(
   { kind, mirror, failure: { status, limit, login } }: ImageProblem,
   definition: ClusterDefinition,
 ): string | undefined {

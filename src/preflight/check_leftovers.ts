@@ -72,16 +72,16 @@ function checkRuntimes({ profile }: NodeMeasurement, findings: NodeFindings): vo
     !hakubePackages.includes(name) && !harmlessPackages.includes(name)
   );
   if (conflicting.length > 0) {
-    const { remedy: advice } = preflightChecks["container-runtimes"];
-    const remedy = profile.joined
+    const { hint: advice } = preflightChecks["container-runtimes"];
+    const hint = profile.joined
       ? `the pods of this node may depend on them, so take it out of its cluster first; then ${advice}`
       : withCommand(advice, removeCommand(profile, conflicting));
-    findings.add("container-runtimes", conflicting.join(", "), { remedy });
+    findings.add("container-runtimes", conflicting.join(", "), { hint });
   }
   const others = installed.filter((name) => harmlessPackages.includes(name));
   if (others.length === 0) return;
-  const remedy = "remove it, unless something else on the machine needs it";
-  findings.add("container-runtimes", others.join(", "), { severity: "warning", remedy });
+  const hint = "remove it, unless something else on the machine needs it";
+  findings.add("container-runtimes", others.join(", "), { severity: "warning", hint });
 }
 
 function checkCni(
@@ -133,21 +133,21 @@ export function checkVersions(
   for (const { name, version, defined } of differing) {
     const command = removeCommand(profile, differing.map((one) => one.name));
     findings.add("versions", `${name} ${version} is installed, the definition has ${defined}`, {
-      remedy: versionRemedy(profile, command),
+      hint: versionHint(profile, command),
     });
   }
   const { etcdVersion: installed } = profile;
   if (node.role === "master" && installed !== "" && installed !== etcdVersion) {
     findings.add("versions", `etcd ${installed} is installed, the definition has ${etcdVersion}`, {
-      remedy: versionRemedy(profile, "rm /usr/local/bin/etcd"),
+      hint: versionHint(profile, "rm /usr/local/bin/etcd"),
     });
   }
 }
 
 /** A cluster may depend on the programs of a node that has joined it, or that has data of etcd. So these must stay. */
-function versionRemedy({ joined, etcdData }: MachineProfile, removal: string): string {
+function versionHint({ joined, etcdData }: MachineProfile, removal: string): string {
   return joined || etcdData
     ? "write the installed version into the definition; to change the version of a running cluster, " +
       "see: hakube help upgrade"
-    : withCommand(preflightChecks["versions"].remedy, removal);
+    : withCommand(preflightChecks["versions"].hint, removal);
 }

@@ -33,12 +33,12 @@ export function checkSystem(
   const { profile, node } = measurement;
   const system = `${profile.osId} ${profile.osVersion}`.trim();
   if (profile.packageManager !== node.packageManager) {
-    const remedy = `write "packageManager": "${profile.packageManager}" for this node, and render`;
-    findings.add("os", `${system} uses ${profile.packageManager}`, { remedy });
+    const hint = `write "packageManager": "${profile.packageManager}" for this node, and render`;
+    findings.add("os", `${system} uses ${profile.packageManager}`, { hint });
   } else if (redHatSystem.test(system)) {
-    const remedy = "try it with a test cluster first: hakube has only been tested on machines " +
+    const hint = "try it with a test cluster first: hakube has only been tested on machines " +
       "that imitate this system";
-    findings.add("os", system, { severity: "warning", remedy });
+    findings.add("os", system, { severity: "warning", hint });
   } else if (!systems.includes(system)) findings.add("os", system || "unknown");
   if (system === "ubuntu 22.04" && node.role === "master" && context.definition.snapshots) {
     findings.add("snapshots", `the curl of ${system} is too old`);
@@ -47,8 +47,8 @@ export function checkSystem(
   const { sha256 } = etcdDownload(context.definition);
   if (!["amd64", "arm64"].includes(architecture)) findings.add("architecture", architecture);
   else if (node.role === "master" && sha256[architecture as "amd64" | "arm64"] === undefined) {
-    const remedy = "add its SHA-256 to mirrors.etcdReleases";
-    findings.add("architecture", `no checksum of etcd for ${architecture}`, { remedy });
+    const hint = "add its SHA-256 to mirrors.etcdReleases";
+    findings.add("architecture", `no checksum of etcd for ${architecture}`, { hint });
   }
   if (!profile.systemd) findings.add("systemd", "systemd is not running");
   checkCommands(profile, findings);
@@ -58,11 +58,11 @@ export function checkSystem(
   checkModules(measurement, context, findings);
   checkCgroup(measurement, context, findings);
   for (const mountPoint of new Set(profile.noexec)) {
-    const remedy = withCommand(
-      preflightChecks["noexec"].remedy,
+    const hint = withCommand(
+      preflightChecks["noexec"].hint,
       `mount -o remount,exec ${quoteForShell(mountPoint)}`,
     );
-    findings.add("noexec", `mounted with noexec: ${mountPoint}`, { remedy });
+    findings.add("noexec", `mounted with noexec: ${mountPoint}`, { hint });
   }
 }
 
@@ -81,11 +81,11 @@ function checkCommands(
 ): void {
   if (missingCommands.length === 0) return;
   const packages = missingCommands.map((name) => packagesOfCommands[packageManager].get(name));
-  const advice = preflightChecks["commands"].remedy;
-  const remedy = packages.includes(undefined)
+  const advice = preflightChecks["commands"].hint;
+  const hint = packages.includes(undefined)
     ? advice
     : withCommand(advice, `${installCommand[packageManager]} ${packages.join(" ")}`);
-  findings.add("commands", `missing: ${missingCommands.join(", ")}`, { remedy });
+  findings.add("commands", `missing: ${missingCommands.join(", ")}`, { hint });
 }
 
 /** A container uses the modules of its host, and may not see them. */
@@ -98,9 +98,9 @@ function checkModules(
   const needed = ["overlay", "br_netfilter", ...network];
   const missing = needed.filter((module) => profile.missingModules.includes(module));
   if (missing.length === 0) return;
-  const measured = `missing: ${missing.join(", ")}`;
-  if (profile.container) findings.addSkipped("kernel-modules", `in a container (${measured})`);
-  else findings.add("kernel-modules", measured);
+  const message = `missing: ${missing.join(", ")}`;
+  if (profile.container) findings.addSkipped("kernel-modules", `in a container (${message})`);
+  else findings.add("kernel-modules", message);
 }
 
 /** The controllers that kubeadm requires (k8s.io/system-validators). */
@@ -116,14 +116,14 @@ function checkCgroup(
     const available = profile.cgroupControllers.split(" ");
     const missing = cgroupControllers.filter((name) => !available.includes(name));
     if (missing.length === 0) return;
-    const remedy = "boot without cgroup_disable; on a Raspberry Pi, add cgroup_enable=memory to " +
+    const hint = "boot without cgroup_disable; on a Raspberry Pi, add cgroup_enable=memory to " +
       "/boot/firmware/cmdline.txt and reboot";
-    findings.add("cgroup", `without the controllers ${missing.join(", ")}`, { remedy });
+    findings.add("cgroup", `without the controllers ${missing.join(", ")}`, { hint });
     return;
   }
   if (compareVersions(`${minorVersion(kubernetesVersion)}.0`, "1.35.0") < 0) {
-    const remedy = "nothing to do yet; from Kubernetes 1.35 on, the kubelet refuses cgroup v1";
-    findings.add("cgroup", "cgroup v1", { severity: "info", remedy });
+    const hint = "nothing to do yet; from Kubernetes 1.35 on, the kubelet refuses cgroup v1";
+    findings.add("cgroup", "cgroup v1", { severity: "info", hint });
     return;
   }
   if (kubeadm.kubeletConfiguration["failCgroupV1"] !== false) {
@@ -132,8 +132,8 @@ function checkCgroup(
   }
   const names = kubeadm.ignorePreflightErrors.map((name) => name.toLowerCase());
   if (names.includes("systemverification")) return;
-  const remedy = "add SystemVerification to kubeadm.ignorePreflightErrors";
-  findings.add("cgroup", "cgroup v1, refused by kubeadm", { severity: "warning", remedy });
+  const hint = "add SystemVerification to kubeadm.ignorePreflightErrors";
+  findings.add("cgroup", "cgroup v1, refused by kubeadm", { severity: "warning", hint });
 }
 
 /** kubeadm's limits (cmd/kubeadm/app/constants: ControlPlaneNumCPU, ControlPlaneMem in MiB). */
@@ -167,8 +167,8 @@ export function checkResources(
   else if (isMaster && profile.cpus < minCpus) findings.add("cpus", `${profile.cpus} CPU`);
   if (profile.memoryKB === null) findings.addSkipped("memory", "unknown size");
   else if (profile.memoryKB / 1024 < minMemoryMiB) {
-    const measured = `${Math.floor(profile.memoryKB / 1024)} MiB`;
-    findings.add("memory", measured, isMaster ? {} : { severity: "warning" });
+    const message = `${Math.floor(profile.memoryKB / 1024)} MiB`;
+    findings.add("memory", message, isMaster ? {} : { severity: "warning" });
   }
   if (!keepsSwap(definition)) checkSwap(measurement, findings);
   for (const limits of diskLimits) {
@@ -182,17 +182,17 @@ export function checkResources(
 function checkSwap({ profile }: NodeMeasurement, findings: NodeFindings): void {
   const { swapKB, swapUsedKB, availableKB } = profile;
   if (swapKB === null || swapKB === 0) return;
-  const measured = `${Math.ceil(swapKB / 1024)} MiB of swap`;
+  const message = `${Math.ceil(swapKB / 1024)} MiB of swap`;
   if (profile.container) {
-    const remedy = "turn swap off on the host, or keep it: set failSwapOn to false in " +
+    const hint = "turn swap off on the host, or keep it: set failSwapOn to false in " +
       "kubeadm.kubeletConfiguration";
-    findings.add("swap", `${measured}, which belongs to the host of this container`, { remedy });
+    findings.add("swap", `${message}, which belongs to the host of this container`, { hint });
   } else if ((swapUsedKB ?? 0) < (availableKB ?? Infinity)) {
-    findings.add("swap", measured, { severity: "info" });
+    findings.add("swap", message, { severity: "info" });
   } else {
     const severity = "warning";
-    const remedy = "free some memory first: the swapped data does not fit into it";
-    findings.add("swap", `${measured}, in use`, { severity, remedy });
+    const hint = "free some memory first: the swapped data does not fit into it";
+    findings.add("swap", `${message}, in use`, { severity, hint });
   }
 }
 
@@ -211,15 +211,15 @@ function checkDisk(
   }
   const free = disk.availableKB / 1024 ** 2;
   const percent = 100 * disk.availableKB / Math.max(1, disk.sizeKB);
-  const measured = `${free.toFixed(1)} GiB (${percent.toFixed(0)} %) free for ${limits.path}`;
-  if (free < limits.min) findings.add(id, measured, { needed: `${limits.min} GiB` });
+  const message = `${free.toFixed(1)} GiB (${percent.toFixed(0)} %) free for ${limits.path}`;
+  if (free < limits.min) findings.add(id, message, { needed: `${limits.min} GiB` });
   else if (percent < limits.minPercent && evictionHard === undefined) {
     const needed = `${limits.minPercent} %`;
-    const remedy =
+    const hint =
       "free some space, or lower the limits with kubeadm.kubeletConfiguration.evictionHard";
-    findings.add(id, `${measured}, so no pods can start`, { needed, remedy });
+    findings.add(id, `${message}, so no pods can start`, { needed, hint });
   } else if (free < limits.recommended) {
-    findings.add(id, measured, { severity: "warning", needed: `${limits.recommended} GiB` });
+    findings.add(id, message, { severity: "warning", needed: `${limits.recommended} GiB` });
   }
 }
 
@@ -259,11 +259,10 @@ export function checkClocks(
     } else if (Math.abs(clock.offset) - clock.uncertainty > localWarningSeconds) {
       const accepted = clock.offset < 0 ? validSeconds.behind : validSeconds.ahead;
       const severity = Math.abs(clock.offset) > accepted ? "error" : "warning";
-      const remedy =
-        "set the wrong clock; a node whose clock is over 5 minutes behind or 2 hours " +
+      const hint = "set the wrong clock; a node whose clock is over 5 minutes behind or 2 hours " +
         "ahead rejects new certificates";
-      const measured = `${formatOffset(clock.offset)} this machine`;
-      findings.add("clock", measured, { severity, remedy });
+      const message = `${formatOffset(clock.offset)} this machine`;
+      findings.add("clock", message, { severity, hint });
     }
     checkTimeSync(measurement, findings);
     return findings.found;
@@ -302,8 +301,8 @@ export function checkIdentity(measurement: NodeMeasurement, findings: NodeFindin
   const hostname = profile.hostname.toLowerCase();
   // Only a warning: the kubelet gets the node's name from hakube, so the hostname matters only to people.
   if (hostname !== node.nodeName && !hostname.startsWith(`${node.nodeName}.`)) {
-    const remedy = withCommand(preflightChecks["hostname"].remedy, hostnameCommand(node));
-    findings.add("hostname", `hostname ${profile.hostname}`, { remedy });
+    const hint = withCommand(preflightChecks["hostname"].hint, hostnameCommand(node));
+    findings.add("hostname", `hostname ${profile.hostname}`, { hint });
   }
   const addresses = profile.addresses.map(({ address }) => address);
   const missing = node.privateIPs.filter((address) => !addresses.includes(address));
@@ -328,7 +327,7 @@ export function checkUniqueness(
     findDuplicates(measurements, ({ profile }) => value(profile)).flatMap(([text, nodes]) =>
       nodes.flatMap((measurement) => {
         const options = command &&
-          { remedy: withCommand(preflightChecks[id].remedy, command(measurement.node)) };
+          { hint: withCommand(preflightChecks[id].hint, command(measurement.node)) };
         return createFinding(measurement, context, id, `the same ${name} ${text}`, options);
       })
     );
@@ -400,10 +399,10 @@ function createFinding(
   measurement: NodeMeasurement,
   context: CheckContext,
   id: CheckId,
-  measured: string,
+  message: string,
   options: Partial<NodeFinding> = {},
 ): NodeFinding[] {
   const findings = findingsOn(measurement, context);
-  findings.add(id, measured, options);
+  findings.add(id, message, options);
   return findings.found;
 }

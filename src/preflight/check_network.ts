@@ -81,7 +81,7 @@ export function checkFirewall(
     "firewall",
     `${name} lacks ${formatCount(commands.length, "rule")}`,
     {
-      remedy: [introduction, ...commands, ...last].join("\n"),
+      hint: [introduction, ...commands, ...last].join("\n"),
       ...(opensFirewall ? { severity: "warning" } : {}),
     },
   );
@@ -106,18 +106,18 @@ export function checkLoadBalancer(
   if (loadBalancer.type === "keepalived" && !hasHolder(host, measurements)) return;
   const results = measurements.loadBalancer.get(measurement.node.nodeName) ?? [];
   if (!reachesItself(measurement.node, measurements)) {
-    const measured = `${endpoint} does not lead back to the master that connects to it`;
-    const remedy = "let the load balancer replace the source address (source NAT); on AWS, turn " +
+    const message = `${endpoint} does not lead back to the master that connects to it`;
+    const hint = "let the load balancer replace the source address (source NAT); on AWS, turn " +
       "off the preservation of client IP addresses";
-    findings.add("load-balancer", measured, { severity: "error", remedy });
+    findings.add("load-balancer", message, { severity: "error", hint });
     return;
   }
   const [first] = results;
   if (first === undefined || results.some(({ state }) => state === "open")) return;
-  const measured = `${endpoint} (${measurement.loadBalancerAddress}): ${first.state}`;
+  const message = `${endpoint} (${measurement.loadBalancerAddress}): ${first.state}`;
   if (first.state === "refused" && !isAnyMasterListening(measurements)) {
-    findings.addSkipped("load-balancer", `${measured}, and no master is listening yet`);
-  } else findings.add("load-balancer", measured);
+    findings.addSkipped("load-balancer", `${message}, and no master is listening yet`);
+  } else findings.add("load-balancer", message);
 }
 
 /**
@@ -213,7 +213,7 @@ export function checkMtu(
     ? ""
     : `podNetworkMTU to ${suggested} in the definition, or `;
   findings.add("path-mtu", `packets to ${to} arrive with ${arrived} bytes, but not with ${sent}`, {
-    remedy: `set ${setting}the MTU of the nodes' interfaces to ${arrived}`,
+    hint: `set ${setting}the MTU of the nodes' interfaces to ${arrived}`,
   });
 }
 

@@ -25,7 +25,7 @@ function found(
 ): string[] {
   const nothing = { failures: new Map(), loadBalancer: new Map(), network: undefined };
   return checkMeasurements({ nodes, ...nothing, ...measurements }, checkContext()).map((finding) =>
-    `${finding.severity} ${finding.id} ${finding.node}: ${finding.measured}`
+    `${finding.severity} ${finding.id} ${finding.node}: ${finding.message}`
   );
 }
 
@@ -208,7 +208,7 @@ Deno.test("checkMeasurements() combines unreachable ports with the same reason",
 });
 
 Deno.test("checkMeasurements() subtracts the headers of VXLAN from the path MTU", () => {
-  const remedyFor = (podNetworkCIDR: string, arrived = 1400) => {
+  const hintFor = (podNetworkCIDR: string, arrived = 1400) => {
     const network: NetworkMeasurement = {
       listeners: new Map(),
       probes: [],
@@ -221,11 +221,11 @@ Deno.test("checkMeasurements() subtracts the headers of VXLAN from the path MTU"
       { nodes: [nodeMeasurement(m0)], network, ...nothing },
       context,
     );
-    return finding?.remedy;
+    return finding?.hint;
   };
-  assert.match(remedyFor("10.244.0.0/16") ?? "", /^set podNetworkMTU to 1350 /);
-  assert.match(remedyFor("fd00:10:32::/48") ?? "", /^set podNetworkMTU to 1330 /);
-  assert.equal(remedyFor("10.244.0.0/16", 1300), "set the MTU of the nodes' interfaces to 1300");
+  assert.match(hintFor("10.244.0.0/16") ?? "", /^set podNetworkMTU to 1350 /);
+  assert.match(hintFor("fd00:10:32::/48") ?? "", /^set podNetworkMTU to 1330 /);
+  assert.equal(hintFor("10.244.0.0/16", 1300), "set the MTU of the nodes' interfaces to 1300");
 });
 
 const { masters } = resolvedDefinition();
@@ -251,7 +251,7 @@ function foundWith(
   const probes = new Map(nodes.map(({ node }) => [node.nodeName, [{ state, node: "" }]]));
   const none = { failures: new Map(), network: undefined };
   return checkMeasurements({ nodes, loadBalancer: probes, ...none }, checkContext({ definition }))
-    .map(({ id, node, measured }) => `${id} ${node}: ${measured}`);
+    .map(({ id, node, message }) => `${id} ${node}: ${message}`);
 }
 
 const all = masters.map((node) => nodeMeasurement(node));

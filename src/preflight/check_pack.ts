@@ -9,7 +9,7 @@ export interface PackSupport {
 }
 
 /** What there is to say about a signing key. */
-export type KeyFinding = Pick<NodeFinding, "severity" | "measured" | "remedy">;
+export type KeyFinding = Pick<NodeFinding, "severity" | "message" | "hint">;
 
 export interface PackedSystem {
   /** For example `debian-13`. */
@@ -41,7 +41,7 @@ export function checkPack(
 ): void {
   const lacks = (what: string, option: string): void =>
     findings.add("sources", `the pack is not for ${what}`, {
-      remedy: `write a new one, and add: ${option} ${what}`,
+      hint: `write a new one, and add: ${option} ${what}`,
     });
   if (!pack.architectures.includes(profile.architecture)) {
     lacks(profile.architecture, "--architecture");
@@ -50,5 +50,5 @@ export function checkPack(
   if (wanted.every((start) => profile.packages.some((one) => one.startsWith(start)))) return;
   const system = packedSystem(pack, profile);
   if (system === undefined) return lacks(systemName(profile), "--system");
-  for (const finding of system.keyFindings) findings.add("signing-keys", finding.measured, finding);
+  for (const finding of system.keyFindings) findings.add("signing-keys", finding.message, finding);
 }

@@ -34,8 +34,8 @@ function checkKey(
   }
   const finding = keyFinding(key, repository, definition);
   if (finding === undefined) return;
-  const { measured, severity } = finding;
-  findings.add("signing-keys", measured, {
+  const { message, severity } = finding;
+  findings.add("signing-keys", message, {
     ...finding,
     severity: severity === "error" && !isNeeded ? "warning" : severity,
   });
@@ -48,37 +48,37 @@ function keyFinding(
 ): KeyFinding | undefined {
   const { keyUrl, fingerprint, mirrorKey } = repository;
   if (key.state === "other") {
-    const remedy =
+    const hint =
       `if your mirror signs with its own key, set mirrors.${mirrorKey}.keyFingerprint; ` +
       "otherwise, find out what has replaced the key";
-    const measured = `${keyUrl} does not contain exactly the key ${fingerprint}`;
-    return { severity: "error", measured, remedy };
+    const message = `${keyUrl} does not contain exactly the key ${fingerprint}`;
+    return { severity: "error", message, hint };
   }
   const { own, decisive, now } = key;
   if (decisive.isRevoked) {
-    const remedy =
+    const hint =
       `find out from its owner why, and set mirrors.${mirrorKey}.keyFingerprint to the new key`;
-    const measured = `the signing key at ${decisive.url} has been revoked`;
-    return { severity: "error", measured, remedy };
+    const message = `the signing key at ${decisive.url} has been revoked`;
+    return { severity: "error", message, hint };
   }
   if (decisive.end > now + warningTime) {
     if (own.end > now) return undefined;
-    const measured = `the signing key at ${keyUrl} ${describeEnd(own.end, now)}`;
-    const remedy = `nothing to do: hakube takes the same key from ${decisive.url}`;
-    return { severity: "info", measured, remedy };
+    const message = `the signing key at ${keyUrl} ${describeEnd(own.end, now)}`;
+    const hint = `nothing to do: hakube takes the same key from ${decisive.url}`;
+    return { severity: "info", message, hint };
   }
-  const measured = `the signing key at ${decisive.url} ${describeEnd(decisive.end, now)}`;
+  const message = `the signing key at ${decisive.url} ${describeEnd(decisive.end, now)}`;
   if (definition.acceptExpiredKeys?.includes(fingerprint)) {
-    return { severity: "info", measured, remedy: "nothing to do: acceptExpiredKeys has this key" };
+    return { severity: "info", message, hint: "nothing to do: acceptExpiredKeys has this key" };
   }
-  const remedy = `${otherWays(repository)}; ${acceptHint(definition, fingerprint)}`;
+  const hint = `${otherWays(repository)}; ${acceptHint(definition, fingerprint)}`;
   return decisive.end > now
     ? {
       severity: "warning",
-      measured: `${measured}; after that, no node can be added or upgraded`,
-      remedy,
+      message: `${message}; after that, no node can be added or upgraded`,
+      hint,
     }
-    : { severity: "error", measured, remedy };
+    : { severity: "error", message, hint };
 }
 
 function otherWays({ mirror, mirrorKey, newerKeyUrls }: Repository): string {
@@ -118,7 +118,7 @@ function checkList(
   findings.add(
     "package-versions",
     `${repository.listUrl} has no ${names} ${wanted}; it has ${listed}${older}`,
-    { remedy: versionRemedy(repository, closestVersion(available, repository, definition)) },
+    { hint: versionHint(repository, closestVersion(available, repository, definition)) },
   );
 }
 
@@ -137,7 +137,7 @@ function closestVersion(
     usable.find((version) => compareVersions(version, wanted) > 0) ?? usable.at(-1);
 }
 
-function versionRemedy({ versionKey, mirror }: Repository, version: string | undefined): string {
+function versionHint({ versionKey, mirror }: Repository, version: string | undefined): string {
   const example = version === undefined ? "a version that exists" : `"${version}"`;
   return `set ${versionKey} in the definition to ${example}` +
     (mirror === undefined ? "" : ", or add the packages to the mirror");

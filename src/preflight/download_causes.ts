@@ -10,54 +10,53 @@ import type { NodeFinding } from "./preflight_checks.ts";
 interface Cause {
   /** Follows the names of the servers. */
   readonly text: string;
-  readonly remedy: string;
+  readonly hint: string;
 }
 
 const withoutInternet = "without internet access, set proxy, mirrors or pack in the definition";
 
 const deadProxy: Cause = {
   text: "the proxy cannot be reached",
-  remedy: "check the address and the port of proxy in the definition, and that the proxy runs",
+  hint: "check the address and the port of proxy in the definition, and that the proxy runs",
 };
 
 /** The first pattern that matches counts. curl has changed some of its words between its versions. */
 const causes: readonly (readonly [RegExp, Cause])[] = [
   [/Could not resolve proxy/, {
     text: "the name of the proxy cannot be resolved",
-    remedy:
-      "check the name servers of the node, or write an IP address into proxy in the definition",
+    hint: "check the name servers of the node, or write an IP address into proxy in the definition",
   }],
   [/(?:CONNECT tunnel failed, response|Received HTTP code) 407\b/, {
     text: "the proxy asks for a login",
-    remedy: "let the proxy accept the addresses of the nodes without a login",
+    hint: "let the proxy accept the addresses of the nodes without a login",
   }],
   [/(?:CONNECT tunnel failed, response|Received HTTP code) [45]\d\d\b|Proxy CONNECT aborted/, {
     text: "the proxy refuses the request, or cannot reach them",
-    remedy: "allow these servers in the proxy, or add those of your own network to proxy.noProxy",
+    hint: "allow these servers in the proxy, or add those of your own network to proxy.noProxy",
   }],
   [/Could not resolve host|Resolving timed out/, {
     text: "DNS gives no address",
-    remedy:
+    hint:
       `check /etc/resolv.conf on the node, and that its name servers know these names; ${withoutInternet}`,
   }],
   [/self.signed certificate|unable to get local issuer certificate/, {
     text: "the node does not know the CA of the certificate",
-    remedy:
+    hint:
       "if the server, your proxy or your firewall has its own CA, add it to trustedCAs in the definition",
   }],
   [/certificate (?:is not yet valid|has expired)/, {
     text: "the certificate is not valid at the node's time",
-    remedy:
+    hint:
       "set the clock of the node; if it is right, the server or your proxy needs a new certificate",
   }],
   [/Failed to connect to|Could(?:n't| not) connect to|Connection time(?:d out|out)/, {
     text: "no connection",
-    remedy:
+    hint:
       `check the default route of the node, and the firewalls and the proxy on the way; ${withoutInternet}`,
   }],
   [/Connection reset by peer|SSL_ERROR_SYSCALL/, {
     text: "the connection is cut",
-    remedy: `allow these servers in the firewall; ${withoutInternet}`,
+    hint: `allow these servers in the firewall; ${withoutInternet}`,
   }],
 ];
 
@@ -76,8 +75,8 @@ export function nameDownloadCauses(
     // Only add-ons may need a server, and then it must not appear in an error.
     const equallySevere = Map.groupBy(same, ({ id, severity }) => `${id} ${severity}`);
     return [...equallySevere.values()].flatMap((group) => {
-      const measured = describe(group.map(({ measured }) => measured), cause);
-      return group.map((finding) => ({ ...finding, measured, remedy: cause.remedy }));
+      const message = describe(group.map(({ message }) => message), cause);
+      return group.map((finding) => ({ ...finding, message, hint: cause.hint }));
     });
   });
 }
@@ -88,12 +87,12 @@ function endpointOf(url: string): string {
   return `${hostname.replaceAll(/[[\]]/g, "")} port ${port}`;
 }
 
-/** @returns undefined for other findings, and for those that have a better remedy already */
-function causeOf({ measured, remedy }: NodeFinding, proxies: readonly string[]): Cause | undefined {
-  if (remedy !== undefined || !measured.startsWith("cannot download ")) return undefined;
-  const isAboutProxy = /Failed to connect to .* (?:via|proxy) /.test(measured) ||
-    proxies.some((endpoint) => measured.includes(`Failed to connect to ${endpoint}`));
-  return isAboutProxy ? deadProxy : causes.find(([pattern]) => pattern.test(measured))?.[1];
+/** @returns undefined for other findings, and for those that have a better hint already */
+function causeOf({ message, hint }: NodeFinding, proxies: readonly string[]): Cause | undefined {
+  if (hint !== undefined || !message.startsWith("cannot download ")) return undefined;
+  const isAboutProxy = /Failed to connect to .* (?:via|proxy) /.test(message) ||
+    proxies.some((endpoint) => message.includes(`Failed to connect to ${endpoint}`));
+  return isAboutProxy ? deadProxy : causes.find(([pattern]) => pattern.test(message))?.[1];
 }
 
 /** A single download keeps its URL and the words of curl. */

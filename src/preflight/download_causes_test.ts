@@ -6,8 +6,8 @@ import { makeReport, type ReportedFinding } from "./preflight_report.ts";
 const proxy = { http: undefined, https: "http://proxy.example:3128", noProxy: [] };
 
 function failed(node: string, server: string, reason: string): NodeFinding {
-  const measured = `cannot download a file from https://${server}/file: ${reason}`;
-  return { id: "sources", severity: "error", node, measured };
+  const message = `cannot download a file from https://${server}/file: ${reason}`;
+  return { id: "sources", severity: "error", node, message };
 }
 
 function report(findings: readonly NodeFinding[]): readonly ReportedFinding[] {
@@ -47,7 +47,7 @@ Deno.test("nameDownloadCauses() keeps the URL of one download, however long each
     failed(`${node}`, "a.example", `Connection timed out after ${time} milliseconds`)
   );
   assert.ok(m0 && w0);
-  assert.deepEqual(report([m0, w0]).map(({ measured }) => measured), [m0.measured]);
+  assert.deepEqual(report([m0, w0]).map(({ measured }) => measured), [m0.message]);
 });
 
 Deno.test("nameDownloadCauses() names the server that a redirect leads to", () => {
@@ -65,13 +65,13 @@ Deno.test("nameDownloadCauses() keeps other causes, severities and remedies apar
   const findings: NodeFinding[] = [
     noName("a.example"),
     { ...noName("addon.example"), severity: "warning" },
-    { ...noName("b.example"), remedy: "its own" },
+    { ...noName("b.example"), hint: "its own" },
     failed("m0", "c.example", "HTTP status 404"),
     failed("m0", "d.example", "HTTP status 404"),
     failed("w0", "a.example", "SSL certificate problem: self-signed certificate"),
   ];
   assert.deepEqual(
     report(findings).map(({ measured }) => measured).sort(),
-    findings.map(({ measured }) => measured).sort(),
+    findings.map(({ message }) => message).sort(),
   );
 });

@@ -99,7 +99,7 @@ Deno.test("the hint that moves data to a disk stops only programs that the machi
     };
     const findings = new NodeFindings("m0");
     checkMounts([mount], nodeMeasurement(m0, profile).profile, definition, host, findings);
-    const remedy = findings.found[0]?.remedy ?? "";
+    const remedy = findings.found[0]?.hint ?? "";
     assert.match(remedy, /\nnew=.* && cp -aT /);
     return /systemctl disable --now (.*?) &&/.exec(remedy)?.[1];
   };

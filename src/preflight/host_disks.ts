@@ -16,14 +16,14 @@ export async function measureMounts(
   { mounts }: HostSettings,
   session: PreflightSession,
 ): Promise<MeasuredMount[]> {
-  const measured: MeasuredMount[] = [];
+  const message: MeasuredMount[] = [];
   for (const mount of mounts) {
-    measured.push({
+    message.push({
       ...mount,
       found: await session.ask("disk", mount.unit, Buffer.from(mount.device).toString("base64")),
     });
   }
-  return measured;
+  return message;
 }
 
 /** Names the mounts that lack their device, or would hide data. */
@@ -51,18 +51,18 @@ export function checkMounts(
     }
     if (found.state === "has-data") {
       findings.add("host-mounts", `a disk would hide the data in ${path}`, {
-        remedy: stepsToMove(mount, profile),
+        hint: stepsToMove(mount, profile),
       });
     } else if (found.state === "other-disk") {
       findings.add("host-mounts", `another disk than ${device} is mounted at ${path}`, {
-        remedy: stepsToMove(mount, profile),
+        hint: stepsToMove(mount, profile),
       });
     } else if (found.state === "written-without-disk") {
-      const remedy = withCommand("keep them elsewhere", moveAside(path));
+      const hint = withCommand("keep them elsewhere", moveAside(path));
       findings.add(
         "host-mounts",
         `${path} has files that were written while its disk was missing`,
-        { remedy },
+        { hint },
       );
     }
   }

@@ -53,9 +53,9 @@ export function checkHostPackages(
   if (files.some(({ path }) => /^\/etc\/(?:apt\/sources\.list|yum\.repos\.d)/.test(path))) {
     findings.addSkipped("host-packages", `${names} may come from a source in host.files`);
   } else if (hasPack) {
-    const remedy = "check the name, and write a new pack: hakube pack --distribution-mirror URL";
+    const hint = "check the name, and write a new pack: hakube pack --distribution-mirror URL";
     findings.add("host-packages", `neither the pack nor the node's sources have ${names}`, {
-      remedy,
+      hint,
     });
   } else if (haveSourcesAnswered) {
     findings.add("host-packages", `no such package: ${names}`);

@@ -214,9 +214,8 @@ function loginFindings(failures: Measurements["failures"]): NodeFinding[] {
   return groupFailures([...failures]).flatMap(({ nodes: names, text, error }) =>
     names.flatMap((name) => {
       const unreachable = new NodeFindings(name);
-      const [remedy] = error.hints;
       const id = error.failure === "sudo" ? "root" : "reachable";
-      unreachable.add(id, text, remedy === undefined ? {} : { remedy });
+      unreachable.add(id, text, { hint: error.hints[0] });
       return unreachable.found;
     })
   );
@@ -253,7 +252,7 @@ function skippedChecks(
       id,
       node: node.nodeName,
       severity: preflightChecks[id].severity,
-      measured: "not measured",
+      message: "not measured",
     }));
   });
 }

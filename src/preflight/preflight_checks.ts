@@ -1,3 +1,5 @@
+import type { Finding } from "../finding.ts";
+
 /** `info`: hakube fixes the problem itself, or could not measure something. */
 export type Severity = "error" | "warning" | "info";
 
@@ -8,23 +10,23 @@ export interface PreflightCheck {
   /** The requirement. */
   readonly needed: string;
   /** How to fix the problem. `NODE` stands for the name of the node, `DEFINITION` for the path of the definition. */
-  readonly remedy: string;
+  readonly hint: string;
 }
 
-function error(needed: string, remedy: string): PreflightCheck {
-  return { severity: "error", needed, remedy };
+function error(needed: string, hint: string): PreflightCheck {
+  return { severity: "error", needed, hint };
 }
 
-function warning(needed: string, remedy: string): PreflightCheck {
-  return { severity: "warning", needed, remedy };
+function warning(needed: string, hint: string): PreflightCheck {
+  return { severity: "warning", needed, hint };
 }
 
-function info(needed: string, remedy: string): PreflightCheck {
-  return { severity: "info", needed, remedy };
+function info(needed: string, hint: string): PreflightCheck {
+  return { severity: "info", needed, hint };
 }
 
 /**
- * Adds a command to a remedy. It gets a line of its own, which is never wrapped, so that people can paste it.
+ * Adds a command to a hint. It gets a line of its own, which is never wrapped, so that people can paste it.
  * `tests/lab/cluster/hints_e2e.ts` pastes each one on real machines.
  */
 export function withCommand(advice: string, command: string): string {
@@ -232,17 +234,13 @@ export const kubeadmNames: Readonly<Record<string, CheckId>> = {
   swap: "swap",
 };
 
-/** What a check found on one node. */
-export interface NodeFinding {
+/** What a check has measured on one node. Without a hint of its own, it has that of the check. */
+export interface NodeFinding extends Finding {
   readonly id: CheckId;
   readonly severity: Severity;
   readonly node: string;
-  /** What was measured, without the node's name. */
-  readonly measured: string;
   /** Replaces the requirement of a check that has several. */
   readonly needed?: string;
-  /** Replaces the remedy of the check. */
-  readonly remedy?: string;
 }
 
 /** Collects the findings on one node. */
@@ -258,10 +256,10 @@ export class NodeFindings {
   }
 
   /** Adds a finding with the severity of its check, unless the options have another one. */
-  add(id: CheckId, measured: string, options: Partial<NodeFinding> = {}): void {
+  add(id: CheckId, message: string, options: Partial<NodeFinding> = {}): void {
     const severity = options.severity ?? preflightChecks[id].severity;
     const limited = this.#maxSeverity === "warning" && severity === "error" ? "warning" : severity;
-    this.found.push({ ...options, id, node: this.#node, measured, severity: limited });
+    this.found.push({ ...options, id, node: this.#node, message, severity: limited });
   }
 
   /** Reports that something could not be measured. @param reason follows `not measured:` */
@@ -270,8 +268,8 @@ export class NodeFindings {
       id,
       node: this.#node,
       severity: "info",
-      measured: `not measured: ${reason}`,
-      remedy: "",
+      message: `not measured: ${reason}`,
+      hint: "",
     });
   }
 }

@@ -63,15 +63,15 @@ export function makeReport(
   );
   const groups = Map.groupBy(
     sorted,
-    ({ id, severity, measured, remedy }) => JSON.stringify([id, severity, measured, remedy]),
+    ({ id, severity, message, hint }) => JSON.stringify([id, severity, message, hint]),
   );
   const reported = [...groups.values()].flatMap((same): ReportedFinding[] => {
     const [first] = same;
     if (first === undefined) return [];
-    const { id, severity, measured } = first;
+    const { id, severity, message: measured } = first;
     const nodes = [...new Set(same.map(({ node }) => node))]
       .sort((one, other) => (position.get(one) ?? 0) - (position.get(other) ?? 0));
-    const remedy = first.remedy ?? preflightChecks[id].remedy;
+    const remedy = first.hint ?? preflightChecks[id].hint;
     return [{
       id,
       // A note never stops anything, so there is nothing to ignore.

@@ -7,7 +7,7 @@ import { ignoredChecks, makeReport, parseIgnoredChecks } from "./preflight_repor
 const order = ["m0", "m1", "w0"];
 
 function finding(id: CheckId, node: string, overrides: Partial<NodeFinding> = {}): NodeFinding {
-  return { id, node, severity: "error", measured: "1 CPU", ...overrides };
+  return { id, node, severity: "error", message: "1 CPU", ...overrides };
 }
 
 Deno.test("makeReport() combines equal findings on several nodes, errors first", () => {
@@ -16,7 +16,7 @@ Deno.test("makeReport() combines equal findings on several nodes, errors first",
       finding("etcd-disk", "m0", { severity: "warning" }),
       finding("cpus", "w0"),
       finding("cpus", "m0"),
-      finding("cpus", "m1", { measured: "0 CPU" }),
+      finding("cpus", "m1", { message: "0 CPU" }),
       finding("os", "w0"),
     ],
     new Set(),
@@ -40,7 +40,7 @@ Deno.test("makeReport() puts the node's name into the remedy if there is only on
 });
 
 Deno.test("makeReport() lists ignored findings, and passes", () => {
-  const note = finding("cpus", "m1", { severity: "info", measured: "not measured", remedy: "" });
+  const note = finding("cpus", "m1", { severity: "info", message: "not measured", hint: "" });
   const { findings, passed } = makeReport([note, finding("cpus", "m0")], new Set(["cpus"]), order);
   assert.deepEqual(findings.map(({ severity }) => severity), ["info", "ignored"]);
   assert.equal(passed, true);

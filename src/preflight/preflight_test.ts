@@ -29,8 +29,8 @@ function found(
     network: undefined,
     ...overrides,
   };
-  return checkMeasurements(measurements, context).map(({ severity, id, node, measured }) =>
-    `${severity} ${id} ${node}: ${measured}`
+  return checkMeasurements(measurements, context).map(({ severity, id, node, message }) =>
+    `${severity} ${id} ${node}: ${message}`
   );
 }
 
@@ -294,14 +294,14 @@ Deno.test("checkMeasurements() names the rules that a firewall lacks", () => {
   const check = (opensFirewall: boolean) =>
     checkMeasurements({ nodes, ...network }, checkContext({ opensFirewall }));
   const [found] = check(false);
-  assert.equal(`${found?.severity}: ${found?.measured}`, "error: firewalld lacks 1 rule");
-  assert.deepEqual(found?.remedy?.split("\n").slice(1), [
+  assert.equal(`${found?.severity}: ${found?.message}`, "error: firewalld lacks 1 rule");
+  assert.deepEqual(found?.hint?.split("\n").slice(1), [
     ...firewall.commands,
     "firewall-cmd --runtime-to-permanent",
   ]);
   const [planned] = check(true);
   assert.equal(planned?.severity, "warning");
-  assert.equal(planned?.remedy, `hakube will add these rules:\n${firewall.commands.join()}`);
+  assert.equal(planned?.hint, `hakube will add these rules:\n${firewall.commands.join()}`);
 });
 
 Deno.test("checkMeasurements() reports nodes without a login or without root", () => {

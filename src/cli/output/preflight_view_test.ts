@@ -13,9 +13,9 @@ function print(findings: readonly NodeFinding[], detail: PreflightDetail): strin
   return terminal.stderr;
 }
 
-const error = { id: "os", severity: "error", node: "w0", measured: "debian 11" } as const;
+const error = { id: "os", severity: "error", node: "w0", message: "debian 11" } as const;
 const warning = { ...error, id: "machine-id", severity: "warning" } as const;
-const info = { ...error, id: "swap", severity: "info", measured: "8 MiB of swap" } as const;
+const info = { ...error, id: "swap", severity: "info", message: "8 MiB of swap" } as const;
 const ignored = { ...error, id: "memory" } as const;
 
 Deno.test("printPreflight() prints the measurement, the requirement and a hint", () => {
@@ -52,7 +52,7 @@ Deno.test("printPreflight() shortens long lists of nodes and findings", () => {
     print(same.slice(0, -1), "errors"),
     /^error: 11 nodes \(w0, w1, w2, w3, w4, \.\.\.\): debian 11;/,
   );
-  const different = nodes.map((node) => ({ ...error, node, measured: `debian ${node}` }));
+  const different = nodes.map((node) => ({ ...error, node, message: `debian ${node}` }));
   const text = print(different, "errors");
   assert.equal(text.split("error:").length - 1, 8);
   assert.equal(text.split("hint:").length - 1, 1);
@@ -60,7 +60,7 @@ Deno.test("printPreflight() shortens long lists of nodes and findings", () => {
 });
 
 Deno.test("printPreflight() removes control characters", () => {
-  assert.match(print([{ ...error, measured: "\x1b[2Jx\ny" }], "errors"), /^error: w0: x y;/);
+  assert.match(print([{ ...error, message: "\x1b[2Jx\ny" }], "errors"), /^error: w0: x y;/);
 });
 
 Deno.test("printPreflight() names the nodes if only some of the cluster were checked", () => {
@@ -98,7 +98,7 @@ Deno.test("printPreflight() breaks no command, however narrow the window is", ()
     ["run there:\n", "ufw allow from 10.0.0.1 to any port 6443", "\nufw reload"],
   ];
   for (const [before, command = "", after] of hints) {
-    const text = printIn(30, { ...error, remedy: `${before}${command}${after}` });
+    const text = printIn(30, { ...error, hint: `${before}${command}${after}` });
     assert.ok(text.includes(command), text);
     const long = text.split("\n").filter((line) => line.length > 30 && !line.includes(command));
     assert.deepEqual(long, []);

@@ -87,13 +87,13 @@ async function checkKey(
   const own = keyCopy(path, await readPacked(path) ?? new Uint8Array(), fingerprint);
   const key = own && await decisiveCopy(own, { fingerprint, urls, until: now, read: readPacked });
   if (key === undefined || key.isRevoked) {
-    const measured = `the pack lacks the key ${fingerprint} of ${name}`;
-    return [{ severity: "error", measured, remedy: "write a new pack: hakube pack DEFINITION" }];
+    const message = `the pack lacks the key ${fingerprint} of ${name}`;
+    return [{ severity: "error", message, hint: "write a new pack: hakube pack DEFINITION" }];
   }
   return key.end > now ? [] : [{
     severity: "info",
-    measured: `the pack's key of ${name} ${describeEnd(key.end, now)}`,
-    remedy: "the pack stays installable; if an earlier hakube has rendered the assets, " +
+    message: `the pack's key of ${name} ${describeEnd(key.end, now)}`,
+    hint: "the pack stays installable; if an earlier hakube has rendered the assets, " +
       "first run: hakube render DEFINITION",
   }];
 }

@@ -70,7 +70,7 @@ function publicServer(): FileServer {
 
 const open = () => openPreflight(processConnection([]), program, "m0");
 
-/** @returns the findings, as `severity id: measured (remedy)` */
+/** @returns the findings, as `severity id: measured (hint)` */
 async function check(
   server: FileServer,
   changes: Partial<ClusterDefinition> = {},
@@ -114,8 +114,8 @@ async function check(
     definition,
     findings,
   );
-  return findings.found.map(({ severity, id, measured, remedy }) =>
-    `${severity} ${id}: ${measured} (${remedy})`.replaceAll(server.url, "")
+  return findings.found.map(({ severity, id, message, hint }) =>
+    `${severity} ${id}: ${message} (${hint})`.replaceAll(server.url, "")
   );
 }
 
@@ -127,14 +127,14 @@ Deno.test("preflight accepts repositories that have the versions and valid keys"
 
 Deno.test("preflight lists the versions that exist, and names the key to set", async () => {
   await using server = publicServer();
-  const remedy =
+  const hint =
     '(set containerdVersion in the definition to "2.3.6", or add the packages to the mirror)';
   assert.deepEqual(await check(server, { containerdVersion: "2.3.7" }), [
     "error package-versions: /d/debian/dists/trixie/stable/binary-amd64 has no containerd.io 2.3.7; " +
-    `it has 2.3.5, 2.3.6, 2.4.1, 2.4.2 ${remedy}`,
+    `it has 2.3.5, 2.3.6, 2.4.1, 2.4.2 ${hint}`,
   ]);
   assert.deepEqual(await check(server, { containerdVersion: "2.3.7" }, { packageManager: "dnf" }), [
-    `error package-versions: /d/rhel/9/x86_64/stable has no containerd.io 2.3.7; it has 2.3.6 ${remedy}`,
+    `error package-versions: /d/rhel/9/x86_64/stable has no containerd.io 2.3.7; it has 2.3.6 ${hint}`,
   ]);
 });
 
@@ -173,19 +173,19 @@ Deno.test("an expired key is an error, unless a newer repository has a valid cop
     "/k/core:/stable:/v1.38/deb/Release.key",
     key.other,
   );
-  const measured =
+  const message =
     `signing-keys: the signing key at ${kubernetes}/deb/Release.key expired on 2024-12-01`;
   assert.deepEqual(await check(server), [
-    `error ${measured} (no newer repository has an extended copy; put the extended key at /k/core:/stable:/v1.38/deb/Release.key, ` +
+    `error ${message} (no newer repository has an extended copy; put the extended key at /k/core:/stable:/v1.38/deb/Release.key, ` +
     "or sign the mirror with a new key and set mirrors.kubernetesPackages.keyFingerprint; " +
     `to accept this key past its date, write into the definition: acceptExpiredKeys: ["${key.fingerprint}"])`,
   ]);
   assert.deepEqual(await check(server, { acceptExpiredKeys: [key.fingerprint] }), [
-    `info ${measured} (nothing to do: acceptExpiredKeys has this key)`,
+    `info ${message} (nothing to do: acceptExpiredKeys has this key)`,
   ]);
   server.files.set("/k/core:/stable:/v1.39/deb/Release.key", key.extended);
   assert.deepEqual(await check(server), [
-    `info ${measured} (nothing to do: hakube takes the same key from /k/core:/stable:/v1.39/deb/Release.key)`,
+    `info ${message} (nothing to do: hakube takes the same key from /k/core:/stable:/v1.39/deb/Release.key)`,
   ]);
 });
 

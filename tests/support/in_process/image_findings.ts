@@ -30,7 +30,7 @@ export interface ImageSituation {
   readonly hasCluster?: boolean;
 }
 
-/** What preflight says about the images of a new worker, as `severity: measured (remedy)`. */
+/** What preflight says about the images of a new worker, as `severity: measured (hint)`. */
 export async function imageFindings(
   definition: ClusterDefinition,
   http: Http,
@@ -45,7 +45,7 @@ export async function imageFindings(
   const findings = new NodeFindings("w0");
   const assets = { caSha256: [], etcdClusterId: hasCluster ? "1" : undefined };
   checkImages(problems, { definition, assets }, findings);
-  return findings.found.map(({ severity, measured, remedy }) =>
-    `${severity}: ${measured}${remedy === undefined ? "" : ` (${remedy})`}`
+  return findings.found.map(({ severity, message, hint }) =>
+    `${severity}: ${message}${hint === undefined ? "" : ` (${hint})`}`
   );
 }
