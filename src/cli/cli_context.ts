@@ -5,7 +5,7 @@ import type { WorkspaceContext } from "../workspace/context.ts";
 import type { Needs } from "../workspace/needs.ts";
 import type { SealedSecrets } from "../workspace/secrets/command_secrets.ts";
 import type { Terminal } from "./output/terminal.ts";
-import type { Questions } from "./session/questions.ts";
+import type { SafeText } from "../safe_text.ts";
 
 /** Everything outside the process that the command line needs. `main.ts` builds it; tests pass their own. */
 export interface CliContext extends WorkspaceContext {
@@ -23,7 +23,12 @@ export interface CliContext extends WorkspaceContext {
 /** What a command runs with. */
 export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
-  readonly questions: Pick<Questions, "areExpected" | "explain">;
+  readonly questions: {
+    /** Whether the user counts on a question. If hakube cannot ask it, that is no consent. */
+    readonly areExpected: boolean;
+    /** Shows this text only to the person who gets the next question. */
+    explain(text: SafeText): void;
+  };
   readonly secrets: SealedSecrets;
   /** What the command has declared. Known once the command line is parsed. */
   readonly needs: () => Needs;

@@ -4,7 +4,7 @@ import { UnansweredError } from "../cluster/required_facts.ts";
 import { AssetsError, InterruptedError } from "../errors.ts";
 import { skippedOutcome, unreachableOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
-import type { PlanDocument, Stage } from "./change.ts";
+import { type PlanDocument, type Stage, workOf } from "./change.ts";
 import { type CheckedChange, waitUntilAllowed } from "./check_work.ts";
 import { onlyPlanned } from "./planned_scripts.ts";
 import { anyMaster, OperationSequence } from "./sequence.ts";
@@ -57,10 +57,7 @@ export async function carryOut(
       await assertSameAssets(cluster);
       observer.startStage({ title: stage.title, nodes: nodesOf(stage) }, index + 1, stages.length);
       if (index > 0 || !isFresh) await checkAgain(stage, cluster);
-      const document = await stage.document?.();
-      if (document !== undefined && document.kind !== change.document.kind) {
-        observer.showDocument(document);
-      }
+      if (change.showsStagePlans && stage.document) observer.showDocument(await stage.document());
       if (nodes.includes(anyMaster)) sequence.coordinator = await findCoordinator(cluster);
       await stage.before?.();
       await run(sequence);
@@ -89,7 +86,9 @@ export async function carryOut(
 async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
   const check = async (): Promise<void> => {
     const current = stage.check && await refreshGreetings(cluster).then(stage.check);
-    await waitUntilAllowed(current ?? stage, cluster);
+    await waitUntilAllowed(workOf({ ...stage, ...current }), cluster, {
+      observed: current?.observed,
+    });
   };
   await check().catch(async (error: unknown) => {
     if (!(error instanceof UnansweredError)) throw error;

@@ -7,6 +7,7 @@ import type { LiveCluster, LoadedCluster, WorkContext } from "../cluster/live_cl
 import type { Observation } from "../cluster/observation.ts";
 import type { Work } from "../cluster/rules/rule.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import { workKindOf } from "../plan/operations.ts";
 import type { ClusterPlan } from "../plan/plan.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
 import { distinctScripts, type PlannedScript } from "./planned_scripts.ts";
@@ -52,7 +53,7 @@ export interface Change {
   /** What the plan was made from. The runner checks the rules against it, and reads only the facts that it lacks. */
   readonly observed?: Observation | undefined;
   /** Without stages, the plan says that this work is not needed. A cluster that would refuse it cannot confirm that. */
-  readonly ifIdle?: StageWork;
+  readonly ifIdle?: readonly Work[];
   /** What the user should know before, one line each. */
   readonly notes?: readonly string[];
   /** Notes with commands. As in the hints of errors, `DEFINITION` stands for the user's own arguments. */
@@ -61,6 +62,8 @@ export interface Change {
   readonly checkMachines?: () => Promise<PreflightReport | void>;
   /** Names of the nodes that may need the change, also without a run. If hakube cannot log in to one, it is no success. */
   readonly concerns?: readonly string[];
+  /** Whether `--json` also prints the plan of each stage that has one, when that starts. */
+  readonly showsStagePlans?: boolean;
   readonly confirmation: Confirmation;
   /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
   readonly correctRecord?: () => Promise<void>;
@@ -83,10 +86,8 @@ export type Confirmation =
   };
 
 /** One part of a change. It starts only after all earlier ones have succeeded. */
-export interface Stage {
+export interface Stage extends StageGuards {
   readonly title: string;
-  /** The runner holds the rules against it: before it shows the plan, and again when the stage starts. */
-  readonly work: StageWork;
   /** Names of the nodes that it installs, removes or repairs. Their present state says nothing about later stages. */
   readonly repairs?: readonly string[];
   /** One line each, for the plan. */
@@ -105,25 +106,24 @@ export interface Stage {
   readonly effects?: readonly NodeEffect[];
   /** Its scripts get the values and files of this plan, where those of the cluster differ. */
   readonly plan?: ClusterPlan;
-  /** Printed at its start if the change is of another operation, such as `apply`. */
+  /** What `--json` can print at its start. */
   readonly document?: (() => PlanDocument | Promise<PlanDocument>) | undefined;
   /**
    * Checks again what only its operation knows, because earlier stages may have changed that. It can refuse, but never add
    * a run.
-   * @returns its work as it is by then, if that depends on the state of the cluster
+   * @returns its guards as they are by then, if they depend on the state of the cluster, and what it has read
    */
-  readonly check?: () => Promise<ObservedWork | void>;
+  readonly check?: () => Promise<StageGuards & Pick<Change, "observed"> | void>;
   /** What to run after it has failed, if the same command would not notice that. */
-  readonly retry?: string;
+  readonly retry?: string | undefined;
 }
 
-/** What a stage does to the cluster, or why no rule applies to it. */
-export type StageWork = Work | readonly [Work, ...Work[]] | { readonly exemptBecause: string };
-
-/** Work, and what hakube has just read of the cluster. */
-export interface ObservedWork {
-  readonly work: StageWork;
-  readonly observed?: Observation | undefined;
+/** The rules for a stage follow from its scripts. It can ask for more, but for less only as a rescue. */
+export interface StageGuards {
+  /** More work that the rules must allow, because of what only the operation knows. */
+  readonly alsoNeeds?: readonly Work[];
+  /** Why it has to run while the cluster is down. Then no rule applies. */
+  readonly rescue?: string | undefined;
 }
 
 /** A node joins, leaves, or gets an argument of `kubectl taint`. */
@@ -140,9 +140,22 @@ export function allScripts(stages: readonly Stage[]): PlannedScript[] {
   return distinctScripts(stages.flatMap(({ runs }) => procedureOf(runs).scripts));
 }
 
-/** All work of a stage. An exempt stage has none. */
-export function listWork(work: StageWork): readonly Work[] {
-  return "exemptBecause" in work ? [] : [work].flat();
+/** What the rules must allow before a stage starts. */
+export function workOf(
+  { runs, alsoNeeds = [], rescue }: StageGuards & Pick<Stage, "runs">,
+): Work[] {
+  if (rescue !== undefined) return [];
+  const { scripts, nodes: all } = procedureOf(runs);
+  const mayRepair = alsoNeeds.flatMap((work) => work.mayRepair ?? []);
+  const ofScripts = [...Map.groupBy(scripts, ({ operation }) => operation)].flatMap(
+    ([name, same]): Work[] => {
+      const [kind, nodes] = [workKindOf(name), new Set(same.flatMap(({ nodes = all }) => nodes))];
+      return kind === undefined ? [] : [{ kind, nodes: [...nodes], mayRepair }];
+    },
+  );
+  // The first refusal is the one that the user sees, and that for `compare` says the least.
+  const rank = ({ kind }: Work): number => Number(kind === "compare");
+  return [...alsoNeeds, ...ofScripts].toSorted((one, other) => rank(one) - rank(other));
 }
 
 /** Asks the user with yes or no. */

@@ -9,7 +9,7 @@ import { namesOf } from "../definition/cluster_definition.ts";
 import { HakubeError } from "../errors.ts";
 import { describeFinding } from "../finding.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
-import { type Change, listWork, type ObservedWork, type Operation, type Stage } from "./change.ts";
+import { type Change, type Operation, workOf } from "./change.ts";
 import { checkRoomForPods } from "./room_for_pods.ts";
 import { type FailedLogin, findFailedLogins } from "./failed_logins.ts";
 
@@ -56,19 +56,19 @@ async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
 
 /** Checks each stage as far as today's state says something about the cluster that the stage will find. */
 async function assertPlanIsAllowed(
-  { stages, ifIdle, observed }: Change,
+  { stages, ifIdle = [], observed }: Change,
   cluster: LiveCluster,
 ): Promise<void> {
-  const planned: readonly Pick<Stage, "work" | "repairs">[] = stages.length === 0 && ifIdle
-    ? [{ work: ifIdle }]
-    : stages;
+  const planned = stages.length > 0
+    ? stages.map((stage) => ({ all: workOf(stage), repairs: stage.repairs }))
+    : [{ all: ifIdle, repairs: [] }];
   const masters = new Set(namesOf(cluster.plan.definition.masters));
   let repaired = new Set<string>();
   let seen = observed;
-  for (const { work: declared, repairs = [] } of planned) {
+  for (const { all, repairs = [] } of planned) {
     // A new or repaired master can cure almost anything, such as a lost quorum or nodes that are not Ready.
     const isForeseeable = repaired.isDisjointFrom(masters);
-    for (const work of listWork(declared)) {
+    for (const work of all) {
       if (!isForeseeable && !hasLastingRules(work.kind)) continue;
       seen = await observeFor([work], cluster, seen);
       const rest = { ...work, nodes: work.nodes.filter((name) => !repaired.has(name)) };
@@ -88,12 +88,12 @@ const settleSeconds = 60;
 
 /** Waits until no rule blocks this work. @returns what hakube has seen then @throws if that takes too long */
 export async function waitUntilAllowed(
-  { work, observed }: ObservedWork,
+  all: readonly Work[],
   cluster: LiveCluster,
-  seconds: number = settleSeconds,
+  { observed, seconds = settleSeconds }: Pick<Change, "observed"> & { readonly seconds?: number } =
+    {},
 ): Promise<Observation> {
   const { ports: { clock }, stop } = cluster;
-  const all = listWork(work);
   const end = clock.monotonicSeconds() + seconds;
   let seen = await observeFor(all, cluster, observed);
   for (let pause = 1; clock.monotonicSeconds() < end; pause *= 1.5) {

@@ -38,7 +38,6 @@ export async function loadBalancerStages(
   const names = namesOf(nodes);
   return [{
     title: "update the list of masters on the other nodes",
-    work: { exemptBecause: "it belongs to the replacement of a master, while the cluster is weak" },
     details: [...names, ...type === "local" ? [describeRestart("hakube-api-proxy", names)] : []],
     plan,
     // keepalived on a joining master would claim the virtual IP if another master did not know it.

@@ -241,7 +241,6 @@ export function rebootChange(
       : `These nodes of "${clusterName}" reboot in this order:`,
     stages: [{
       title: "reboot",
-      work: { kind: "restart", nodes: [...masters, ...workers.flat()] },
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
       runs: nodeByNode(rebootRollout(plan, coordinator, request), controls),
     }],

@@ -85,7 +85,6 @@ function uploadStage(
   });
   return {
     title: `upload ${cluster.plan.definition.pack?.file} to the masters`,
-    work: { exemptBecause: "it only adds files, which a repair may need" },
     details,
     runs: [],
     before: () => distributePack(cluster, pack, mirrors),
@@ -102,7 +101,6 @@ function startStages(mirrors: readonly Mirror[]): Stage[] {
   const runs = [{ operation: "start_mirror", nodes }] as const;
   return [{
     title: "start the mirrors",
-    work: { exemptBecause: "it stops nothing, and a repair may need the mirrors" },
     details: nodes,
     runs,
   }];

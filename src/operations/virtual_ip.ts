@@ -119,7 +119,6 @@ function releaseStage({ plan, runs }: LiveCluster, nodes: readonly NodeDefinitio
   const names = namesOf(nodes);
   return {
     title: "stop keepalived on masters that are not in the definition",
-    work: { exemptBecause: "it prevents two machines from having the virtual IP" },
     details: nodes.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`),
     plan: planCluster({ ...definition, masters: [...definition.masters, ...nodes] }),
     runs: oneByOne({ operation: "release_address", nodes: names, isLast: true }),

@@ -1,9 +1,9 @@
 import type { LiveCluster } from "../cluster/live_cluster.ts";
 import type { FactReaders } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
-import type { WorkKind } from "../cluster/rules/rule.ts";
 import { rules } from "../cluster/rules/rules.ts";
-import { listWork, type Stage } from "./change.ts";
+import type { WorkKind } from "../plan/operations.ts";
+import { type Stage, workOf } from "./change.ts";
 
 /** The rules that find a pod of the control plane or of kube-proxy that is not known to be ready. */
 export const systemPodRules: readonly string[] = [
@@ -39,9 +39,7 @@ export async function waitForRestartedPods(
   cluster: LiveCluster,
 ): Promise<void> {
   const { ports: { clock }, stop, say } = cluster;
-  const restarts = stages.flatMap(({ work }) => listWork(work)).filter(({ kind }) =>
-    restartsPods[kind]
-  );
+  const restarts = stages.flatMap(workOf).filter(({ kind }) => restartsPods[kind]);
   const restarted = new Set(restarts.flatMap(({ nodes }) => nodes));
   if (restarted.size === 0) return;
   const awaitedRules = [...systemPodRules, "pod-network-not-ready"];

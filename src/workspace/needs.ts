@@ -69,7 +69,7 @@ export const needs = {
   reset: { ...operate, worksWithoutCluster: true },
   recoverAssets: { ...operate, keys: "fetch" },
   userData: { ...operate, inputs: "current", keys: "use", writesAssets: false },
-  upgrade: { ...change, offersRender: true },
+  upgrade: { ...change, runsBootScripts: true, offersRender: true },
   install: { ...change, runsBootScripts: true, offersRender: true, worksWithoutCluster: true },
   adopt: { ...change, runsBootScripts: true, keys: "fetch" },
   exportAssets: { inputs: "unused", keys: "use", survivesConflicts: true },

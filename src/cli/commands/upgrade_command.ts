@@ -1,6 +1,6 @@
 import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
-import { operationCommand } from "../options.ts";
+import { ignorePreflightOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { rolloutOf, withNodeChoice, withPace } from "../rollout_options.ts";
 import { runOperation } from "../session/change_command.ts";
@@ -17,6 +17,7 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
         "You can upgrade some nodes today and the others later, but the masters come first. " +
         "hakube rollback takes an upgrade back.",
     )
+    .addOption(ignorePreflightOption())
     .addHelpText(
       "after",
       example(
@@ -30,7 +31,11 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
     .action((path, names, options, command) =>
       runOperation(path, command, context, async () => {
         const { upgrade } = await import("../../operations/upgrade/upgrade.ts");
-        return upgrade(rolloutOf(names, options));
+        const { parseIgnoredChecks } = await import("../../preflight/preflight_report.ts");
+        return upgrade({
+          ...rolloutOf(names, options),
+          ignored: parseIgnoredChecks(options.ignorePreflight),
+        });
       })
     );
 }

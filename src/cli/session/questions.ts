@@ -41,7 +41,6 @@ export class Questions {
     this.#readsInput = readsInput;
   }
 
-  /** Whether the user counts on a question. If hakube cannot ask it, that is no consent. */
   get areExpected(): boolean {
     const { input, interactive } = this.#options;
     return interactive === true || input && this.#screen.hasInput;
@@ -64,7 +63,6 @@ export class Questions {
       : withListener(terminal, (text) => this.explain(text));
   }
 
-  /** Shows this text only to the person who gets the next question. */
   explain(text: SafeText): void {
     if (this.prompter.interactive && this.#unseen.push(text) > maxUnseenMessages) {
       this.#unseen.shift();

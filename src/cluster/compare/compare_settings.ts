@@ -78,7 +78,7 @@ function compareDocument(
     if (to !== undefined) return wrongValue(program, plan, place, change);
     const isGiven = given.some((one) => one.name === name && isSameSetting(name, one.from, from));
     const field = `${name.slice(program.length + 1)}=${formatSetting(from)}`;
-    return unwanted(program, field, place, !isGiven);
+    return { ...unwanted(program, field, place, !isGiven), setting: name };
   });
 }
 

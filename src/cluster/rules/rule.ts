@@ -2,35 +2,11 @@ import type { AcceptedKeys } from "../../assets/accepted_keys.ts";
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import type { Manifest } from "../../assets/manifest.ts";
 import type { Finding } from "../../finding.ts";
+import type { WorkKind } from "../../plan/operations.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { EndingKey } from "../../preflight/key_end.ts";
 import type { FactReaders, Observation, Unreadable } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
-
-/**
- * What a plan can need from a cluster:
- * - `compare`: it reads and changes objects through the API
- * - `restart`: it restarts programs on nodes, one node after another
- * - `new-keys`: it gives nodes keys that none of them may miss
- * - `boot-script`: it runs the boot script on nodes that are in the cluster
- * - `remove-cas`: it removes old CAs, which locks out each node that has missed the new ones
- * - `renew`: it restarts masters with new certificates, and those that are broken first
- * - `remove`: it takes nodes out of the cluster
- * - `stop`: it stops each master for a while
- * - `defrag`: it pauses each member of etcd
- * - `adopt`: it takes over masters whose etcd hakube cannot read yet
- */
-export type WorkKind =
-  | "compare"
-  | "restart"
-  | "new-keys"
-  | "boot-script"
-  | "remove-cas"
-  | "renew"
-  | "remove"
-  | "stop"
-  | "defrag"
-  | "adopt";
 
 /** What a stage will do, as far as the rules care. */
 export interface Work {

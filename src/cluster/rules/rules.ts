@@ -1,11 +1,12 @@
 /**
  * This folder has the one list of rules about the health of a cluster. `status` prints the findings of all rules. Each
- * stage of a plan names its work, and the runner refuses only for the findings that block this work. The scripts check
+ * script has a kind of work, and the runner refuses only for the findings that block this work. The scripts check
  * again on the node. Each rule that blocks work needs a row in `tests/support/fakes/damaged_states.ts`.
  */
 
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import { describeFinding } from "../../finding.ts";
+import type { WorkKind } from "../../plan/operations.ts";
 import type { FactReaders, Observation } from "../observation.ts";
 import type { StatusFinding } from "../cluster_status.ts";
 import { describeUnreadable, isUnreadable, readAgainHint } from "../required_facts.ts";
@@ -16,7 +17,7 @@ import { keyRules } from "./key_rules.ts";
 import { machineRules } from "./machine_rules.ts";
 import { nodeRules } from "./node_rules.ts";
 import { podRules } from "./pod_rules.ts";
-import type { Background, Rule, RuleFinding, Work, WorkKind } from "./rule.ts";
+import type { Background, Rule, RuleFinding, Work } from "./rule.ts";
 import { versionRules } from "./version_rules.ts";
 
 export const rules: readonly Rule[] = [

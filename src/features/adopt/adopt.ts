@@ -23,10 +23,10 @@ import { type Answers, answersTo } from "../../cluster/facts/facts.ts";
 import { required } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
+import { bootScriptStage } from "../../operations/install/boot_script_stage.ts";
 import { containerdConfig } from "../../plan/containerd_config.ts";
 import { ask, type Change, type Operation, type Stage } from "../../operations/change.ts";
 import { type PreflightChoices, quickPreflight } from "../../operations/install/check_machines.ts";
-import { bootScriptStage } from "../../operations/install/install.ts";
 import { firstSteps } from "../../operations/install/install_plan.ts";
 import { scriptsField } from "../../operations/planned_scripts.ts";
 import { renewalStage } from "../../operations/renew/renew.ts";
@@ -111,7 +111,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     stages: [
       ...uploads,
       etcdStage(document.masters),
-      bootScriptStage(cluster, title, nodes),
+      await bootScriptStage(cluster, nodes, { title }),
       ...(hasOtherSettings(settings, plan)
         ? [settingsStage(cluster, { ...restart, record: settings })]
         : []),
@@ -119,6 +119,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     ],
     notes,
     checkMachines: () => quickPreflight(cluster, nodes, { ...request, pack }),
+    showsStagePlans: true,
     confirmation: ask("Take over this cluster?"),
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
@@ -130,7 +131,6 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
 function etcdStage(masters: readonly string[]): Stage {
   return {
     title: "etcd becomes a service of the machine, with its data, one after another",
-    work: { kind: "adopt", nodes: masters },
     repairs: masters,
     details: masters,
     runs: oneByOne({ operation: "adopt", nodes: masters, isLast: true }),

@@ -51,12 +51,12 @@ export function drillMasters(request: DrillRequest): Operation {
         definition,
         runs,
         clock,
-        waitUntilMayStop: () => waitUntilAllowed({ work }, cluster),
+        waitUntilMayStop: () => waitUntilAllowed([work], cluster),
         probeProgram: await runs.scripts.program("availability_probe"),
         maxSeconds,
       });
       // A load balancer may not have noticed yet that a master is back from the last drill.
-      const observed = await waitUntilAllowed({ work }, cluster, 20);
+      const observed = await waitUntilAllowed([work], cluster, { seconds: 20 });
       const document = drillPlan(definition, maxSeconds);
       const { masters, downSeconds } = document;
       const run = (sequence: OperationSequence) => runDrill(drill, sequence, cluster, request);
@@ -67,7 +67,7 @@ export function drillMasters(request: DrillRequest): Operation {
         heading: `hakube will stop etcd and the API server on ${
           masters.join(", ")
         }, one master after another.`,
-        stages: [{ title: "drill", work, details: [], runs: { nodes: masters, scripts, run } }],
+        stages: [{ title: "drill", details: [], runs: { nodes: masters, scripts, run } }],
         notes: [
           `Each stays down for ${downSeconds} s, while a test client writes to the API through the load balancer.`,
           "A stopped master starts again by itself within three minutes, even if hakube is interrupted.",

@@ -105,7 +105,6 @@ async function planRecovery(
 function writingStage({ assets }: LiveCluster, { sources, copy, write }: PendingAssets): Stage {
   return {
     title: `write ${assets.directory}`,
-    work: { exemptBecause: "it changes no node, and a repair needs these keys" },
     details: [
       `with the Kubernetes CA, and the keys for Secrets and service accounts, from ${
         quoteAll(sources)

@@ -32,7 +32,7 @@ export async function recoveryStages(
   return [
     ...ifLeft("snapshot", {
       title: "take a snapshot of etcd",
-      work,
+      alsoNeeds: [work],
       details: [snapshot],
       before: () => saveSnapshot(cluster, snapshot),
       runs: [],
@@ -41,14 +41,14 @@ export async function recoveryStages(
     ...await sshKeyStages(cluster),
     ...ifLeft("trust", {
       title: "make all masters trust new CAs for etcd and the front proxy",
-      work,
+      alsoNeeds: [work],
       details: [],
       runs: oneByOne({ operation: "trust_cas", nodes: masters, isLast: true }),
       after: () => recordNextStage(cluster, "certificates"),
     }),
     ...ifLeft("certificates", {
       title: "install certificates from the new CAs",
-      work,
+      alsoNeeds: [work],
       details: [],
       runs: oneByOne({ operation: "use_cas", nodes: masters, isLast: true }),
       after: () => recordNextStage(cluster, "old-cas"),
@@ -71,7 +71,7 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
   const replaced = new CAAssets({ plan: { ...plan, cas }, directory, ports });
   return {
     title: "remove the lost CAs",
-    work,
+    alsoNeeds: [work],
     details: [],
     async before() {
       if (await replaced.state() === "used") await assets.change(() => replaced.advance());
@@ -112,7 +112,6 @@ async function sshKeyStages({ plan, assets, ports }: LiveCluster): Promise<Stage
   };
   return nodes.length === 0 ? [] : [{
     title: "replace the lost SSH keys",
-    work: { exemptBecause: "it changes only logins, and needs neither etcd nor the API" },
     details: nodes,
     runs: { nodes, scripts: scriptsOf(["ssh_key"], { removeOld: true }), run },
   }];

@@ -265,7 +265,6 @@ function addonsStage(
   const inputs = isKnown ? masterInputs(plan, definition.addons.map(({ name }) => name)) : {};
   return {
     title: "apply the add-ons",
-    work: { kind: "compare", nodes: [] },
     listsAll: true,
     runs: [{ operation: "addons", nodes: [anyMaster], parameters, inputs: () => inputs }],
   };

@@ -11,15 +11,14 @@ import { addonsField } from "../addons/addons.ts";
 import type { Change } from "../change.ts";
 import { drainForecastFields } from "../drain_forecast.ts";
 import { repairsMeaning } from "../etcd/repair_restored.ts";
-import { comparisonHint, loadBalancerNote } from "../install/install_plan.ts";
+import { comparisonHint } from "../install/install_plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
+import type { ComparedSituation } from "../planner/situation.ts";
 import { describeChanges, settingFields } from "../settings/settings.ts";
-import { remainingHint, upgradeNotes, upgradeStepFields } from "../upgrade/describe_upgrade.ts";
+import { remainingHint, upgradeStepFields } from "../upgrade/describe_upgrade.ts";
 import { outlookFields } from "../upgrade/look_ahead.ts";
-import { isEmpty } from "../upgrade/plan_upgrade.ts";
-import type { ExtraNode } from "./differences.ts";
-import { changesVersions } from "./order_tasks.ts";
-import { joiningMasters, type Situation } from "./task_stages.ts";
+import type { ExtraNode } from "../planner/differences.ts";
+import { changesVersions } from "../planner/order_tasks.ts";
 
 export const applyPlanDocument = jsonDocument("ApplyPlan", {
   commands: ["apply"],
@@ -55,11 +54,10 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
 
 /** Says what `hakube apply` has found, for people and as JSON. */
 export function describeApply(
-  situation: Situation,
+  situation: ComparedSituation,
   isDone: boolean,
 ): Pick<Change, "document" | "heading" | "notes" | "hints"> {
-  const { cluster: { plan, assets, runs, pendingFiles }, settings, differences, present } =
-    situation;
+  const { cluster: { plan, assets, runs, pendingFiles }, compared, differences } = situation;
   const { missing, changedScripts, otherScripts, upgrade, postponed } = differences;
   const extra = differences.extra.map(({ name }) => name);
   const document: DocumentFields<typeof applyPlanDocument> = {
@@ -68,8 +66,8 @@ export function describeApply(
     render: pendingFiles,
     install: missing,
     repairs: assets.clusterRecord?.repairs ?? [],
-    settings: describeChanges(settings, plan),
-    differences: situation.inEffect.differences.map(differenceFields),
+    settings: describeChanges(compared.settings, plan),
+    differences: compared.differences.map(differenceFields),
     upgrade,
     postponed,
     update: [...differences.damaged, ...changedScripts],
@@ -82,11 +80,7 @@ export function describeApply(
     document,
     heading: isDone ? idleHeading(situation) : undefined,
     notes: [
-      ...(isEmpty(upgrade)
-        ? []
-        : upgradeNotes(plan.definition, upgrade, present, situation.request)),
-      ...loadBalancerNote(plan.definition, joiningMasters(situation)),
-      ...(situation.request.removesNodes ? [] : differences.extra).map(describeExtra),
+      ...(compared.request.removesNodes ? [] : differences.extra).map(describeExtra),
       ...(plan.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)
         ? ["if a colleague has added nodes, get their definition first: git pull"]
         : []),
@@ -99,14 +93,16 @@ export function describeApply(
   };
 }
 
-function idleHeading({ cluster: { runs }, differences: { postponed = [] } }: Situation): string {
+function idleHeading(
+  { cluster: { runs }, differences: { postponed = [] } }: ComparedSituation,
+): string {
   if (postponed.length > 0) return "nothing but the upgrade is left to do";
   return runs.failures.size === 0
     ? "the cluster already matches the definition"
     : "the nodes that answered match the definition";
 }
 
-function upgradeHints({ cluster: { plan, assets }, differences }: Situation): string[] {
+function upgradeHints({ cluster: { plan, assets }, differences }: ComparedSituation): string[] {
   const hasBegun = versionKeys.every((key) =>
     assets.clusterRecord?.lastUpgrade?.to[key] === plan.definition[key]
   );
@@ -126,9 +122,9 @@ function describeExtra({ name, isMaster, isReady }: ExtraNode): string {
     : `"${name}" is in the cluster, but not in the definition; to remove it, add --remove-nodes`;
 }
 
-function firewallHints({ request, inEffect }: Situation): string[] {
+function firewallHints({ request, compared }: ComparedSituation): string[] {
   if (request.opensFirewall) return [];
-  return inEffect.differences.filter(({ rule }) => rule === "firewall").slice(0, 5).map(
+  return compared.differences.filter(({ rule }) => rule === "firewall").slice(0, 5).map(
     describeDifference,
   );
 }

@@ -83,29 +83,32 @@ function defragChange(cluster: LiveCluster, plan: DefragPlan): Change {
       ...(plan.isFull
         ? [stage("delete old revisions, because etcd is full", "compact", first)]
         : []),
-      {
-        ...stage(
-          "defragment one master after another",
-          "defrag",
-          plan.members.map(({ node }) => node),
-        ),
-        details: sizes(plan),
-      },
+      stage(
+        "defragment one master after another",
+        "defrag",
+        plan.members.map(({ node }) => node),
+        sizes(plan),
+      ),
       ...(plan.isFull ? [stage("allow changes again", "disarm", first)] : []),
     ],
     notes: ["while a member is defragmented, the API server on its master does not answer"],
     confirmation: ask("Defragment etcd?"),
     async verify() {
-      await waitUntilAllowed({ work: { kind: "defrag", nodes: first } }, cluster);
+      await waitUntilAllowed([{ kind: "defrag", nodes: first }], cluster);
       after = await planNow(cluster);
     },
     nextSteps: () => [`size of etcd afterwards: ${sizes(after).join(", ")}`],
   };
 }
 
-function stage(title: string, task: string, nodes: readonly string[]): Stage {
+function stage(
+  title: string,
+  task: string,
+  nodes: readonly string[],
+  details: readonly string[] = [],
+): Stage {
   const runs = oneByOne({ operation: "defrag_etcd", nodes, parameters: { task } });
-  return { title, work: { kind: "defrag", nodes }, details: [], runs };
+  return { title, details, runs };
 }
 
 function sizes({ members }: DefragPlan): string[] {

@@ -157,7 +157,7 @@ function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
     heading,
     stages: [{
       title: "rebuild etcd",
-      work: { exemptBecause: "it is the way out of a lost quorum" },
+      rescue: "it is the way out of a lost quorum",
       details: [],
       runs: { nodes: Object.values(nodes).flat(), scripts: recoveryScripts(inputs), run },
     }],

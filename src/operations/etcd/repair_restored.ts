@@ -116,7 +116,7 @@ export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boole
   };
   return repairs.length === 0 ? [] : [{
     title: "finish the restore, and update in its data",
-    work: { exemptBecause: "restored data is not healthy before this stage" },
+    rescue: "restored data is not healthy before this stage",
     repairs: masters,
     details: repairs,
     runs: { nodes, scripts: repairScripts(definition, repairs), run },

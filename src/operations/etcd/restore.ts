@@ -30,7 +30,7 @@ import {
   InterruptedError,
   unreachableMastersError,
 } from "../../errors.ts";
-import type { Change, Operation } from "../change.ts";
+import type { Change, Operation, Stage } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { type Run, scriptsIn } from "../stage_runs.ts";
@@ -141,8 +141,12 @@ export async function planData(
   };
 }
 
-/** Makes the stage, and what the user reads about it. */
-export function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Change {
+/** Makes the stage, and what the user reads about it. @param purpose of a restore that is part of a rollback */
+export function restoreChange(
+  cluster: LiveCluster,
+  planned: PlannedRestore,
+  purpose: Pick<Stage, "title" | "details" | "after"> = { title: "restore etcd", details: [] },
+): Change {
   const { definition } = cluster.plan;
   const { snapshot, claims, inputs, bare } = planned;
   const { resumed } = claims;
@@ -169,9 +173,9 @@ export function restoreChange(cluster: LiveCluster, planned: PlannedRestore): Ch
     document: restoreFields(summary),
     heading,
     stages: [{
-      title: "restore etcd",
-      work: { exemptBecause: "a restore has to work while neither etcd nor the API answers" },
-      details: [],
+      ...purpose,
+      rescue: "a restore has to work while neither etcd nor the API answers",
+      repairs: namesOf(definition.masters),
       runs: { nodes: namesOf(allNodes(definition)), scripts, run },
     }],
     notes,

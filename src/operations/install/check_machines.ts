@@ -69,8 +69,7 @@ export function firewallStage(
   };
   return {
     title: "add missing rules to the firewalls",
-    work: { exemptBecause: "it lets the nodes reach each other, which may end an outage" },
-    details: [],
+    details: namesOf(nodes),
     runs: [],
     async before() {
       const program = await runs.scripts.program("preflight");

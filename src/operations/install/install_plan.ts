@@ -67,10 +67,10 @@ export function installPlanFields(
 }
 
 /** Boot scripts do not change the settings of a running cluster. */
-export function leftOutHint(settings: LeftOut): string[] {
+export function leftOutHint(settings: LeftOut, command: string = "install"): string[] {
   if (settings.length === 0) return [];
   return [
-    "install leaves out these settings, so they are not in effect:",
+    `${command} leaves out these settings, so they are not in effect:`,
     ...settings.map(({ name, from = "no value", to = "no value" }) => `  ${name}: ${from} → ${to}`),
     "to change them: hakube apply DEFINITION",
   ];

@@ -21,7 +21,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { isLeafFile } from "../../plan/plan_secrets.ts";
-import { ask, type Operation, type Stage, type StageWork } from "../change.ts";
+import { ask, type Operation, type Stage, type StageGuards } from "../change.ts";
 import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { runInOrder } from "../stage_runs.ts";
 import {
@@ -92,7 +92,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
           } days will be renewed:`,
         stages: [{
           title: "renew certificates",
-          work: renewal.work,
+          ...renewal.guards,
           details: describePlaces(renewal),
           before: () => renewAssets(cluster, nodes, force),
           runs: renewalRuns(cluster, nodes, renewal),
@@ -113,6 +113,7 @@ export function renewalStage(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
   upgraded: readonly string[] = [],
+  after: () => Promise<void> | void = () => {},
 ): Stage {
   const startedAt = new Map(
     upgraded.map((name) => [name, cluster.runs.nodes.get(name)?.greeting.clock]),
@@ -124,11 +125,15 @@ export function renewalStage(
   return {
     title: hasMaster
       ? "renew all certificates, one master after another"
-      : "renew the certificates of these workers, which are due or damaged",
-    work: { kind: hasMaster ? "restart" : "compare", nodes: namesOf(nodes) },
+      : `renew the certificates of these workers${
+        upgraded.length > 0 ? "" : ", which are due or damaged"
+      }`,
+    after,
+    // Unlike `certs renew`, it is no cure for a weak cluster.
+    alsoNeeds: [{ kind: hasMaster ? "restart" : "compare", nodes: namesOf(nodes) }],
     details: hasMaster ? [] : namesOf(nodes),
     retry: "hakube certs renew --force DEFINITION",
-    check: plan,
+    check: async () => ({ alsoNeeds: [], ...(await plan()).guards }),
     document: async () => (await plan()).document,
     before: () =>
       renewAssets(cluster, nodes.filter(({ nodeName }) => !startedAt.has(nodeName)), true),
@@ -151,7 +156,7 @@ interface Renewal extends RenewalOptions {
   /** In their order: masters first. */
   readonly nodes: readonly NodeDefinition[];
   readonly document: RenewalPlan;
-  readonly work: StageWork;
+  readonly guards: StageGuards;
 }
 
 /** @throws PreconditionError if etcd would lose its quorum */
@@ -186,30 +191,29 @@ async function planRenewal(
   const nodes = [...selected, ...named.filter(({ role }) => role === "worker")];
   const days = clusterRenewalDays(cluster.plan.definition);
   const document = renewalPlan({ clusterName, nodes, certificates, order, force, days });
-  const work = renewalWork(namesOf(selected), document, certificates, forceQuorumLoss);
-  return { nodes, order, force, forceQuorumLoss, document, work };
+  const guards = renewalGuards(namesOf(selected), document, certificates, forceQuorumLoss);
+  return { nodes, order, force, forceQuorumLoss, document, guards };
 }
 
 /** @param masters names of those that the user has selected */
-function renewalWork(
+function renewalGuards(
   masters: readonly string[],
   { order, places }: RenewalPlan,
   certificates: readonly ListedCertificate[],
   forceQuorumLoss: boolean,
-): StageWork {
-  if (forceQuorumLoss) return { exemptBecause: "the user accepts an outage" };
+): StageGuards {
+  if (forceQuorumLoss) return { rescue: "the user accepts an outage" };
   const hasExpired = certificates.some(({ node = "", daysLeft = -1 }) =>
     masters.includes(node) && daysLeft < 0
   );
   if (hasExpired || order === "together") {
-    return { exemptBecause: "only a renewal repairs expired or damaged certificates" };
+    return { rescue: "only a renewal repairs expired or damaged certificates" };
   }
   // Without certificates in its answer, hakube cannot know that a master has nothing to renew.
   const idle = places.filter((place) => place.certificates > 0 && place.renewed === 0);
-  return {
-    kind: "renew",
-    nodes: masters.filter((name) => !idle.some(({ node }) => node === name)),
-  };
+  // A broken master that renews nothing is not cured, so it does not excuse the restart of the others.
+  const nodes = masters.filter((name) => !idle.some(({ node }) => node === name));
+  return { alsoNeeds: [{ kind: "renew", nodes }] };
 }
 
 /** Renews the certificates in the assets that expire soon, and with `force` all of these nodes. */

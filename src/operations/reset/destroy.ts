@@ -42,7 +42,7 @@ function planDestruction(cluster: LiveCluster, request: DestroyRequest): Change 
     heading: `This destroys the cluster "${definition.clusterName}" and all its data:`,
     stages: [{
       title: "clean all machines",
-      work: { exemptBecause: "a cluster has to be removable in any state" },
+      rescue: "a cluster has to be removable in any state",
       details: describeDestruction(definition, failures, cluster.nodesOfOtherClusters),
       // The nodes do not leave the cluster first, because it is destroyed anyway.
       runs: [{ ...cleanRun(names, "lost", request), isLast: true }],

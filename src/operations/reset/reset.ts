@@ -165,11 +165,9 @@ export async function planRemoval(
 export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Removal): Stage {
   return {
     title: "remove from the cluster",
-    work: plan.coordinator === undefined || removal.settings.forceQuorumLoss
-      ? {
-        exemptBecause: "the user accepts the loss of etcd, or the machines are not in this cluster",
-      }
-      : { kind: "remove", nodes: removal.names },
+    rescue: plan.coordinator === undefined || removal.settings.forceQuorumLoss
+      ? "the user accepts the loss of etcd, or the machines are not in this cluster"
+      : undefined,
     // Without a dead member, the other masters can afford a restart again.
     repairs: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
       ? [...removal.names, ...plan.coordinator === undefined ? [] : [plan.coordinator]]

@@ -4,7 +4,7 @@ import { computeQuorum } from "../../cluster/quorum.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
-import { ask, type Change, type Stage, type StageWork } from "../change.ts";
+import { ask, type Change, type Stage, type StageGuards } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
 import { isPartial } from "../rollout/choose_nodes.ts";
 import { controlsOf } from "../rollout/controls.ts";
@@ -69,7 +69,7 @@ function nodesStage(rollback: Rollback, width: number): Stage {
     rollbackRun(cluster, names(changed), false);
   return {
     title: "go back, one node after another",
-    work: nodesWork(rollback, names(broken)),
+    ...nodesGuards(rollback, names(broken)),
     repairs: returningNodes(steps),
     plan: cluster.plan,
     details: [
@@ -100,10 +100,10 @@ function brokenNodes({ cluster, steps, observed }: Rollback): PlannedChange[] {
   ].filter(({ node }) => !observed.failures.has(node));
 }
 
-function nodesWork(
+function nodesGuards(
   { cluster, steps, observed }: Rollback,
   mayRepair: readonly string[],
-): StageWork {
+): StageGuards {
   const { definition } = cluster.plan;
   const mayBeCause = readyMasters(definition, observed).length === 0 &&
     namesOf(definition.masters).every((name) => mayRepair.includes(name));
@@ -111,15 +111,14 @@ function nodesWork(
     mayBeCause && observed.failures.size === 0 &&
     computeQuorum(unlessDown(observed.etcd) ?? []).state === "ok"
   ) {
-    return { exemptBecause: "the new version may be why no API server works" };
+    return { rescue: "the new version may be why no API server works" };
   }
-  return { kind: "restart", nodes: returningNodes(steps), mayRepair };
+  return { alsoNeeds: [{ kind: "restart", nodes: returningNodes(steps), mayRepair }] };
 }
 
 function clusterStage(cluster: LiveCluster): Stage {
   return {
     title: "give kube-proxy and kubeadm's ConfigMap the old version",
-    work: { kind: "compare", nodes: [] },
     details: [],
     runs: [{ operation: "roll_back_cluster", nodes: [anyMaster] }],
     after: () => recordRollback(cluster),

@@ -13,12 +13,17 @@ import {
   blameUnreachable,
 } from "../../cluster/preconditions.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
+import type { Work } from "../../cluster/rules/rule.ts";
+import { findBlocking } from "../../cluster/rules/rules.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
+import { hasUnknownSettings } from "../../earlier/clusters.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
 import { getRelease } from "../../plan/release_catalog.ts";
 import { linesIf, listNames } from "../../text.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { bootScriptStage } from "../install/boot_script_stage.ts";
+import { nodesWithOtherScript } from "../install/boot_script_work.ts";
 import { candidates, chosenNodes, isPartial } from "../rollout/choose_nodes.ts";
 import {
   type InstalledVersions,
@@ -26,6 +31,7 @@ import {
   newerVersions,
   targetVersions,
 } from "../upgrade/installed_versions.ts";
+import { changedNodes, planUpgrade } from "../upgrade/plan_upgrade.ts";
 import { isRestoring } from "./find_snapshot.ts";
 import { rollBackInPlace } from "./in_place.ts";
 import { planRollback, returningNodes } from "./plan_rollback.ts";
@@ -64,6 +70,10 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
     : await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
   return {
     ...change,
+    stages: [
+      ...change.stages,
+      ...change.stages.length === 0 ? [] : await bootScriptStages(rollback),
+    ],
     // The API says that their kubelets are old, but not which containerd they have.
     concerns: rollback.versions.nodes.map(({ node }) => node.nodeName),
     notes: [
@@ -82,6 +92,35 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
   };
 }
 
+/** The boot scripts have the versions too. Until they have run, `status` does not compare the files of the nodes. */
+async function bootScriptStages(
+  { cluster, request, observed, versions, steps }: Rollback,
+): Promise<Stage[]> {
+  const { plan, assets, ports } = cluster;
+  if (isPartial(request) || hasUnknownSettings(assets.clusterRecord)) return [];
+  const changed = (await nodesWithOtherScript(cluster, allNodes(plan.definition))).map(({ node }) =>
+    node
+  );
+  // A node that cannot run its script must not block the way back.
+  const work: Work = { kind: "boot-script", nodes: namesOf(changed) };
+  const blocked = findBlocking(observed, { plan, now: ports.clock.now() }, work).map(({ node }) =>
+    node
+  );
+  const nodes = changed.filter(({ nodeName }) => !blocked.includes(nodeName));
+  if (nodes.length === 0) return [];
+  // A node that has had no turn in the upgrade may be older than the versions to which the others return.
+  const returning = [...returningNodes(steps), ...steps.etcd.map(({ node }) => node)];
+  const postponed = changedNodes(planUpgrade(versions, targetVersions(plan.definition), 1))
+    .filter((name) => !returning.includes(name));
+  return [
+    await bootScriptStage(cluster, nodes, {
+      title: "run the changed boot script",
+      postponed,
+      retry: "hakube apply DEFINITION",
+    }),
+  ];
+}
+
 function idleChange(rollback: Rollback): Change {
   const chosen = isPartial(rollback.request) ? "these nodes" : "all nodes";
   const nodes = rollback.observed.failures.size > 0 ? "the nodes that answered" : chosen;
@@ -90,7 +129,7 @@ function idleChange(rollback: Rollback): Change {
     heading: `${nodes} already have the versions from before the upgrade`,
     stages: [],
     observed: rollback.observed,
-    ifIdle: { kind: "compare", nodes: [] },
+    ifIdle: [{ kind: "compare", nodes: [] }],
     confirmation: ask("Change the definition?"),
   };
 }

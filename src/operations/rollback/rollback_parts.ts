@@ -108,7 +108,6 @@ export async function planDownloads(
   const { kubernetes, containerd } = targetVersions(plan.definition);
   const stage: Stage = {
     title: "download the old packages and images",
-    work: { exemptBecause: "it stops nothing" },
     details: [],
     plan,
     runs: [{ operation: "fetch_old_versions", nodes, parameters: { kubernetes, containerd } }],

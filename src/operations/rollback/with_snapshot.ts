@@ -4,7 +4,7 @@ import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import { linesIf } from "../../text.ts";
-import type { Change, Stage, StageWork } from "../change.ts";
+import type { Change, Stage } from "../change.ts";
 import { planData, type PlannedRestore, restoreChange } from "../etcd/restore.ts";
 import { backupDirectory } from "../etcd/restore_etcd.ts";
 import { describeRepairs } from "../etcd/restore_plan.ts";
@@ -19,8 +19,6 @@ import {
   rollbackRun,
 } from "./rollback_parts.ts";
 
-const exempt: StageWork = { exemptBecause: "the failed upgrade may be why nothing answers" };
-
 /** Takes the workers back, and then the masters together with the snapshot of the upgrade. */
 export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> {
   const { cluster, request, steps, observed } = rollback;
@@ -32,7 +30,11 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
     request.takeOver,
     rollbackRun(cluster, namesOf(masters), true),
   );
-  const restore = restoreChange(cluster, planned);
+  const restore = restoreChange(cluster, planned, {
+    title: "stop all masters, and start them with the old versions and the snapshot",
+    details: describeChanged([...steps.masters, ...steps.etcd]),
+    after: () => recordRollback(cluster),
+  });
   // Claimed masters accept only the runs of the restore, and everything before it is done.
   const resumes = planned.claims.resumed !== undefined;
   const downloads = await planDownloads(
@@ -55,12 +57,7 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
       ...downloads.stages,
       ...newSnapshot === undefined ? [] : [snapshotStage(cluster, newSnapshot)],
       ...resumes || steps.workers.length === 0 ? [] : [workersStage(rollback)],
-      ...restore.stages.map((stage) => ({
-        ...stage,
-        title: "stop all masters, and start them with the old versions and the snapshot",
-        details: describeChanged([...steps.masters, ...steps.etcd]),
-        after: () => recordRollback(cluster),
-      })),
+      ...restore.stages,
     ],
     ...describeLoss(rollback, planned, newSnapshot),
   };
@@ -103,7 +100,6 @@ function describeLoss(
 function snapshotStage(cluster: LiveCluster, path: string): Stage {
   return {
     title: `save today's data to ${path}`,
-    work: exempt,
     details: [],
     runs: [],
     before: () => saveSnapshot(cluster, path),
@@ -115,7 +111,7 @@ function workersStage({ cluster, steps: { workers } }: Rollback): Stage {
   const runs = [rollbackRun(cluster, workers.map(({ node }) => node), true)];
   return {
     title: "take back all workers at once",
-    work: exempt,
+    rescue: "the failed upgrade may be why nothing answers",
     details: describeChanged(workers),
     runs,
   };

@@ -24,7 +24,7 @@ export function controlsOf(
     }
     // The answer may have taken hours.
     await waitUntilAllowed(
-      { work: { kind: "restart", nodes: [node], mayRepair: [node] } },
+      [{ kind: "restart", nodes: [node], mayRepair: [node] }],
       cluster,
     );
   };

@@ -22,7 +22,7 @@ import {
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { ask, type Change, type Operation, type StageWork } from "../change.ts";
+import { ask, type Change, type Operation } from "../change.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
@@ -124,7 +124,7 @@ async function planRotation<Key extends SharedKeyAssets>(
   const key = rotation.open({ plan, directory, ports });
   const { action, lines: [heading, ...notes], removesCAs } = await rotation.describe(key, cluster);
   const newKeys: Work = { kind: "new-keys", nodes };
-  const work: StageWork = removesCAs ? [newKeys, { kind: "remove-cas", nodes }] : newKeys;
+  const alsoNeeds: Work[] = removesCAs ? [newKeys, { kind: "remove-cas", nodes }] : [newKeys];
   const what = rotation.name === "ca" ? "CAs" : "key";
   const document: RotationPlan = {
     kind: "RotationPlan",
@@ -147,7 +147,12 @@ async function planRotation<Key extends SharedKeyAssets>(
   return {
     document,
     heading,
-    stages: [{ title: `replace the ${what}`, work, details: [], runs: { nodes, scripts, run } }],
+    stages: [{
+      title: `replace the ${what}`,
+      alsoNeeds,
+      details: [],
+      runs: { nodes, scripts, run },
+    }],
     notes: [...notes, "At the end, hakube takes a snapshot of etcd."],
     confirmation: ask(action === "finish" ? `Remove the old ${what}?` : `Replace the ${what}?`),
     nextSteps: () => nextSteps,

@@ -60,7 +60,6 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
     }${action === "start" ? "" : " that an earlier run did not finish"}.`,
     stages: [{
       title: "replace the SSH keys",
-      work: { exemptBecause: "it changes only logins, and needs neither etcd nor the API" },
       details: [],
       runs: { nodes: names, scripts: scriptsOf(["ssh_key"]), run },
     }],

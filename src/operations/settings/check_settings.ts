@@ -15,11 +15,10 @@ import { uncheckedRule } from "../../cluster/compare/setting_differences.ts";
 import { type ObservedState, readyMasters } from "../../cluster/facts/facts.ts";
 import type { StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
-import type { Work } from "../../cluster/rules/rule.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
-import type { StageWork } from "../change.ts";
+import type { StageGuards } from "../change.ts";
 import { installedVersions, targetVersions } from "../upgrade/installed_versions.ts";
 import { interruptedMasters } from "../upgrade/plan_upgrade.ts";
 
@@ -54,13 +53,12 @@ export function findCorrectedSettings(
  * Says what a change of settings needs from the cluster.
  * @param nodes that have to be healthy, unless their own settings or an interrupted upgrade may be why they are not
  */
-export function settingsWork(
+export function settingsGuards(
   cluster: LiveCluster,
   { observed, differences }: ComparedCluster,
   nodes: readonly string[],
-): StageWork {
-  const { plan, assets: { clusterRecord } } = cluster;
-  const { definition } = plan;
+): StageGuards {
+  const { definition } = cluster.plan;
   const excused = affectedNodes(inSettings(differences).filter(({ isOwn }) => isOwn));
   const masters = namesOf(definition.masters).filter((name) => nodes.includes(name));
   const members = unlessDown(observed.etcd) ?? [];
@@ -68,17 +66,16 @@ export function settingsWork(
   const mayBeCause = readyMasters(definition, observed).length === 0 &&
     masters.some((name) => excused.includes(name));
   if (mayBeCause && computeQuorum(members).state === "ok") {
-    return { exemptBecause: "the wrong settings may be why no API server works" };
+    return { rescue: "the wrong settings may be why no API server works" };
   }
   const interrupted = interruptedMasters(
     installedVersions(cluster, observed),
     targetVersions(definition),
   );
-  const restart: Work = { kind: "restart", nodes, mayRepair: [...excused, ...interrupted] };
-  // A master that misses the start of encryption could not read the Secrets.
-  return startsEncryption(plan, clusterRecord)
-    ? [restart, { kind: "new-keys", nodes: [] }]
-    : restart;
+  return {
+    rescue: undefined,
+    alsoNeeds: [{ kind: "restart", nodes, mayRepair: [...excused, ...interrupted] }],
+  };
 }
 
 /** Which settings an operation would lose, and how the user gets rid of them. */

@@ -36,8 +36,9 @@ import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Stage } from "../change.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
+import { scriptsIn } from "../stage_runs.ts";
 import { applySettings } from "./apply_settings.ts";
-import { assertNothingIsLost, settingsWork, startsEncryption } from "./check_settings.ts";
+import { assertNothingIsLost, settingsGuards, startsEncryption } from "./check_settings.ts";
 
 /** A setting that changes. */
 export const settingFields = {
@@ -88,7 +89,7 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     title: `settings, one master after another${
       hasWorkers ? ", then the kubelets" : ""
     }; a change that harms its first node is undone`,
-    work: settingsWork(cluster, request.inEffect, namesOf(nodes)),
+    ...settingsGuards(cluster, request.inEffect, namesOf(nodes)),
     repairs: affectedNodes(differences.filter(({ isOwn }) => isOwn)),
     details: describeSettings(plan, request),
     listsAll: true,
@@ -96,7 +97,7 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     async check() {
       const inEffect = await compareLiveCluster(cluster);
       if (!request.removesSettings) assertNothingIsLost(cluster, inEffect);
-      return { ...inEffect, work: settingsWork(cluster, inEffect, namesOf(nodes)) };
+      return { observed: inEffect.observed, ...settingsGuards(cluster, inEffect, namesOf(nodes)) };
     },
     runs: {
       nodes: namesOf(changed),
@@ -111,6 +112,7 @@ function settingsScripts(
   { plan, assets }: LiveCluster,
   corrected: RecordedSettings,
 ): PlannedScript[] {
+  const masters = namesOf(plan.definition.masters);
   const records = [corrected, assets.clusterRecord ?? corrected];
   const encrypts = records.some((record) =>
     startsEncryption(plan, { ...assets.clusterRecord, ...record })
@@ -120,17 +122,22 @@ function settingsScripts(
     records.some((record) => oldAddresses(record, plan).length > 0) && "api_address",
     "apply_settings",
     "undo_settings",
-    encrypts && "use_keys",
-    encrypts && "rewrite_secrets",
-  ]);
+  ]).concat(
+    encrypts
+      ? scriptsIn([{ operation: "use_keys", nodes: masters }, {
+        operation: "rewrite_secrets",
+        nodes: masters,
+      }])
+      : [],
+  );
 }
 
 function describeSettings(plan: ClusterPlan, { record, differences }: SettingsRequest): string[] {
   const changes = describeChanges(record, plan);
   // What the cluster lacks because of these changes is not listed again.
   const isCovered = ({ setting, isOwn, isManual, isInDaemonSet }: SettingDifference): boolean =>
-    changes.length > 0 && !isOwn && !isManual && !isInDaemonSet &&
-    (setting === undefined || changes.some(({ name }) => name === setting));
+    !isOwn && !isManual && !isInDaemonSet &&
+    changes.some(({ name }) => name === setting);
   const lines = [
     ...changes.map(({ name, from, to, isNewDefault }) =>
       `${name}${isNewDefault ? " (new default)" : ""}: ${from ?? "no value"} → ${to ?? "no value"}`

@@ -6,16 +6,18 @@ import { sha256 } from "../../assets/digest.ts";
 import { versionKeys, versionsOf } from "../../assets/versions.ts";
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";
 import type { EtcdMember } from "../../cluster/facts/etcd_members.ts";
-import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { greetingsOf, type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { required } from "../../cluster/required_facts.ts";
 import type { Versions } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
+import { OperationSequence } from "../sequence.ts";
 import {
   type InstalledVersions,
   installedVersions,
   type NodeVersions,
 } from "./installed_versions.ts";
+import { upgradedNodes, type UpgradePlan } from "./plan_upgrade.ts";
 
 type UpgradeSnapshot = NonNullable<LastUpgrade["snapshot"]>;
 
@@ -36,22 +38,59 @@ export async function identityOf(
   };
 }
 
-/** Takes the snapshot, if there is a path for it, and records that an upgrade begins or continues. */
-export async function beginUpgrade(
-  cluster: LiveCluster,
-  observed: ComparedCluster["observed"],
-  path: string | undefined,
-): Promise<void> {
-  const { plan, assets, ports } = cluster;
-  const snapshot = path === undefined ? undefined : {
-    name: basename(path),
-    sha256: (await saveSnapshot(cluster, path)).sha256,
-    ...await identityOf(cluster, required(observed.etcd)),
-  };
-  const installed = installedVersions(cluster, observed);
-  await amendRecord(ports, assets.directory, ({ lastUpgrade }) => ({
-    lastUpgrade: nextRecord(lastUpgrade, installed, versionsOf(plan.definition), snapshot),
-  }));
+/**
+ * Records an upgrade only once it reaches a node, because its record ends the way back from the upgrade before.
+ *
+ * hakube may be killed while the first node changes, so it writes the record just before. If the runs fail, and no node
+ * has a new version afterwards, the earlier record returns.
+ */
+export class UpgradeRecord {
+  #earlier: LastUpgrade | undefined;
+  #next: LastUpgrade | undefined;
+  #packagesBefore = "";
+  #begun: Promise<void> | undefined;
+
+  constructor(readonly cluster: LiveCluster, readonly plan: UpgradePlan) {}
+
+  /** Takes the snapshot, if there is a path for it. */
+  async prepare(observed: ComparedCluster["observed"], path: string | undefined): Promise<void> {
+    const { cluster, cluster: { plan, assets } } = this;
+    const snapshot = path === undefined ? undefined : {
+      name: basename(path),
+      sha256: (await saveSnapshot(cluster, path)).sha256,
+      ...await identityOf(cluster, required(observed.etcd)),
+    };
+    const installed = installedVersions(cluster, observed);
+    this.#earlier = assets.clusterRecord?.lastUpgrade;
+    const next = nextRecord(this.#earlier, installed, versionsOf(plan.definition), snapshot);
+    this.#next = next && { ...next, unchecked: upgradedNodes(this.plan).at(-1) };
+    this.#packagesBefore = this.#packages();
+  }
+
+  /** A node is about to change. */
+  begin(): Promise<void> {
+    return this.#begun ??= this.#write(this.#next);
+  }
+
+  /** The runs have ended, with or without success. */
+  async end({ failed, outcomes }: OperationSequence): Promise<void> {
+    const isNew = !isDeepStrictEqual(this.#earlier?.to, this.#next?.to);
+    if (this.#begun === undefined || failed === undefined || !isNew) return;
+    // A run that goes on without hakube may still change its node, and a node that does not answer may have changed.
+    if (outcomes.some(({ state }) => state === "detached" || state === "disconnected")) return;
+    const hasAnswers = await refreshGreetings(this.cluster).then(() => true, () => false);
+    if (hasAnswers && this.#packages() === this.#packagesBefore) await this.#write(this.#earlier);
+  }
+
+  #packages(): string {
+    return [...greetingsOf(this.cluster.runs).values()].flatMap((
+      one,
+    ) => [one.kubeadmVersion, one.kubeletVersion, one.containerdVersion, one.etcdVersion]).join();
+  }
+
+  #write(lastUpgrade: LastUpgrade | undefined): Promise<void> {
+    return amendRecord(this.cluster.ports, this.cluster.assets.directory, () => ({ lastUpgrade }));
+  }
 }
 
 /** An upgrade in several parts is one upgrade. So is one that gets another target while the masters differ. */

@@ -75,6 +75,11 @@ export function isEmpty({ etcd, masters, workers }: UpgradePlan): boolean {
   return etcd.length + masters.length + workers.length === 0;
 }
 
+/** Whether etcd or the API servers may write data that their old versions cannot read. Then a snapshot comes first. */
+export function changesEtcdData({ etcd, masters }: UpgradePlan): boolean {
+  return etcd.length > 0 || masters.some(({ apply }) => apply);
+}
+
 /** Names of the nodes that get a new Kubernetes or containerd. */
 export function upgradedNodes({ masters, workers }: UpgradePlan): string[] {
   return [...masters, ...workers.flat()].map(({ node }) => node);

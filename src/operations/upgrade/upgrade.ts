@@ -3,26 +3,34 @@
  */
 
 import { recordVersions } from "../../assets/cluster_record.ts";
+import {
+  assertSameAddress,
+  isComplete,
+  type RecordedSettings,
+  settingChanges,
+} from "../../assets/cluster_settings.ts";
 import { expiringSoon } from "../../cluster/certificates/list_certificates.ts";
 import { observeCertificates } from "../../cluster/certificates/observe_certificates.ts";
-import { compareLiveCluster } from "../../cluster/compare/compare_live_cluster.ts";
-import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
+import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { withoutGone } from "../../cluster/lost_workers.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
-import { allNodes, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import type { ClusterPlan } from "../../plan/plan.ts";
 import { linesIf } from "../../text.ts";
 import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { ask, type Change, type Operation } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
-import { renewalStage } from "../renew/renew.ts";
+import type { PreflightChoices } from "../install/check_machines.ts";
+import { leftOutHint } from "../install/install_plan.ts";
+import type { Differences } from "../planner/differences.ts";
+import { changesVersions, hasTask, type Task } from "../planner/order_tasks.ts";
+import { correctSettings, findTasks, planTasks } from "../planner/plan_tasks.ts";
+import type { ComparedSituation } from "../planner/situation.ts";
 import { candidates, chosenNodes, type NodeChoice } from "../rollout/choose_nodes.ts";
-import { type Pace, workersAtOnce } from "../rollout/pace.ts";
-import { planPackService } from "../serve_pack.ts";
-import { assertManifestsCanChange, undoneEdits } from "./check_edits.ts";
-import { assertPackagesExist } from "./check_packages.ts";
-import { remainingHint, upgradeFields, upgradeNotes } from "./describe_upgrade.ts";
+import type { Pace } from "../rollout/pace.ts";
+import { describeChanges } from "../settings/settings.ts";
+import { remainingHint, upgradeFields } from "./describe_upgrade.ts";
 import { installedVersions, targetVersions } from "./installed_versions.ts";
-import { recordProgress } from "./last_upgrade.ts";
-import { lookAhead } from "./look_ahead.ts";
 import {
   changedNodes,
   isEmpty,
@@ -30,10 +38,12 @@ import {
   upgradedNodes,
   type UpgradePlan,
 } from "./plan_upgrade.ts";
-import { openCheck, upgradeStage } from "./upgrade_stage.ts";
+import { openCheck } from "./upgrade_stage.ts";
+
+export type UpgradeRequest = Pace & NodeChoice & PreflightChoices;
 
 /** Gives the chosen nodes the versions of the definition, while the cluster stays in use. */
-export function upgrade(request: Pace & NodeChoice): Operation {
+export function upgrade(request: UpgradeRequest): Operation {
   return {
     installsKeys: true,
     prepare({ plan }) {
@@ -51,92 +61,110 @@ export function upgrade(request: Pace & NodeChoice): Operation {
   };
 }
 
-async function planChange(cluster: LiveCluster, request: Pace & NodeChoice): Promise<Change> {
-  const { definition } = cluster.plan;
-  await refreshGreetings(cluster);
-  const { observed, differences } = await compareLiveCluster(cluster);
-  const versions = installedVersions(cluster, observed);
-  const target = targetVersions(definition);
-  const chosen = chosenNodes(cluster.plan, request, observed.kubernetesNodes);
-  const { nodes = [], leftOut = [] } = Object.groupBy(
-    versions.nodes.map(({ node }) => node),
-    (node) => chosen.includes(node) ? "nodes" : "leftOut",
-  );
-  const plan = planUpgrade(versions, target, workersAtOnce(request.maxUnavailable, nodes), nodes);
-  const remaining = changedNodes(planUpgrade(versions, target, 1, leftOut));
-  if (isEmpty(plan)) {
-    return {
-      ...await idleChange(cluster, plan, remaining),
-      stages: openCheck(cluster, request),
-      observed,
-    };
-  }
-  assertManifestsCanChange(cluster.plan, observed.nodes, differences);
-  const service = await planPackService(cluster, { startsMirrors: true });
-  const stage = upgradeStage(cluster, plan, { pace: request, nodes, leftOut, observed });
-  const outlook = await lookAhead(cluster, versions, plan);
-  return await withDrainForecast(cluster, {
-    document: { ...stage.document(), ...remaining.length > 0 && { remaining }, ...outlook.fields },
-    observed,
-    heading: `"${definition.clusterName}" is upgraded in this order:`,
-    stages: [...service.stages, stage, finalRenewal(cluster, plan, nodes)],
-    checkMachines: () => assertPackagesExist(cluster, upgradedNodes(plan), service.pack),
-    notes: [
-      ...undoneEdits(plan, differences),
-      ...upgradeNotes(definition, plan, [...nodes, ...leftOut], request),
-      ...outlook.notes,
-    ],
-    hints: remainingHint(remaining),
-    confirmation,
-    nextSteps: () => remainingHint(remaining),
+async function planChange(cluster: LiveCluster, request: UpgradeRequest): Promise<Change> {
+  const { plan, plan: { definition } } = cluster;
+  const situation = await findTasks(cluster, request, {
+    nodes: ({ kubernetesNodes }) => chosenNodes(plan, request, kubernetesNodes),
+    keeps: (task, found, settings) =>
+      !isEmpty(found.upgrade) && isNeeded(task, found, settings, plan),
   });
+  const { chosen, tasks, differences, compared: { observed, settings, snapshot } } = situation;
+  const others = allNodes(definition).filter((node) => !chosen.includes(node));
+  const remaining = changedNodes(
+    planUpgrade(installedVersions(cluster, observed), targetVersions(definition), 1, others),
+  );
+  if (tasks.length === 0) return await idleChange(situation, remaining);
+  const changesSettings = hasTask(tasks, "settings");
+  // A new address of the API needs all nodes, and their boot scripts.
+  if (changesSettings || changesVersions(differences)) assertSameAddress(settings, plan);
+  const { fields, ...planned } = await planTasks(situation);
+  const hints = [
+    ...remainingHint(remaining),
+    ...leftOutHint(changesSettings ? [] : describeChanges(settings, plan), "upgrade"),
+  ];
+  return await withDrainForecast(cluster, {
+    ...planned,
+    document: {
+      ...upgradeFields(
+        definition.clusterName,
+        differences.upgrade,
+        snapshot,
+        changesVersions(differences),
+      ),
+      ...remaining.length > 0 && { remaining },
+      ...fields,
+    },
+    heading: `"${definition.clusterName}" is upgraded in this order:`,
+    hints,
+    confirmation,
+    ...changesSettings && { correctRecord: () => correctSettings(situation) },
+    nextSteps: () => hints,
+  });
+}
+
+/** The tasks of an upgrade: the new versions, what they need before, and what finishes them. */
+function isNeeded(
+  { kind }: Task,
+  found: Differences,
+  settings: RecordedSettings,
+  plan: ClusterPlan,
+): boolean {
+  if (kind === "settings") return needsSettings(found.upgrade, settings, plan);
+  if (kind === "renew" || kind === "update" || kind === "dns") return changesVersions(found);
+  return kind === "pack" || kind === "start" || kind === "etcd-settings" || kind === "upgrade";
+}
+
+/**
+ * A program does not start with a setting that its release has removed. So if the definition drops or replaces one, or
+ * if hakube does not know what the cluster has, the settings come first. A setting that is only added can wait.
+ */
+function needsSettings(
+  upgrade: UpgradePlan,
+  settings: RecordedSettings,
+  plan: ClusterPlan,
+): boolean {
+  return upgradedNodes(upgrade).length > 0 &&
+    (!isComplete(settings) || settings.unfinished !== undefined ||
+      settingChanges(settings, plan).some(({ from }) => from !== undefined));
 }
 
 const confirmation = ask("Upgrade the cluster?");
 
 /** @param remaining names of the nodes that are not chosen, and need the upgrade */
 async function idleChange(
-  cluster: LiveCluster,
-  plan: UpgradePlan,
+  { cluster, chosen, differences, compared: { observed, request } }: ComparedSituation,
   remaining: readonly string[],
 ): Promise<Change> {
-  const { plan: { definition }, assets, ports } = cluster;
+  const { plan: { definition }, assets, ports, runs } = cluster;
   const expire = await hasExpiringCertificates(cluster);
+  const concerns = namesOf(withoutGone(cluster, chosen));
   const isAll = remaining.length === 0;
+  const hasAnswered = !concerns.some((name) => runs.failures.has(name));
+  const nodes = hasAnswered ? `${isAll ? "all" : "these"} nodes` : "the nodes that answered";
   return {
     document: {
-      ...upgradeFields(definition.clusterName, plan, undefined, expire),
+      ...upgradeFields(definition.clusterName, differences.upgrade, undefined, expire),
       ...!isAll && { remaining },
     },
-    heading: `${isAll ? "all" : "these"} nodes already have the versions in the definition`,
-    stages: [],
-    ifIdle: { kind: "compare", nodes: [] },
+    heading: `${nodes} already have the versions in the definition`,
+    stages: openCheck(cluster, request),
+    observed,
+    ifIdle: [{ kind: "compare", nodes: [] }],
+    concerns,
     hints: [
       ...remainingHint(remaining),
-      ...linesIf([expire, "some certificates expire soon: hakube certs renew DEFINITION"]),
+      ...linesIf(
+        [
+          differences.changedScripts.length > 0,
+          "some nodes have not run their current boot script; to run it: hakube apply DEFINITION",
+        ],
+        [expire, "some certificates expire soon: hakube certs renew DEFINITION"],
+      ),
     ],
     confirmation,
     // The last upgrade may have ended without hakube, or with another copy of the assets.
-    ...isAll && { correctRecord: () => recordVersions(ports, assets.directory, definition) },
-  };
-}
-
-/** The upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest. */
-function finalRenewal(
-  cluster: LiveCluster,
-  plan: UpgradePlan,
-  chosen: readonly NodeDefinition[],
-): Stage {
-  const { plan: { definition: { masters } }, assets: { clusterRecord } } = cluster;
-  const upgraded = upgradedNodes(plan);
-  const isRest = isEmpty({ ...plan, workers: [] }) && clusterRecord?.lastUpgrade?.hasRenewedMasters;
-  const nodes = isRest ? chosen.filter(({ nodeName }) => upgraded.includes(nodeName)) : chosen;
-  return {
-    ...renewalStage(cluster, nodes, upgraded),
-    document: undefined,
-    ...masters.every((node) => nodes.includes(node))
-      ? { after: () => recordProgress(cluster, { hasRenewedMasters: true }) }
-      : { title: "finish the renewal of their certificates", details: [] },
+    ...isAll && hasAnswered &&
+      { correctRecord: () => recordVersions(ports, assets.directory, definition) },
   };
 }
 

@@ -5,11 +5,11 @@ import {
 } from "../../cluster/compare/compare_live_cluster.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
-import { newSnapshotPath } from "../../snapshots/take_snapshot.ts";
-import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import { linesIf } from "../../text.ts";
 import type { OperationName } from "../../plan/operations.ts";
-import type { PlanDocument, Stage } from "../change.ts";
+import type { Stage } from "../change.ts";
 import { renewAssets } from "../renew/renew.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import type { Pace } from "../rollout/pace.ts";
@@ -23,7 +23,7 @@ import {
   newerVersions,
   targetVersions,
 } from "./installed_versions.ts";
-import { beginUpgrade, recordProgress } from "./last_upgrade.ts";
+import { recordProgress, UpgradeRecord } from "./last_upgrade.ts";
 import {
   interruptedMasters,
   isEmpty,
@@ -40,48 +40,43 @@ export interface UpgradeScope extends Pick<ComparedCluster, "observed"> {
   readonly pace: Pace;
   /** The chosen nodes that are in the cluster when the stage starts. */
   readonly nodes: readonly NodeDefinition[];
-  /** The nodes of the cluster that the user has not chosen. */
-  readonly leftOut?: readonly NodeDefinition[];
+  readonly chosen: readonly NodeDefinition[];
+  /** The file for a snapshot, if the data of etcd may change. */
+  readonly snapshot: string | undefined;
 }
 
 /** Takes a snapshot, and upgrades the nodes. */
-export function upgradeStage(
-  cluster: LiveCluster,
-  plan: UpgradePlan,
-  scope: UpgradeScope,
-): Omit<Stage, "document"> & { readonly document: () => PlanDocument } {
+export function upgradeStage(cluster: LiveCluster, plan: UpgradePlan, scope: UpgradeScope): Stage {
   const { definition } = cluster.plan;
-  const { pace, nodes, leftOut = [] } = scope;
+  const { pace, nodes, chosen, snapshot } = scope;
   let { observed } = scope;
   const versions = installedVersions(cluster, observed);
   const target = targetVersions(definition);
-  const rest = planUpgrade({ ...versions, unfinishedApply: "" }, target, 1, leftOut);
-  const changesEtcdData = plan.etcd.length > 0 || plan.masters.some(({ apply }) => apply);
-  const snapshot = changesEtcdData ? newSnapshotPath(cluster) : undefined;
+  const others = allNodes(definition).filter((node) => !chosen.includes(node));
+  const rest = planUpgrade({ ...versions, unfinishedApply: "" }, target, 1, others);
+  const record = new UpgradeRecord(cluster, plan);
+  const rollout = nodeByNode({
+    // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
+    preparations: definition.pack ? [] : [{ operation: "pull_images", nodes: upgradedNodes(plan) }],
+    groups: upgradeGroups(plan, pace.drainSeconds, () => record.begin()),
+    interrupted: [...drainedNodes(versions), ...interruptedMasters(versions, target)],
+  }, controlsOf(cluster, pace));
   return {
     title: "upgrade, one node after another",
-    work: upgradeWork(cluster, scope),
+    alsoNeeds: [upgradeWork(cluster, scope)],
     repairs: upgradedNodes(plan),
-    details: [
-      ...linesIf([changesEtcdData, `first, an etcd snapshot is saved to ${snapshot}`]),
-      ...describeUpgrade(plan),
-    ],
-    runs: nodeByNode({
-      // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
-      preparations: definition.pack
-        ? []
-        : [{ operation: "pull_images", nodes: upgradedNodes(plan) }],
-      groups: upgradeGroups(plan, pace.drainSeconds),
-      interrupted: [...drainedNodes(versions), ...interruptedMasters(versions, target)],
-    }, controlsOf(cluster, pace)),
+    details: [...snapshotLine(snapshot), ...describeUpgrade(plan)],
+    runs: {
+      ...rollout,
+      run: (sequence) => rollout.run(sequence).finally(() => record.end(sequence)),
+    },
     document: () => upgradeFields(definition.clusterName, plan, snapshot, true),
     async check() {
       ({ observed } = await compareLiveCluster(cluster));
-      return { observed, work: upgradeWork(cluster, { ...scope, observed }) };
+      return { observed, alsoNeeds: [upgradeWork(cluster, { ...scope, observed })] };
     },
     async before() {
-      await beginUpgrade(cluster, observed, snapshot);
-      await recordProgress(cluster, { unchecked: upgradedNodes(plan).at(-1) });
+      await record.prepare(observed, snapshot);
       const masters = nodes.filter(({ nodeName }) =>
         plan.masters.some(({ node }) => node === nodeName)
       );
@@ -89,6 +84,31 @@ export function upgradeStage(
     },
     after: () => finishUpgrade(cluster, rest),
   };
+}
+
+/** Restarts the members of etcd with the settings of the definition. No version changes, so it is no upgrade to take back. */
+export function etcdSettingsStage(
+  cluster: LiveCluster,
+  plan: UpgradePlan,
+  scope: UpgradeScope,
+): Stage {
+  const { pace, snapshot } = scope;
+  const interrupted = drainedNodes(installedVersions(cluster, scope.observed));
+  return {
+    title: "change the settings of etcd, one member after another",
+    alsoNeeds: [upgradeWork(cluster, scope)],
+    details: [...snapshotLine(snapshot), ...describeUpgrade(plan)],
+    runs: nodeByNode(
+      { groups: upgradeGroups(plan, pace.drainSeconds), interrupted },
+      controlsOf(cluster, pace),
+    ),
+    document: () => upgradeFields(cluster.plan.definition.clusterName, plan, snapshot, true),
+    before: async () => snapshot && await saveSnapshot(cluster, snapshot),
+  };
+}
+
+function snapshotLine(path: string | undefined): string[] {
+  return linesIf([path !== undefined, `first, an etcd snapshot is saved to ${path}`]);
 }
 
 /** @param rest what the nodes need that are not chosen */
@@ -107,7 +127,6 @@ export function openCheck(cluster: LiveCluster, pace: Pace): Stage[] {
   if (checkedNode === undefined || checkSeconds === undefined) return [];
   return [{
     title: "check the applications",
-    work: { kind: "compare", nodes: [] },
     details: [`the check after ${checkedNode} has not passed yet, so it runs again`],
     runs: [{
       operation: "check_applications",
@@ -119,11 +138,11 @@ export function openCheck(cluster: LiveCluster, pace: Pace): Stage[] {
 }
 
 /** Says what an upgrade of these nodes needs from the cluster, and why the versions do not allow it. */
-function upgradeWork(cluster: LiveCluster, { observed, nodes, leftOut = [] }: UpgradeScope): Work {
+function upgradeWork(cluster: LiveCluster, { observed, nodes, chosen }: UpgradeScope): Work {
   const all = installedVersions(cluster, observed);
   const versions = {
     ...all,
-    nodes: all.nodes.filter(({ node }) => nodes.includes(node) || leftOut.includes(node)),
+    nodes: all.nodes.filter(({ node }) => nodes.includes(node) || !chosen.includes(node)),
   };
   const target = targetVersions(cluster.plan.definition);
   const objections = [
@@ -140,19 +159,26 @@ function upgradeWork(cluster: LiveCluster, { observed, nodes, leftOut = [] }: Up
   };
 }
 
-/** Upgrades etcd, then the masters one after another, and then the workers. */
+/**
+ * Upgrades etcd, then the masters one after another, and then the workers.
+ * @param beforeRun is awaited each time that a node is about to start
+ */
 export function upgradeGroups(
   { etcd, masters, workers }: UpgradePlan,
   drainSeconds: number,
+  beforeRun?: () => Promise<void>,
 ): Group[] {
   const run = (operation: OperationName, changes: readonly PlannedChange[]): Run => ({
     operation,
     nodes: changes.map(({ node }) => node),
     parameters: { drainSeconds },
-    inputs: (name) => ({
-      apply: operation === "upgrade_node" &&
-        masters.some(({ node, apply }) => node === name && apply),
-    }),
+    async inputs(name) {
+      await beforeRun?.();
+      return {
+        apply: operation === "upgrade_node" &&
+          masters.some(({ node, apply }) => node === name && apply),
+      };
+    },
   });
   return [
     { ...run("upgrade_etcd", etcd), drain: "unneeded" },

@@ -52,7 +52,6 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
           `hakube would write test data to etcd and start pods from ${node}, and remove them again`,
         stages: [{
           title: "verify",
-          work: { exemptBecause: "it only tests the cluster, and is meant to find its faults" },
           details: [],
           runs: [{ operation: "verify", nodes: [node], onMessage }],
           after: () => onReport(findings.report({ clusterName, masters: masters.length, node })),

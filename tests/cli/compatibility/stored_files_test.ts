@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readSnapshotRecord } from "../../../src/snapshots/snapshot_record.ts";
@@ -74,7 +75,10 @@ for (const release of releases) {
       (await runInProcess([...words, definition], { files: denoFiles, now: site.now })).stderr;
     await using copy = await Site.of(release);
     await copy.hakube("render", copy.path("cluster.json"));
-    const isOutdated = await Deno.readTextFile(copy.path("assets/scripts/m0.sh")) !== before;
+    const isOutdated = !isDeepStrictEqual(
+      await copy.files("assets/scripts"),
+      await site.files("assets/scripts"),
+    );
     for (let round = 0; round < 2; round++) {
       const said = await run("render", "--no-overwrite-scripts");
       assert.equal(said.includes("from an earlier hakube, and were kept"), isOutdated, said);

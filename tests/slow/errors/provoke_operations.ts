@@ -11,7 +11,7 @@ import { assertSameApiServerFiles } from "../../../src/assets/api_server_files.t
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { ConnectionError } from "../../../src/errors.ts";
 import { assertSupported } from "../../../src/features/adopt/import_cluster.ts";
-import { assertNetworkCanChange } from "../../../src/operations/apply/network_stage.ts";
+import { assertNetworkCanChange } from "../../../src/operations/planner/network_stage.ts";
 import {
   chooseRenewalOrder,
   type RenewalState,

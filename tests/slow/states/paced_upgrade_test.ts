@@ -155,7 +155,11 @@ Deno.test("a patch release goes back node by node, also after a failure", async 
   }
   cluster.failing = undefined;
   await run(cluster, "rollback");
-  assert.deepEqual([await defined(cluster), cluster.runs], ["1.36.0", ["m0 roll_back_cluster"]]);
+  assert.deepEqual([await defined(cluster), cluster.runs[0], ran(cluster, "roll_back_node")], [
+    "1.36.0",
+    "m0 roll_back_cluster",
+    "",
+  ]);
   assert.match(await run(cluster, "rollback"), /already have/);
   cluster.unreachable.add("w1");
   assert.match(await run(cluster, "rollback", exitCodes.connection), /w1 is left out/);

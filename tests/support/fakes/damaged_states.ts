@@ -358,7 +358,6 @@ const workerStates: readonly DamagedState[] = [
     cells: { ...harmless, restart: "refuses", apply: "refuses" },
     except: {
       "reboot": "continues",
-      "upgrade": "continues",
       "install": "refuses",
       "apply without the upgrade": "refuses",
       "apply of an add-on": "reports",

@@ -23,7 +23,6 @@ export async function networkStage(
   const revision = networkRevision(definition);
   return {
     title: `pod network, on ${master} first; a change that harms a node is undone`,
-    work: { kind: "compare", nodes: [] },
     // A broken pod network makes all nodes NotReady.
     repairs: namesOf(allNodes(definition)),
     details: [

@@ -12,7 +12,6 @@ export function servicesStage(differences: readonly Difference[]): Stage {
   const mayFail = differences.some(({ repair, isNote }) => repair !== "start" && !isNote);
   return {
     title: "start services",
-    work: { exemptBecause: "it stops nothing, and may end an outage" },
     repairs: affectedNodes(stopped),
     details: stopped.map(describeDifference),
     runs: [{

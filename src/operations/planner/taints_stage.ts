@@ -20,7 +20,6 @@ export async function taintsStage(
     .map(([node, own]) => [node, ...own.map(({ taint }) => taint)].join(",")).join(" ");
   return {
     title: "taints, one node after another",
-    work: { kind: "compare", nodes: [] },
     details: changes.map((change) =>
       describeDifference(change) +
       (change.taint.endsWith(":NoExecute")

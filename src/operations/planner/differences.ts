@@ -4,7 +4,6 @@ import {
   oldAddresses,
   type RecordedSettings,
 } from "../../assets/cluster_settings.ts";
-import { sha256 } from "../../assets/digest.ts";
 import { daysUntil } from "../../assets/pki/certificate_details.ts";
 import {
   listAssetCertificates,
@@ -17,10 +16,16 @@ import { affectedNodes, type Difference, inSettings } from "../../cluster/compar
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { certificateStatuses } from "../../cluster/rules/key_rules.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
-import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  namesOf,
+  type NodeDefinition,
+} from "../../definition/cluster_definition.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
 import { nodePaths } from "../../plan/node_paths.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
+import { isMissing, nodesWithOtherScript } from "../install/boot_script_work.ts";
 import { type Pace, workersAtOnce } from "../rollout/pace.ts";
 import type { SettingsRequest } from "../settings/settings.ts";
 import {
@@ -81,34 +86,70 @@ export interface ExtraNode {
   readonly isReady: boolean;
 }
 
-/** Compares the cluster with its definition. @param settings that the cluster has */
+/** A cluster that matches its definition. */
+export const noDifferences: Differences = {
+  missing: [],
+  replaced: [],
+  changedScripts: [],
+  otherScripts: [],
+  startsServices: false,
+  damaged: [],
+  extra: [],
+  needsRepairs: false,
+  changesSettings: false,
+  changesAddress: false,
+  changesApiFiles: false,
+  changesNetwork: false,
+  changesTaints: false,
+  upgrade: { etcd: [], masters: [], workers: [] },
+  isRenewalDue: false,
+  dueWorkers: [],
+};
+
+/**
+ * Compares the cluster with its definition.
+ * @param settings that the cluster has
+ * @param chosen the nodes whose versions and boot scripts count
+ */
 export async function findDifferences(
   cluster: LiveCluster,
   { observed, differences }: ComparedCluster,
   settings: RecordedSettings,
-  request: UpgradeChoices & Pick<SettingsRequest, "removesSettings">,
+  request: UpgradeChoices & Partial<Pick<SettingsRequest, "removesSettings">>,
+  chosen: readonly NodeDefinition[],
 ): Promise<Differences> {
   const { plan, assets, runs } = cluster;
   const { definition } = plan;
-  const connected = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? []);
-  const missing = connected.filter(isMissing);
+  const missing = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
+    .filter(isMissing);
   const changesAddress = oldAddresses(settings, plan).length > 0;
-  const changed: string[] = [];
-  const otherScripts: string[] = [];
-  for (const { node: { nodeName }, greeting } of connected.filter((node) => !isMissing(node))) {
-    const isCurrent = greeting.scriptSha256 === sha256(await assets.script(nodeName));
-    if (!isCurrent) otherScripts.push(nodeName);
+  const otherScripts = (await nodesWithOtherScript(cluster, chosen)).map(({ node }) =>
+    node.nodeName
+  );
+  const changed = namesOf(chosen).filter((name) => {
+    const connected = runs.nodes.get(name);
     // Only a boot script removes what a node needed for another address, also if that move was taken back.
-    if (!isCurrent || greeting.unfinished || changesAddress) changed.push(nodeName);
-  }
+    return connected !== undefined && !isMissing(connected) &&
+      (otherScripts.includes(name) || connected.greeting.unfinished || changesAddress);
+  });
   const names = namesOf(missing.map(({ node }) => node));
-  const versions = findUpgrade(definition, workingVersions(cluster, observed, names), request);
+  const versions = findUpgrade(
+    definition,
+    workingVersions(cluster, observed, names),
+    request,
+    chosen,
+  );
+  const chosenNames = new Set(namesOf(chosen));
   const own = differences.filter(({ node }) => !names.includes(node ?? ""));
   return {
     missing: names,
     replaced: namesOf(missing.filter((node) => isReplaced(node, observed)).map(({ node }) => node)),
     startsServices: own.some(({ repair }) => repair === "start"),
-    ...orderBootScripts(own, changed, isEmpty(versions.upgrade) && !changesAddress),
+    ...orderBootScripts(
+      own.filter(({ node }) => chosenNames.has(node ?? "")),
+      changed,
+      isEmpty(versions.upgrade) && !changesAddress,
+    ),
     otherScripts,
     extra: extraNodes(definition, observed),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
@@ -132,9 +173,10 @@ function findUpgrade(
   definition: ClusterDefinition,
   versions: InstalledVersions,
   { maxUnavailable, skipsUpgrade }: UpgradeChoices,
+  chosen: readonly NodeDefinition[],
 ): Pick<Differences, "upgrade" | "onlyTunesEtcd" | "postponed"> {
   const target = targetVersions(definition);
-  const whole = planUpgrade(versions, target, workersAtOnce(maxUnavailable, definition.workers));
+  const whole = planUpgrade(versions, target, workersAtOnce(maxUnavailable, chosen), chosen);
   if (!skipsUpgrade) {
     return { upgrade: whole, onlyTunesEtcd: onlyTunesEtcd(whole, versions, target) };
   }
@@ -221,10 +263,6 @@ function orderBootScripts(
   return { damaged, changedScripts: [...later] };
 }
 
-function isMissing({ node, greeting }: ConnectedNode): boolean {
-  return !greeting.joined || node.role === "master" && !greeting.controlPlane;
-}
-
 function isReplaced(
   { node, greeting }: ConnectedNode,
   { kubernetesNodes, etcd }: Observed,
@@ -232,4 +270,9 @@ function isReplaced(
   const isKnown = (unlessDown(kubernetesNodes) ?? []).some(({ name }) => name === node.nodeName) ||
     (unlessDown(etcd) ?? []).some((member) => member.peerUrl === peerUrl(node));
   return isKnown && !greeting.joined && !greeting.etcdData;
+}
+
+/** Names of the nodes that need their boot script. */
+export function scriptedNodes({ missing, damaged, changedScripts }: Differences): string[] {
+  return [...missing, ...damaged, ...changedScripts];
 }

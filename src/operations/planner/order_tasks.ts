@@ -1,7 +1,7 @@
 import { isEmpty } from "../upgrade/plan_upgrade.ts";
 import type { Differences, ExtraNode } from "./differences.ts";
 
-/** A task of `hakube apply`. Each becomes the stages of another operation. */
+/** One thing that a plan can do. `task_stages.ts` turns each into stages, which may be none. */
 export type Task =
   | { readonly kind: NodeTask; readonly names: readonly string[] }
   | { readonly kind: ClusterTask };
@@ -9,17 +9,31 @@ export type Task =
 type NodeTask = "remove" | "install" | "fix" | "update" | "renew-workers";
 
 type ClusterTask =
+  | "release-address"
+  | "firewall"
+  | "pack"
   | "start"
   | "repair"
   | "settings"
   | "network"
   | "taints"
   | "dns"
+  | "etcd-settings"
   | "upgrade"
-  | "renew";
+  | "renew"
+  | "addons";
+
+/** The tasks that are always in the list, because they find out by themselves whether something differs. */
+export const standingTasks: readonly Task["kind"][] = [
+  "release-address",
+  "firewall",
+  "pack",
+  "addons",
+];
 
 /**
- * Decides what `hakube apply` does, and in which order.
+ * The order of every change of a running cluster, from top to bottom. `apply` does all of it, and `install` and `upgrade`
+ * leave tasks out.
  * @param removesNodes whether nodes that are not in the definition leave the cluster
  */
 export function orderTasks(differences: Differences, removesNodes: boolean): Task[] {
@@ -40,13 +54,20 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
   // A renewal restarts etcd, so it waits for new masters. Otherwise it is the end of the upgrade.
   const renewsEarly = upgrades && missing.length === 0;
   return [
+    // Former masters give up the virtual IP, and the nodes get what they need to reach each other and their downloads.
+    { kind: "release-address" },
+    { kind: "firewall" },
+    { kind: "pack" },
+    // Repairs come before changes, which need a healthy cluster.
     ...onlyIf("start", differences.startsServices),
     ...forNodes("fix", differences.damaged),
     ...forNodes("remove", [...(installsLast ? replaced : []), ...names(leaving.filter(blocks))]),
     ...(installsLast ? [] : install),
     ...onlyIf("repair", differences.needsRepairs),
+    // Before the upgrade, because the new release may not know a setting that goes away.
     ...onlyIf("settings", differences.changesSettings),
-    ...onlyIf("upgrade", !isEmpty(differences.upgrade)),
+    ...onlyIf("etcd-settings", differences.onlyTunesEtcd === true),
+    ...onlyIf("upgrade", upgrades),
     ...(renewsEarly ? renew : []),
     // After the upgrade, because a version of the network may need it. Before the boot scripts, which remove an old
     // address of the API. And before the taints, which the network may have to tolerate.
@@ -59,6 +80,7 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
     ...forNodes("remove", names(leaving.filter((node) => !blocks(node)))),
     ...(renewsEarly ? [] : renew),
     ...forNodes("renew-workers", renew.length > 0 ? [] : differences.dueWorkers),
+    { kind: "addons" },
   ];
 }
 
@@ -83,7 +105,12 @@ function onlyIf(
 
 /** Whether a task changes the settings or the versions of the whole cluster. */
 export function changesCluster({ kind }: Task): boolean {
-  return kind === "settings" || kind === "upgrade";
+  return kind === "settings" || kind === "etcd-settings" || kind === "upgrade";
+}
+
+/** Whether there is a task of this kind. */
+export function hasTask(tasks: readonly Task[], wanted: Task["kind"]): boolean {
+  return tasks.some(({ kind }) => kind === wanted);
 }
 
 /** Names of the nodes in the tasks of this kind. */

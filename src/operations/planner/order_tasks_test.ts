@@ -1,25 +1,7 @@
 import assert from "node:assert/strict";
-import type { Differences } from "./differences.ts";
-import { orderTasks } from "./order_tasks.ts";
+import { type Differences, noDifferences as same } from "./differences.ts";
+import { orderTasks, standingTasks } from "./order_tasks.ts";
 
-const same: Differences = {
-  missing: [],
-  replaced: [],
-  changedScripts: [],
-  otherScripts: [],
-  startsServices: false,
-  damaged: [],
-  extra: [],
-  needsRepairs: false,
-  changesSettings: false,
-  changesAddress: false,
-  changesApiFiles: false,
-  changesNetwork: false,
-  changesTaints: false,
-  upgrade: { etcd: [], masters: [], workers: [] },
-  isRenewalDue: false,
-  dueWorkers: [],
-};
 const upgrade = { ...same.upgrade, etcd: [{ node: "m0", changes: [] }] };
 const worker = { name: "w9", isMaster: false, isReady: true };
 const master = { name: "m8", isMaster: true, isReady: true };
@@ -53,6 +35,7 @@ const table: readonly (readonly [Partial<Differences>, boolean, string])[] = [
     "upgrade, renew, network, taints, update m0",
   ],
   [{ upgrade, changedScripts: ["m0"] }, false, "upgrade, renew, update m0"],
+  [{ upgrade, onlyTunesEtcd: true, missing: ["w1"] }, false, "install w1, etcd-settings"],
   [{ upgrade, missing: ["w1"] }, false, "upgrade, install w1, renew"],
   [
     { ...replaced, upgrade, changesSettings: true, changedScripts: ["m0"] },
@@ -64,6 +47,7 @@ const table: readonly (readonly [Partial<Differences>, boolean, string])[] = [
 Deno.test("orderTasks() gives each state its tasks", () => {
   for (const [differences, removes, expected] of table) {
     const tasks = orderTasks({ ...same, ...differences }, removes)
+      .filter(({ kind }) => !standingTasks.includes(kind))
       .map((task) => [task.kind, "names" in task ? task.names : []].flat().join(" "));
     assert.equal(tasks.join(", "), expected, JSON.stringify(differences));
   }

@@ -1,0 +1,47 @@
+import { findBlocking } from "../../cluster/rules/rules.ts";
+import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { describeFinding } from "../../finding.ts";
+import { assertPoliciesCanChange } from "../settings/check_policies.ts";
+import { assertNothingIsLost } from "../settings/check_settings.ts";
+import { assertManifestsCanChange } from "../upgrade/check_edits.ts";
+import { hasTask, standingTasks } from "./order_tasks.ts";
+import type { ComparedSituation } from "./situation.ts";
+
+/**
+ * Refuses tasks that would lose settings, or that the kubelets cannot follow. The health of the cluster is not checked
+ * here: the runner holds the rules against the scripts of each stage.
+ */
+export function assertTasksCanRun(
+  { cluster, compared, tasks, differences }: ComparedSituation,
+): void {
+  if (hasTask(tasks, "settings")) {
+    // A setting that someone has added must not keep a cluster from getting its data back.
+    if (!compared.request.removesSettings && !differences.needsRepairs) {
+      assertNothingIsLost(cluster, compared);
+    }
+    assertPoliciesCanChange(cluster.plan.definition, compared.observed);
+  } else if (hasTask(tasks, "upgrade")) {
+    assertManifestsCanChange(cluster.plan, compared.observed.nodes, compared.differences);
+  }
+}
+
+/** More would hide the plan. `hakube status` lists all. */
+const maxNotes = 10;
+
+/** Lines for a plan: the problems that it leaves as they are. Unreachable nodes have their own lines. */
+export function remainingProblems(
+  { cluster, compared: { observed, present }, differences: wanted, tasks }: ComparedSituation,
+): string[] {
+  const background = { plan: cluster.plan, now: cluster.ports.clock.now() };
+  const nodes = namesOf(present).filter((name) => !wanted.missing.includes(name));
+  // Tasks may repair what would block a restart, but none changes an address.
+  const ofRestart = tasks.some(({ kind }) => !standingTasks.includes(kind))
+    ? []
+    : findBlocking(observed, background, { kind: "restart", nodes })
+      .filter(({ node = "" }) => !observed.failures.has(node));
+  const all = namesOf(allNodes(cluster.plan.definition)).filter((name) =>
+    !wanted.missing.includes(name)
+  );
+  return [...ofRestart, ...findBlocking(observed, background, { kind: "boot-script", nodes: all })]
+    .slice(0, maxNotes).map((one) => `this problem remains: ${describeFinding(one)}`);
+}

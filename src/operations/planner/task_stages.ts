@@ -1,0 +1,176 @@
+import {
+  affectedNodes,
+  describeDifference,
+  type Difference,
+  inSettings,
+} from "../../cluster/compare/difference.ts";
+import { selectNodes } from "../../cluster/select_nodes.ts";
+import { namesOf } from "../../definition/cluster_definition.ts";
+import type { Stage } from "../change.ts";
+import { repairStages } from "../etcd/repair_restored.ts";
+import { bootScriptStage } from "../install/boot_script_stage.ts";
+import { firewallStage } from "../install/check_machines.ts";
+import { loadBalancerStages } from "../load_balancers.ts";
+import { renewalStage } from "../renew/renew.ts";
+import { planRemoval, removalStage } from "../reset/reset.ts";
+import { workersAtOnce } from "../rollout/pace.ts";
+import { settingsStage } from "../settings/settings.ts";
+import { recordProgress } from "../upgrade/last_upgrade.ts";
+import { isEmpty, upgradedNodes } from "../upgrade/plan_upgrade.ts";
+import { etcdSettingsStage, upgradeStage } from "../upgrade/upgrade_stage.ts";
+import { scriptedNodes } from "./differences.ts";
+import { type ComparedSituation, isOff, type Situation } from "./situation.ts";
+import { servicesStage } from "./start_services.ts";
+import { networkStage } from "./network_stage.ts";
+import { taintsStage } from "./taints_stage.ts";
+import { changesVersions, hasTask, namesIn, type Task } from "./order_tasks.ts";
+
+/** Makes the stages of a task. Those for the virtual IP, the pack and the add-ons come from `plan_tasks.ts`. */
+export async function stagesOf(task: Task, situation: Situation): Promise<Stage[]> {
+  const { cluster, compared } = situation;
+  switch (task.kind) {
+    case "firewall":
+      return firewallStages(situation);
+    case "install":
+      return [
+        ...await joiningStages(situation, task.names),
+        await scriptStage(situation, compared ? "install" : "run the boot scripts", task.names),
+      ];
+    case "fix":
+      return [await scriptStage(situation, "repair with the boot script", task.names)];
+    case "update":
+      return [await scriptStage(situation, "run the changed boot script", task.names)];
+    case "dns":
+      return [await scriptStage(situation, "spread CoreDNS over several nodes", [])];
+    case "repair":
+      return repairStages(cluster, { onlyIfReady: compared === undefined });
+  }
+  if (compared === undefined) throw new Error(`the task ${task.kind} needs a comparison`);
+  return [await comparedStage(task, { ...situation, compared })];
+}
+
+async function comparedStage(task: Task, situation: ComparedSituation): Promise<Stage> {
+  const { cluster, compared, chosen, differences: { upgrade, missing } } = situation;
+  const { request, present } = compared;
+  const onPresentNodes = compared.differences.filter(({ node }) => !missing.includes(node ?? ""));
+  const scope = {
+    ...compared,
+    pace: request,
+    nodes: present.filter((node) => chosen.includes(node)),
+    chosen,
+  };
+  switch (task.kind) {
+    case "start":
+      return servicesStage(onPresentNodes);
+    case "network":
+      return await networkStage(cluster, compared);
+    case "taints":
+      return await taintsStage(cluster, onPresentNodes);
+    case "remove":
+      return await removeNodes(situation, task.names);
+    case "settings":
+      return changeSettings(situation);
+    case "etcd-settings":
+      return etcdSettingsStage(cluster, upgrade, scope);
+    case "upgrade":
+      return upgradeStage(cluster, upgrade, scope);
+    case "renew":
+      return renewChosen(situation);
+    case "renew-workers":
+      return renewalStage(cluster, selectNodes(cluster.plan, task.names));
+    default:
+      throw new Error(`the task ${task.kind} has no stage`);
+  }
+}
+
+async function removeNodes(
+  { cluster, compared }: ComparedSituation,
+  names: readonly string[],
+): Promise<Stage> {
+  const { drainSeconds } = compared.request;
+  const removal = {
+    names,
+    settings: { drainSeconds, force: false, forceQuorumLoss: false, purgePackages: false },
+    uncleaned: "it is a new one, and still empty",
+  };
+  return removalStage(cluster, await planRemoval(cluster, removal), removal);
+}
+
+function changeSettings({ cluster, compared }: ComparedSituation): Stage {
+  const { request: { maxUnavailable, removesSettings = false }, settings, present } = compared;
+  return settingsStage(cluster, {
+    removesSettings,
+    maxUnavailable: workersAtOnce(maxUnavailable, present),
+    record: settings,
+    inEffect: compared,
+    differences: inSettings(compared.differences),
+    nodes: present,
+  });
+}
+
+/** An upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest. */
+function renewChosen({ cluster, chosen, differences, tasks }: Situation): Stage {
+  const { plan: { definition: { masters } }, assets: { clusterRecord } } = cluster;
+  const { upgrade, missing, isRenewalDue } = differences;
+  const upgraded = upgradedNodes(upgrade);
+  const isRest = !isRenewalDue && isEmpty({ ...upgrade, workers: [] }) &&
+    clusterRecord?.lastUpgrade?.hasRenewedMasters;
+  const nodes = chosen.filter((node) =>
+    !isOff(cluster, node) &&
+    (isRest
+      ? upgraded.includes(node.nodeName)
+      : !missing.includes(node.nodeName) || namesIn(tasks, "install").includes(node.nodeName))
+  );
+  const endsMasters = changesVersions(differences) && masters.every((node) => nodes.includes(node));
+  return renewalStage(
+    cluster,
+    nodes,
+    upgraded,
+    endsMasters ? () => recordProgress(cluster, { hasRenewedMasters: true }) : undefined,
+  );
+}
+
+/** New nodes need their own rules, and the others need rules for them. */
+function firewallStages({ cluster, request, compared, differences }: Situation): Stage[] {
+  const lacking = affectedNodes(
+    compared?.differences.filter(({ rule }) => rule === "firewall") ?? [],
+  );
+  const names = [
+    ...new Set([...lacking, ...compared ? differences.missing : scriptedNodes(differences)]),
+  ];
+  if (!request.opensFirewall || names.length === 0) return [];
+  return [firewallStage(cluster, selectNodes(cluster.plan, names))];
+}
+
+/** Tells the load balancers on existing nodes about joining masters, unless their own boot scripts will do it in time. */
+async function joiningStages(situation: Situation, names: readonly string[]): Promise<Stage[]> {
+  const { cluster, cluster: { plan } } = situation;
+  const joining = joiningMasters(situation);
+  const isInTime = plan.definition.loadBalancer.type === "local" &&
+    names.length === plan.nodes.length;
+  return joining.length === 0 || isInTime ? [] : await loadBalancerStages(cluster, plan, joining);
+}
+
+function scriptStage(
+  { cluster, compared, installation, tasks, differences: { postponed } }: Situation,
+  title: string,
+  names: readonly string[],
+): Promise<Stage> {
+  const isRepaired = ({ repair, node = "" }: Difference): boolean =>
+    repair === "dns" || repair === "boot-script" && names.includes(node);
+  const isOnlyOne = installation !== undefined && !hasTask(tasks, "update");
+  return bootScriptStage(cluster, names.length === 0 ? [] : selectNodes(cluster.plan, names), {
+    title,
+    reasons: compared?.differences.filter(isRepaired).map(describeDifference) ?? [],
+    postponed,
+    planned: isOnlyOne ? installation : undefined,
+    isLastForWorkers: isOnlyOne && !hasTask(tasks, "repair"),
+  });
+}
+
+/** Names of the masters that join a running cluster. */
+export function joiningMasters({ cluster, installation, tasks }: Situation): string[] {
+  const installed = namesIn(tasks, "install");
+  return installation?.joiningMasters ??
+    namesOf(cluster.plan.definition.masters).filter((name) => installed.includes(name));
+}
