@@ -1,5 +1,5 @@
 import { sha256 } from "../../assets/digest.ts";
-import { isApiReady, kubernetesNodes } from "../../cluster/facts/facts.ts";
+import { isApiReady, kubernetesNodes, stored } from "../../cluster/facts/facts.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
@@ -33,7 +33,7 @@ export async function restartWork(
 ): Promise<Work[]> {
   const changed = await nodesWithOtherScript(cluster, nodes);
   if (changed.length === 0) return [];
-  const seen = await observe(cluster, { isApiReady, kubernetesNodes });
+  const seen = await observe(cluster, { isApiReady, kubernetesNodes, stored });
   const isDown = cluster.masters.every(({ node, greeting }) =>
     !greeting.controlPlane || seen.isApiReady.get(node.nodeName) === false
   );
@@ -51,6 +51,8 @@ export async function restartWork(
     greeting.unfinished || notReady.has(nodeName) || seen.isApiReady.get(nodeName) === false
   );
   if (broken.length === changed.length) return [];
+  // An API that fails a request, although it seems to work, is not known to bear a restart.
+  unlessDown(seen.stored);
   const names = (some: readonly ConnectedNode[]): string[] => some.map(({ node }) => node.nodeName);
   const others = names([...missing, ...broken]);
   return [{

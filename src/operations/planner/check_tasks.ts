@@ -2,7 +2,7 @@ import { findBlocking } from "../../cluster/rules/rules.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { describeFinding } from "../../finding.ts";
 import { assertPoliciesCanChange } from "../settings/check_policies.ts";
-import { assertNothingIsLost } from "../settings/check_settings.ts";
+import { assertNothingIsLost, assertSettingsAreKnown } from "../settings/check_settings.ts";
 import { assertManifestsCanChange } from "../upgrade/check_edits.ts";
 import { hasTask, standingTasks } from "./order_tasks.ts";
 import type { ComparedSituation } from "./situation.ts";
@@ -20,9 +20,12 @@ export function assertTasksCanRun(
       assertNothingIsLost(cluster, compared);
     }
     assertPoliciesCanChange(cluster.plan.definition, compared.observed);
-  } else if (hasTask(tasks, "upgrade")) {
-    assertManifestsCanChange(cluster.plan, compared.observed.nodes, compared.differences);
   }
+  if (!hasTask(tasks, "upgrade")) return;
+  // New settings replace the manifests before kubeadm does. But it has to be able to compare them in any case.
+  if (hasTask(tasks, "settings")) {
+    assertSettingsAreKnown(cluster.plan.definition.clusterName, compared.differences);
+  } else assertManifestsCanChange(cluster.plan, compared.observed.nodes, compared.differences);
 }
 
 /** More would hide the plan. `hakube status` lists all. */

@@ -102,7 +102,10 @@ Deno.test("a run that one way refuses is started by no other way, unless its pla
     isRefused && other === undefined && kinds[name]?.risk?.ways.includes(way)
   );
   assert.ok(refusals.length > 50);
-  for (const refusal of refusals) {
+  for (
+    const refusal of new Map(refusals.map((one) => [`${one.combination} ${one.state.title}`, one]))
+      .values()
+  ) {
     const { line, run: risky } = kinds[refusal.combination[0] ?? ""]?.risk ?? assert.fail();
     for (const { combination, state, way, output, isRefused } of plans) {
       if (
