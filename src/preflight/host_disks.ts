@@ -16,14 +16,14 @@ export async function measureMounts(
   { mounts }: HostSettings,
   session: PreflightSession,
 ): Promise<MeasuredMount[]> {
-  const message: MeasuredMount[] = [];
+  const measured: MeasuredMount[] = [];
   for (const mount of mounts) {
-    message.push({
+    measured.push({
       ...mount,
       found: await session.ask("disk", mount.unit, Buffer.from(mount.device).toString("base64")),
     });
   }
-  return message;
+  return measured;
 }
 
 /** Names the mounts that lack their device, or would hide data. */
