@@ -26,7 +26,7 @@ export interface ConnectOptions {
 }
 
 /** A node that answered, and the connection to it. */
-export class ConnectedNode {
+export class ConnectedNode implements AsyncDisposable {
   readonly node: NodeDefinition;
   /** What the node reported at the login, or when hakube has read its greeting again. */
   greeting: NodeGreeting;
@@ -123,10 +123,10 @@ export class ConnectedNode {
     const { connection, session } = await open(this.node, this.#options);
     this.#connection = connection;
     this.#session = session;
-    if (this.#closed) await this.close();
+    if (this.#closed) await this[Symbol.asyncDispose]();
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
     this.#session?.detach();
     await this.#connection[Symbol.asyncDispose]();
@@ -158,7 +158,7 @@ export async function connectNodes(
     }
   });
   const close = async () => {
-    await Promise.all([...nodes.values()].map((node) => node.close()));
+    await Promise.all([...nodes.values()].map((node) => node[Symbol.asyncDispose]()));
   };
   return { nodes, failures, [Symbol.asyncDispose]: close };
 }

@@ -126,7 +126,7 @@ export class ScriptRuns implements AsyncDisposable {
     const node = this.nodes.get(nodeName);
     this.#shared.nodes.delete(nodeName);
     this.#shared.failures.delete(nodeName);
-    await node?.close();
+    await node?.[Symbol.asyncDispose]();
   }
 
   /** From here on, a node counts as unreachable. */
@@ -234,7 +234,7 @@ export class ScriptRuns implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.nodes.values()].map((node) => node.close()));
+    await Promise.all([...this.nodes.values()].map((node) => node[Symbol.asyncDispose]()));
   }
 }
 

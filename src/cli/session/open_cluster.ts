@@ -7,10 +7,8 @@ import {
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import type { Operation } from "../../operations/change.ts";
-import { runnerFromEnvironment } from "../../runs/launcher.ts";
 import { assertNoNewerMaster } from "../../runs/newer_nodes.ts";
 import { ScriptRuns, type ScriptRunsOptions } from "../../runs/script_runs.ts";
-import type { NodeConnector } from "../../ssh/node_connector.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
 import type { ChangeView } from "../progress/change_view.ts";
@@ -24,6 +22,8 @@ import {
   readUserSecrets,
 } from "../../workspace/secrets/user_secrets.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
+import type { ConnectOptions } from "../../runs/connect_nodes.ts";
+import { reachNodes } from "./reach_nodes.ts";
 
 /** What a login needs to know about its command. */
 export interface ClusterLogin {
@@ -52,9 +52,14 @@ export async function openCluster(
   const { path, operation, options, view, interrupts } = login;
   const { definition } = loaded.plan;
   const userSecrets = await secretsFor(operation, definition, path, context);
-  const { add, connectorOf } = nodeConnectors(loaded, login);
-  await add([...definition.masters, ...nodes]);
-  const runs = await openRuns({ ...loaded, nodes, userSecrets }, connectorOf, login, context);
+  // It is closed last, because it has the connections to jump hosts.
+  const access = login.resources.use(
+    await reachNodes(loaded.plan, [...definition.masters, ...nodes], options, context, {
+      assets: loaded.assets,
+      logins: login.logins,
+    }),
+  );
+  const runs = await openRuns({ ...loaded, nodes, userSecrets }, access, login, context);
   const allowed = operation.allowsOtherCluster ? namesOf(nodes) : [];
   const others = await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
   view.pause();
@@ -78,12 +83,12 @@ export async function openCluster(
       ? view.around(context.ports.prompter).confirm
       : undefined,
     async connect(more) {
-      await runs.connect(await add(more));
+      await runs.connect(await access.add(more));
       view.pause();
       await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
     },
     async tryLogin(node, key) {
-      await using _connection = await connectorOf(node).connectWithKey(node, key);
+      await using _connection = await access.connectWithKey(node, key);
     },
   };
 }
@@ -117,46 +122,22 @@ async function checkForOldFiles(
   if (error) reportOldFiles(error, { ...check, installsKeys: installsKeys && !rescues }, context);
 }
 
-/** Prepares the login to each node once. `add` returns the nodes that are new. */
-function nodeConnectors(
-  cluster: Pick<LiveCluster, "plan" | "assets">,
-  { logins, resources }: ClusterLogin,
-) {
-  const byName = new Map<string, NodeConnector>();
-  // Connections to jump hosts close last.
-  const shared = resources.use(new AsyncDisposableStack());
-  const add = async (nodes: readonly NodeDefinition[]): Promise<NodeDefinition[]> => {
-    const added = [...new Set(nodes)].filter(({ nodeName }) => !byName.has(nodeName));
-    const connector = shared.use(await logins(cluster, added));
-    for (const { nodeName } of added) byName.set(nodeName, connector);
-    return added;
-  };
-  const connectorOf = ({ nodeName }: NodeDefinition): NodeConnector => {
-    const connector = byName.get(nodeName);
-    if (connector === undefined) throw new Error(`the login to "${nodeName}" was not prepared`);
-    return connector;
-  };
-  return { add, connectorOf };
-}
-
 async function openRuns(
   cluster: Pick<ScriptRunsOptions, "plan" | "assets" | "nodes" | "userSecrets">,
-  connectorOf: (node: NodeDefinition) => NodeConnector,
+  access: ConnectOptions,
   { options, scripts, view, interrupts, resources }: ClusterLogin,
-  { ports, startedBy, environment }: CommandContext,
+  { ports, startedBy }: CommandContext,
 ): Promise<ScriptRuns> {
   return resources.use(
     await ScriptRuns.open({
+      ...access,
       ...cluster,
       ports,
       scripts,
       allowsOldSecrets: options.allowOldSecrets ?? false,
-      connect: (node) => connectorOf(node).connect(node),
-      concurrency: options.concurrency,
       logDirectory: options.logDir,
       startedBy: startedBy(),
       launcher: await scripts.program("launcher"),
-      runner: runnerFromEnvironment(environment),
       stop: interrupts.stop,
       leave: interrupts.leave,
       reconnectSeconds: options.reconnectTimeout * 60,

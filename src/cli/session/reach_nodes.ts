@@ -8,43 +8,79 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import type { Ports, SshConnection } from "../../ports.ts";
-import { connectNodes, type ConnectOptions } from "../../runs/connect_nodes.ts";
-import { LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
+import { ConnectedNode, connectNodes, type ConnectOptions } from "../../runs/connect_nodes.ts";
+import { type LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
+import type { NodeConnector } from "../../ssh/node_connector.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags, LoginFlags } from "../options.ts";
 import { exitCodeOf } from "../output/error_report.ts";
 import { noteBuiltInPrograms } from "./choose_scripts.ts";
-import { type LoginOptions, shareLogins } from "./prepare_login.ts";
+import { type LoginOptions, type PrepareLogin, shareLogins } from "./prepare_login.ts";
 
 /** The options of commands that only read nodes. */
 export type ReadOptions = ClusterFlags & LoginFlags & Partial<LoginOptions>;
 
-/** How a command that changes nothing reaches nodes. Disposing it closes shared connections. */
-export interface ReachedNodes extends ConnectOptions, AsyncDisposable {
+/** How a command reaches nodes. Disposing it closes shared connections. */
+export interface ReachedNodes extends ConnectOptions, NodeConnector {
   readonly assets: UnverifiedAssets | undefined;
+  readonly connect: NodeConnector["connect"];
+  /** Prepares the login to further nodes. @returns those that are new */
+  readonly add: (nodes: readonly NodeDefinition[]) => Promise<NodeDefinition[]>;
 }
 
-/** Prepares the login to these nodes. It also works without assets, and while the definition is being edited. */
+/** What a command that changes machines has before it reaches nodes. */
+export interface OpenedLogin {
+  readonly assets: UnverifiedAssets | undefined;
+  readonly logins: PrepareLogin;
+}
+
+/**
+ * The one way to nodes: prepares the login to each of them once. It also works without assets, and while the definition
+ * is being edited.
+ */
 export async function reachNodes(
   plan: ClusterPlan,
   nodes: readonly NodeDefinition[],
   { concurrency = 50, ...options }: ReadOptions,
   context: CommandContext,
+  opened?: OpenedLogin,
 ): Promise<ReachedNodes> {
-  const { files } = context.ports;
-  const assets = await readAssetsUnverified(plan, options.assetsDir, files);
-  if (assets !== undefined) await noteBuiltInPrograms(plan, assets, options, context);
-  const prepare = await shareLogins({ ...options, concurrency }, context);
-  const login = await prepare({ plan, assets }, nodes);
+  const { assets, logins } = opened ?? await openLogin(plan, { ...options, concurrency }, context);
+  const connectors = new Map<string, NodeConnector>();
+  const shared = new AsyncDisposableStack();
+  const add = async (more: readonly NodeDefinition[]): Promise<NodeDefinition[]> => {
+    const added = [...new Set(more)].filter(({ nodeName }) => !connectors.has(nodeName));
+    const connector = shared.use(await logins({ plan, assets }, added));
+    for (const { nodeName } of added) connectors.set(nodeName, connector);
+    return added;
+  };
+  const connectorOf = ({ nodeName }: NodeDefinition): NodeConnector => {
+    const connector = connectors.get(nodeName);
+    if (connector === undefined) throw new Error(`the login to "${nodeName}" was not prepared`);
+    return connector;
+  };
+  await add(nodes);
   return {
     assets,
     concurrency,
-    connect: (node) => login.connect(node),
-    launcher: await readLauncher(files),
+    add,
+    connect: (node) => connectorOf(node).connect(node),
+    connectWithKey: (node, key) => connectorOf(node).connectWithKey(node, key),
+    launcher: await readLauncher(context.ports.files),
     runner: runnerFromEnvironment(context.environment),
     onEvent: () => {},
-    [Symbol.asyncDispose]: () => Promise.resolve(login[Symbol.asyncDispose]()),
+    [Symbol.asyncDispose]: () => shared.disposeAsync(),
   };
+}
+
+async function openLogin(
+  plan: ClusterPlan,
+  options: ReadOptions & LoginOptions,
+  context: CommandContext,
+): Promise<OpenedLogin> {
+  const assets = await readAssetsUnverified(plan, options.assetsDir, context.ports.files);
+  if (assets !== undefined) await noteBuiltInPrograms(plan, assets, options, context);
+  return { assets, logins: await shareLogins(options, context) };
 }
 
 /**
@@ -105,8 +141,8 @@ export async function visitNodes<Result>(
   const results = await mapLimit(nodes, access.concurrency, async (node) => {
     const { nodeName } = node;
     try {
-      await using connection = await access.connect(node);
-      return await visit(nodeName, () => LauncherSession.open(connection, { ...access, nodeName }));
+      await using connected = await ConnectedNode.connect(node, access);
+      return await visit(nodeName, () => connected.session());
     } catch (error) {
       if (!(error instanceof HakubeError)) throw error;
       errors.set(nodeName, error);

@@ -8,7 +8,7 @@ import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { type ClusterKeys, importClusterKeys } from "./import_keys.ts";
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
-import { readStateScript, readTemplates } from "../../assets/templates.ts";
+import { readStateScript } from "../../assets/templates.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
@@ -23,8 +23,8 @@ import { DefinitionError, PreconditionError } from "../../errors.ts";
 import { definitionText } from "../../definition/edit/new_definition.ts";
 import type { ClusterPlan } from "../../plan/plan.ts";
 import { planCluster } from "../../plan/plan_cluster.ts";
-import type { Files, SshConnection } from "../../ports.ts";
-import { LauncherSession, type Runner } from "../../runs/launcher.ts";
+import type { Files } from "../../ports.ts";
+import { ConnectedNode, type ConnectOptions } from "../../runs/connect_nodes.ts";
 import {
   addUserSettings,
   clusterProblems,
@@ -49,8 +49,7 @@ export interface ImportRequest {
   readonly assetsDir: string;
   /** Checks another text in the place of the definition. @throws DefinitionError */
   readonly check: (text: string, changesSettings: boolean) => Promise<CheckedDefinition>;
-  readonly connect: (plan: ClusterPlan, master: NodeDefinition) => Promise<SshConnection>;
-  readonly runner: Runner;
+  readonly reach: (plan: ClusterPlan, master: NodeDefinition) => Promise<ConnectOptions>;
   readonly startedBy: string;
   readonly ports: WorkContext["ports"];
 }
@@ -138,23 +137,18 @@ async function completeAssets(
 /** Reads the cluster from the first master of the definition. */
 async function readCluster(
   { definition }: CheckedDefinition,
-  { connect, runner, ports: { files } }: ImportRequest,
+  { reach, ports: { files } }: ImportRequest,
 ): Promise<RunningCluster> {
   const [master] = definition.masters;
   if (master === undefined) throw new Error("a definition has masters");
-  await using connection = await connect(planCluster(definition), master);
-  const { nodeName } = master;
-  const launcher = await LauncherSession.open(connection, {
-    launcher: (await readTemplates(files)).launcher,
-    runner,
-    nodeName,
-  });
-  launcher.detach();
+  const access = await reach(planCluster(definition), master);
+  await using connected = await ConnectedNode.connect(master, access);
+  const { connection, greeting, node: { nodeName } } = connected;
   await using session = await openStateSession(connection, await readStateScript(files), nodeName);
   return {
     master: nodeName,
-    etcdClusterId: launcher.greeting.etcdClusterId,
-    containerdVersion: launcher.greeting.containerdVersion,
+    etcdClusterId: greeting.etcdClusterId,
+    containerdVersion: greeting.containerdVersion,
     settings: await session.ask("settings"),
     versions: await session.ask("versions"),
     adoption: await session.ask("adoption"),

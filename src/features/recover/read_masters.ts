@@ -1,4 +1,4 @@
-import { readLauncher, readStateScript } from "../../assets/templates.ts";
+import { readStateScript } from "../../assets/templates.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -6,8 +6,9 @@ import { installHint } from "../../cluster/no_cluster.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import { peerUrl } from "../../plan/etcd_environment.ts";
-import type { Files, SshConnection } from "../../ports.ts";
-import { LauncherSession, type NodeGreeting, type Runner } from "../../runs/launcher.ts";
+import type { Files } from "../../ports.ts";
+import { ConnectedNode, type ConnectOptions } from "../../runs/connect_nodes.ts";
+import type { NodeGreeting } from "../../runs/launcher.ts";
 import { linesIf, quote } from "../../text.ts";
 
 /** What a master says about its cluster. */
@@ -19,13 +20,6 @@ export interface MasterReport {
   readonly apiServerVersion: string;
 }
 
-/** How to reach the masters without assets. */
-export interface MasterAccess {
-  readonly connect: (master: NodeDefinition) => Promise<SshConnection>;
-  readonly runner: Runner;
-  readonly files: Files;
-}
-
 /**
  * Reads all masters that answer, and on which hakube has installed a control plane. Workers are never asked: a
  * compromised one could offer its own keys.
@@ -33,12 +27,13 @@ export interface MasterAccess {
  */
 export async function readMasters(
   definition: ClusterDefinition,
-  access: MasterAccess,
+  access: ConnectOptions,
+  files: Files,
 ): Promise<MasterReport[]> {
   const failures: ConnectionError[] = [];
   const answers = await Promise.all(
     definition.masters.map((node) =>
-      readMaster(node, access).catch((error: unknown) => {
+      readMaster(node, access, files).catch((error: unknown) => {
         if (!(error instanceof ConnectionError)) throw error;
         failures.push(error);
         return undefined;
@@ -64,16 +59,17 @@ export async function readMasters(
 
 async function readMaster(
   node: NodeDefinition,
-  { connect, runner, files }: MasterAccess,
+  access: ConnectOptions,
+  files: Files,
 ): Promise<MasterReport | undefined> {
-  const { nodeName } = node;
-  await using connection = await connect(node);
-  const options = { launcher: await readLauncher(files), runner, nodeName };
-  const launcher = await LauncherSession.open(connection, options);
-  launcher.detach();
-  const { greeting } = launcher;
+  await using master = await ConnectedNode.connect(node, access);
+  const { greeting, connection } = master;
   if (greeting.etcdVersion === "" || greeting.caSha256 === "") return undefined;
-  await using session = await openStateSession(connection, await readStateScript(files), nodeName);
+  await using session = await openStateSession(
+    connection,
+    await readStateScript(files),
+    node.nodeName,
+  );
   return {
     node,
     greeting,

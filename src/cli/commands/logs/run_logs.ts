@@ -3,8 +3,8 @@ import { selectNode } from "../../../cluster/select_nodes.ts";
 import { listNames } from "../../../text.ts";
 import { exitCodes, PreconditionError } from "../../../errors.ts";
 import type { DocumentFields } from "../../../json_document.ts";
+import { ConnectedNode } from "../../../runs/connect_nodes.ts";
 import { logLine, type RunOutput, type RunRecord } from "../../../runs/follow_run.ts";
-import { LauncherSession } from "../../../runs/launcher.ts";
 import { createNodeMask, findLastRun, readLog } from "../../../runs/read_log.ts";
 import { safe } from "../../../safe_text.ts";
 import type { CliContext, CommandContext } from "../../cli_context.ts";
@@ -44,8 +44,8 @@ export async function runLogs(
   if (missing.size > 0) warn(terminal, warning + listNames([...missing], 2));
 
   await using access = await reachNodes(plan, [node], options, context);
-  await using connection = await access.connect(node);
-  const session = await LauncherSession.open(connection, { ...access, nodeName: name });
+  await using connected = await ConnectedNode.connect(node, access);
+  const session = await connected.session();
   const run = findLastRun(session.greeting);
   if (run === undefined) {
     throw new PreconditionError(`"${name}" has no runs yet`, [

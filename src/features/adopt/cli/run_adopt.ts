@@ -4,7 +4,6 @@ import { UsageError } from "../../../errors.ts";
 import { adopt } from "../adopt.ts";
 import { importCluster } from "../import_cluster.ts";
 import { parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
-import { runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import { guardInputs } from "../../../workspace/inputs/guard_inputs.ts";
 import type { CommandContext } from "../../../cli/cli_context.ts";
@@ -12,6 +11,7 @@ import type { OperationOptions } from "../../../cli/options.ts";
 import { checkDefinitionText, readDefinitionText } from "../../../workspace/load_definition.ts";
 import { printWarning } from "../../../cli/output/error_report.ts";
 import { type PrepareLogin, shareLogins } from "../../../cli/session/prepare_login.ts";
+import { reachNodes } from "../../../cli/session/reach_nodes.ts";
 import { runChange } from "../../../cli/session/run_change.ts";
 
 /**
@@ -33,7 +33,7 @@ export async function runAdopt(
   const { ports: { files }, terminal } = context;
   const logins = await shareLogins(options, context);
   if ((await readClusterRecord(files, options.assetsDir))?.settings === undefined) {
-    const copy = await importDefinition(path, options.assetsDir, logins, context);
+    const copy = await importDefinition(path, options, logins, context);
     if (!options.dryRun && !options.json && !options.quiet) {
       terminal.err(safe`wrote ${path} and ${options.assetsDir}; your own text is in ${copy}\n`);
     }
@@ -55,11 +55,12 @@ function withoutWriting(context: CommandContext): CommandContext {
 /** @returns the path of a copy of the user's own definition */
 async function importDefinition(
   path: string,
-  assetsDir: string,
+  options: OperationOptions,
   logins: PrepareLogin,
   context: CommandContext,
 ): Promise<string> {
-  const { ports, readInput, startedBy, environment, terminal } = context;
+  const { ports, readInput, startedBy, terminal } = context;
+  const { assetsDir } = options;
   const written = await readDefinitionText(path, ports.files, readInput);
   await using resources = new AsyncDisposableStack();
   return await importCluster({
@@ -79,9 +80,10 @@ async function importDefinition(
       ) printWarning(warning, terminal);
       return loaded;
     },
-    connect: async (plan, master) =>
-      await resources.use(await logins({ plan, assets: undefined }, [master])).connect(master),
-    runner: runnerFromEnvironment(environment),
+    reach: async (plan, master) =>
+      resources.use(
+        await reachNodes(plan, [master], options, context, { assets: undefined, logins }),
+      ),
     startedBy: startedBy(),
     ports,
   });

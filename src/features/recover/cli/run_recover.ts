@@ -6,7 +6,6 @@ import { recoverAssets } from "../recover_assets.ts";
 import type { ClusterPlan } from "../../../plan/plan.ts";
 import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { Files } from "../../../ports.ts";
-import { runnerFromEnvironment } from "../../../runs/launcher.ts";
 import { writeApprovals } from "../../../workspace/inputs/approved_files.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext } from "../../../cli/cli_context.ts";
@@ -14,6 +13,7 @@ import { checkDefinitionText, readDefinitionText } from "../../../workspace/load
 import { openFiles } from "../../../cli/session/open_files.ts";
 import { confirmOutsideFiles } from "../../../cli/session/outside_files.ts";
 import { type PrepareLogin, shareLogins } from "../../../cli/session/prepare_login.ts";
+import { reachNodes } from "../../../cli/session/reach_nodes.ts";
 import { type ChangeOptions, runChange } from "../../../cli/session/run_change.ts";
 
 /**
@@ -48,7 +48,7 @@ export async function runRecover(
     context,
   );
   const logins = await shareLogins(options, context);
-  const masters = await logInAndRead(plan, logins, context);
+  const masters = await logInAndRead(plan, options, logins, context);
   const request = { plan, directory, planWith, startedBy: context.startedBy(), ports };
   const recovered = await rebuildAssets(masters, request);
 
@@ -67,15 +67,13 @@ export async function runRecover(
 
 async function logInAndRead(
   plan: ClusterPlan,
+  options: ChangeOptions,
   logins: PrepareLogin,
-  { ports: { files }, environment }: CommandContext,
+  context: CommandContext,
 ): Promise<MasterReport[]> {
-  await using connector = await logins({ plan, assets: undefined }, plan.definition.masters);
-  return await readMasters(plan.definition, {
-    connect: (master) => connector.connect(master),
-    runner: runnerFromEnvironment(environment),
-    files,
-  });
+  const opened = { assets: undefined, logins };
+  await using access = await reachNodes(plan, plan.definition.masters, options, context, opened);
+  return await readMasters(plan.definition, access, context.ports.files);
 }
 
 /** A file system that passes each call on to the one that is current by then. */
