@@ -19,9 +19,8 @@ export async function openFiles(
   needed: Needs = context.needs(),
 ): Promise<Workspace> {
   const workspace = await openWorkspace(path, needed, options, context).catch((error: unknown) => {
-    if (error instanceof NoAssetsError && !needed.runsBootScripts) {
-      error.hints = [...error.hints, installHint];
-    }
+    const installs = needed.runsBootScripts && needed.worksWithoutCluster;
+    if (error instanceof NoAssetsError && !installs) error.hints = [...error.hints, installHint];
     throw error;
   });
   const isSilent = options.json || options.quiet;
