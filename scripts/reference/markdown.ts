@@ -2,7 +2,7 @@ import type { Block, ReferencePage } from "../../src/cli/reference/reference_pag
 
 /** Returns a comment that says where a page comes from. */
 export function generatedNote(source: string): string {
-  return `<!-- Generated from ${source} by \`deno task docs\`. Do not edit. -->`;
+  return `<!-- Generated from ${source} by \`deno task generate reference\`. Do not edit. -->`;
 }
 
 /** Formats a table. Cells contain Markdown without line breaks. */

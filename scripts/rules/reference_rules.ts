@@ -22,8 +22,16 @@ export function referenceFindings(
   const outdated = pages.flatMap(({ path, text }) => {
     const actual = files.find((file) => file.path === path)?.text;
     if (actual === text) return [];
-    if (actual === undefined) return [report(path, 1, "is missing; run: deno task docs")];
-    return [report(path, firstDifference(actual, text), "is out of date; run: deno task docs")];
+    if (actual === undefined) {
+      return [report(path, 1, "is missing; run: deno task generate reference")];
+    }
+    return [
+      report(
+        path,
+        firstDifference(actual, text),
+        "is out of date; run: deno task generate reference",
+      ),
+    ];
   });
   return [
     ...outdated,

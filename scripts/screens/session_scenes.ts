@@ -1,4 +1,4 @@
-/** The picture of the session. `deno task record` writes it. */
+/** The picture of the session. `deno task generate session` writes it. */
 export const sessionPicture = "docs/images/session.svg";
 
 /** One command of the session in the README. */

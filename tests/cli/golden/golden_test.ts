@@ -8,7 +8,7 @@ import {
   sampleScripts,
 } from "../../support/rendered_samples.ts";
 
-const remedy = "If this change is intended, run `deno task golden` and review the diff.";
+const remedy = "If this change is intended, run `deno task generate golden` and review the diff.";
 
 Deno.test("every sample renders exactly its golden files", async (t) => {
   for (const sample of await sampleNames()) {

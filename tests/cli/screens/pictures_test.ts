@@ -56,14 +56,18 @@ Deno.test("the picture of inspect --html shows only text that the page has", asy
     const page = withoutMarkup(await Deno.readTextFile(await writeInspectionPage(directory)));
     const shown = (await Deno.readTextFile(`${repositoryRoot}${inspectionText}`)).split("\n");
     assert.ok(shown.length > 10);
-    assert.deepEqual(shown.filter((line) => !page.includes(line)), [], "run: deno task picture");
+    assert.deepEqual(
+      shown.filter((line) => !page.includes(line)),
+      [],
+      "run: deno task generate picture",
+    );
   } finally {
     await Deno.remove(directory, { recursive: true });
   }
 });
 
 Deno.test("the recorded session has today's commands, questions and Kubernetes", async () => {
-  const remedy = "run: deno task record";
+  const remedy = "run: deno task generate session";
   const picture = await Deno.readTextFile(`${repositoryRoot}${sessionPicture}`);
   const shown = withoutMarkup(picture).split("\n");
   const scenes = sessionScenes("10.20.0");

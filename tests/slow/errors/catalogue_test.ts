@@ -3,7 +3,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { exitCodes } from "../../../src/errors.ts";
 import { catalogueDirectory, provokeAll } from "./catalogue.ts";
 
-const remedy = "If this change is intended, run `deno task errors` and review the diff.";
+const remedy = "If this change is intended, run `deno task generate errors` and review the diff.";
 
 const { files, provoked } = await provokeAll();
 
