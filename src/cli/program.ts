@@ -112,9 +112,8 @@ async function runCommand(
   const format = documentFormat(args);
   const json = format !== undefined;
   const questions = new Questions(cliContext);
-  const terminal = questions.watch(
-    format === "yaml" ? await yamlTerminal(plainTerminal) : plainTerminal,
-  );
+  const formatted = format === "yaml" ? await yamlTerminal(plainTerminal) : plainTerminal;
+  const terminal = questions.watch(formatted);
   let code = 0;
   let definition: string | undefined;
   let directories = workingDirectories;

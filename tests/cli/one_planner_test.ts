@@ -76,6 +76,14 @@ Deno.test("upgrade removes a setting before the version that does not know it, a
   assert.equal(ran(cluster, "apply_settings"), "");
 });
 
+Deno.test("upgrade does not pass over a node that has lost its machine", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.edit({ kubernetesVersion: "1.36.3" });
+  cluster.wipe("w0");
+  assert.match(await run(cluster, "upgrade", refused), /w0: its kubelet has stopped/);
+  await run(cluster, "upgrade --role master");
+});
+
 Deno.test("upgrade checks the machines for the new version", async () => {
   const cluster = await SimulatedCluster.install(undefined, { kubernetesVersion: "1.34.3" });
   await cluster.edit({ kubernetesVersion: "1.35.5" });

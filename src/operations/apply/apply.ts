@@ -46,7 +46,11 @@ export function apply(request: ChangeRequest): Operation {
 
 async function planApply(cluster: LiveCluster, request: ChangeRequest): Promise<Change> {
   const nodes = allNodes(cluster.plan.definition);
-  const situation = await findTasks(cluster, request, { nodes: () => nodes, keeps: () => true });
+  const situation = await findTasks(cluster, request, {
+    installsNodes: true,
+    nodes: () => nodes,
+    keeps: () => true,
+  });
   const { differences, compared } = situation;
   const { removesSettings = false } = request;
   if (!removesSettings && !isRebuilding(situation)) assertNothingIsLost(cluster, compared);

@@ -16,6 +16,7 @@ import { affectedNodes, type Difference, inSettings } from "../../cluster/compar
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { certificateStatuses } from "../../cluster/rules/key_rules.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
+import { installedNodes } from "../../cluster/select_nodes.ts";
 import {
   allNodes,
   type ClusterDefinition,
@@ -106,32 +107,28 @@ export const noDifferences: Differences = {
   dueWorkers: [],
 };
 
-/**
- * Compares the cluster with its definition.
- * @param settings that the cluster has
- * @param chosen the nodes whose versions and boot scripts count
- */
+interface Scope {
+  /** The nodes whose versions and boot scripts count. */
+  readonly chosen: readonly NodeDefinition[];
+  /** If not, an incomplete node of the cluster counts like the others, so that the rules see that it is broken. */
+  readonly installsNodes: boolean;
+}
+
+/** Compares the cluster with its definition. @param settings that the cluster has */
 export async function findDifferences(
   cluster: LiveCluster,
   { observed, differences }: ComparedCluster,
   settings: RecordedSettings,
   request: UpgradeChoices & Partial<Pick<SettingsRequest, "removesSettings">>,
-  chosen: readonly NodeDefinition[],
+  { chosen, installsNodes }: Scope,
 ): Promise<Differences> {
   const { plan, assets, runs } = cluster;
   const { definition } = plan;
+  const installed = new Set(installsNodes ? [] : installedNodes(cluster, observed));
   const missing = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
-    .filter(isMissing);
+    .filter((one) => isMissing(one) && !installed.has(one.node));
   const changesAddress = oldAddresses(settings, plan).length > 0;
-  const otherScripts = (await nodesWithOtherScript(cluster, chosen)).map(({ node }) =>
-    node.nodeName
-  );
-  const changed = namesOf(chosen).filter((name) => {
-    const connected = runs.nodes.get(name);
-    // Only a boot script removes what a node needed for another address, also if that move was taken back.
-    return connected !== undefined && !isMissing(connected) &&
-      (otherScripts.includes(name) || connected.greeting.unfinished || changesAddress);
-  });
+  const { changed, otherScripts } = await findChangedScripts(cluster, chosen, changesAddress);
   const names = namesOf(missing.map(({ node }) => node));
   const versions = findUpgrade(
     definition,
@@ -163,6 +160,23 @@ export async function findDifferences(
     ...versions,
     ...await findRenewals(cluster, observed),
   };
+}
+
+async function findChangedScripts(
+  cluster: LiveCluster,
+  chosen: readonly NodeDefinition[],
+  changesAddress: boolean,
+): Promise<{ readonly changed: string[]; readonly otherScripts: string[] }> {
+  const otherScripts = (await nodesWithOtherScript(cluster, chosen)).map(({ node }) =>
+    node.nodeName
+  );
+  const changed = namesOf(chosen).filter((name) => {
+    const connected = cluster.runs.nodes.get(name);
+    // Only a boot script removes what a node needed for another address, also if that move was taken back.
+    return connected !== undefined && !isMissing(connected) &&
+      (otherScripts.includes(name) || connected.greeting.unfinished || changesAddress);
+  });
+  return { changed, otherScripts };
 }
 
 type UpgradeChoices = Pick<Pace, "maxUnavailable"> & {

@@ -42,6 +42,7 @@ import { joiningMasters } from "./task_stages.ts";
 
 /** The part of the whole plan that a command carries out. */
 export interface Filter {
+  readonly installsNodes: boolean;
   readonly nodes: (seen: ComparedCluster["observed"]) => readonly NodeDefinition[];
   readonly keeps: (task: Task, found: Differences, settings: RecordedSettings) => boolean;
 }
@@ -58,7 +59,10 @@ export async function findTasks(
   const inEffect = await compareLiveCluster(cluster);
   const chosen = filter.nodes(inEffect.observed);
   const settings = findCorrectedSettings(cluster, inEffect.observed) ?? assets.clusterRecord ?? {};
-  const differences = await findDifferences(cluster, inEffect, settings, request, chosen);
+  const differences = await findDifferences(cluster, inEffect, settings, request, {
+    ...filter,
+    chosen,
+  });
   const tasks = orderTasks(differences, request.removesNodes ?? false).filter((task) =>
     filter.keeps(task, differences, settings)
   );

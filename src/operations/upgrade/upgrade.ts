@@ -64,6 +64,7 @@ export function upgrade(request: UpgradeRequest): Operation {
 async function planChange(cluster: LiveCluster, request: UpgradeRequest): Promise<Change> {
   const { plan, plan: { definition } } = cluster;
   const situation = await findTasks(cluster, request, {
+    installsNodes: false,
     nodes: ({ kubernetesNodes }) => chosenNodes(plan, request, kubernetesNodes),
     keeps: (task, found, settings) =>
       !isEmpty(found.upgrade) && isNeeded(task, found, settings, plan),
