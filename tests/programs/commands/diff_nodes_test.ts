@@ -30,8 +30,10 @@ sshTest("diff --against nodes shows the differences from the scripts that last r
     "--ignore-preflight",
     checkIds.join(","),
     "cluster.json",
+    // These nodes have no API, so a changed script may run only on the master, as a repair.
+    "m0",
   );
-  assert.match(dryRun.stderr, /2 of 2 scripts changed since their last run; .*hakube diff/);
+  assert.match(dryRun.stderr, /1 of 1 scripts changed since their last run; .*hakube diff/);
 });
 
 sshTest(
